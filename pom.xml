@@ -66,7 +66,6 @@
     <grpc.version>1.85.1</grpc.version>
     <netty.version>4.2.21.Final</netty.version>
     <jnr-ffi.version>2.3.7</jnr-ffi.version>
-    <iced.version>1.21.0</iced.version>
     <!-- Lock-step can rewrite only the class-file versions that ASM knows. -->
     <asm.version>9.11.1</asm.version>
     <commons-compress.version>1.28.0</commons-compress.version>
@@ -407,11 +406,6 @@
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcpkix-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.github.icedland.iced</groupId>
-        <artifactId>iced-x86</artifactId>
-        <version>${iced.version}</version>
       </dependency>
       <dependency>
         <groupId>com.github.jnr</groupId>

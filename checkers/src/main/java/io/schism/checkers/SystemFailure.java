@@ -19,10 +19,6 @@ public enum SystemFailure {
     DEADLOCK("deadlock", "Deadlock"),
     /** A node logged a failed assertion or a similar programming error, and kept running. */
     INTERNAL_ERROR("internal-error", "Internal error"),
-    /**
-     * The state of a member contradicts itself long after all faults were healed, as when its log and its files differ.
-     */
-    BROKEN_INVARIANT("broken-invariant", "Broken invariant"),
     /** A node did not start again after a fault that it must survive. */
     FAILED_RESTART("failed-restart", "Failed restart"),
     /** A node left the membership, although its removal was never requested. */

@@ -148,8 +148,6 @@ public sealed interface Incident {
         REFUSED_TRANSFER("refused transfer"),
         /** The leader of a settled cluster does not complete a valid membership change. */
         REFUSED_CHANGE("refused membership change"),
-        /** A healthy cluster does not complete a request of a runbook as expected. */
-        RUNBOOK("runbook"),
         /** A majority serves no write while its former leader is isolated. */
         NO_FAILOVER("no failover"),
         /** A candidate does not lead although a majority keeps voting for it. */

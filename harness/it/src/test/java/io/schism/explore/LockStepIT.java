@@ -278,17 +278,6 @@ class LockStepIT {
         run(0, "replay " + schedule + " --binary " + binary);
     }
 
-    @Test
-    void requiresAHandoverFromALeaderThatShutsDown() throws IOException {
-        String steps = "settle\n%srestart n1 handover\nheal";
-
-        run(0, "replay " + schedule("voters=3", steps.formatted("")));
-        assertThat(run(1, "replay " + schedule("voters=3", steps.formatted("cut n1 n2\ncut n1 n3\n")))
-                        .get("reason")
-                        .asText())
-                .contains("n1 did not transfer its leadership");
-    }
-
     @ParameterizedTest
     @CsvSource({"512, true", "64000000, false"})
     void rotatesItsLogAtTheChosenSizeAndRestartsGracefully(int bytes, boolean rotates) throws IOException {

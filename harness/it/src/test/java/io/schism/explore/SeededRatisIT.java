@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.cli.CommandRun;
-import io.schism.explore.internal.search.SearchGuide.Proposal;
-import io.schism.explore.internal.search.TourGuide;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.ratis.internal.RatisProvider;
@@ -17,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -128,22 +125,6 @@ class SeededRatisIT {
         try (EpisodePool pool = new EpisodePool(new RatisProvider(), Optional.empty(), 1)) {
             assertThat(OpeningTour.play(pool, "crash-purge").steps())
                     .anyMatch(step -> step.toString().matches("crash-at n. unlink file=.*/log_# skip=1"));
-        }
-    }
-
-    @Test
-    void aRelevantTourIsPlayedWithAndWithoutItsOverrides() throws IOException {
-        try (EpisodePool pool = new EpisodePool(new RatisProvider(), Optional.empty(), 1)) {
-            ClusterShape usual =
-                    new ClusterShape(3, 0, false, pool.settingSpace().usual());
-            TourGuide guide = OpeningTour.guideTo(pool, "replicate");
-            Proposal first =
-                    guide.propose(usual, () -> usual, new SplittableRandom(1)).orElseThrow();
-            Proposal second =
-                    guide.propose(usual, () -> usual, new SplittableRandom(1)).orElseThrow();
-
-            assertThat(second.tour()).isEqualTo(first.tour());
-            assertThat(second.shape()).isEqualTo(usual).isNotEqualTo(first.shape());
         }
     }
 

@@ -45,11 +45,6 @@ public interface EmbeddedLibrary extends LockStep {
         return Set.of();
     }
 
-    /** See {@link Servers#runbooks}. {@link EmbeddedNode#administer} gets their operations. None by default. */
-    default Map<String, List<Task>> runbooks() {
-        return Map.of();
-    }
-
     /** Returns when nodes get class loaders of their own. The default is {@link NodeIsolation#ON_FAILURE}. */
     default NodeIsolation isolation() {
         return NodeIsolation.ON_FAILURE;

@@ -77,11 +77,6 @@ public interface EmbeddedNode extends Replicator {
         return Map.of();
     }
 
-    /** See {@link LockStep.Driver#brokenInvariants}. It must not throw, or wait for a message or a timer. */
-    default Map<String, String> brokenInvariants() {
-        return Map.of();
-    }
-
     /**
      * Changes the membership, transfers the leadership or compacts the log. An exception leaves the outcome open.
      *

@@ -85,11 +85,6 @@ final class LibraryServers implements EmbeddedServers, RaftProtocol.Decoder {
     }
 
     @Override
-    public Map<String, List<LockStep.Task>> runbooks() {
-        return library.runbooks();
-    }
-
-    @Override
     public NodeIsolation isolation() {
         return library.isolation();
     }

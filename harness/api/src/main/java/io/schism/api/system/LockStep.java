@@ -10,7 +10,6 @@ import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -122,25 +121,17 @@ public interface LockStep {
         }
 
         /**
-         * Returns the procedures that a healthy cluster must complete, by their names in lowercase letters and dashes.
-         * Each must leave the cluster healthy. None by default; a system that has any also gets tours, which are
-         * short episodes that each complete a few operations.
-         */
-        default Map<String, List<Task>> runbooks() {
-            return Map.of();
-        }
-
-        /**
-         * Returns the settings that a tour overrides, such as thresholds that it should exceed. None by default. Some
-         * repeats of a tour override only the settings that they have drawn.
+         * Returns the settings that scenarios override, such as thresholds that a short episode should exceed. None by
+         * default. A scenario is a scripted episode; a search plays those whose steps the system supports. Some repeats
+         * of a scenario override only the settings that they have drawn.
          */
         default Map<String, String> tourSettings() {
             return Map.of();
         }
 
         /**
-         * Returns the settings for a tour of the repair of a torn log, with which a large write does not fill a log
-         * file. Empty, as by default, if a member may refuse to start from such a log.
+         * Returns the settings for the scenario that repairs a torn log. With them, a large write must not fill a log
+         * file. Empty, the default, if a member may refuse to start from a torn log.
          */
         default Optional<Map<String, String>> logRepairSettings() {
             return Optional.empty();
@@ -148,8 +139,8 @@ public interface LockStep {
 
         /**
          * Returns the settings with which a few writes overflow the queues, buffers and batches in front of a disk.
-         * One tour combines them with a slow disk, and is left out if there are none, as by default. For a store,
-         * another crashes a node after each of its transactions.
+         * One scenario combines them with a slow disk, and is skipped if there are none, which is the default. For a
+         * store, another scenario uses them to crash a node after each transaction.
          */
         default Map<String, String> backpressureSettings() {
             return Map.of();
@@ -157,107 +148,14 @@ public interface LockStep {
 
         /**
          * Returns the settings with which a server syncs its log in the background, and still acknowledges only what is
-         * durable. One tour combines them with power failures, and is left out if there are none, as by default.
+         * durable. One scenario combines them with power failures, and is skipped if there are none, the default.
          */
         default Map<String, String> backgroundSyncSettings() {
             return Map.of();
         }
 
-        /**
-         * Returns the prefixes of the import paths of the Go packages in which goroutines can be parked, such as
-         * {@code example.org/kv/}. The servers must then run with {@code GOMAXPROCS=1} and without garbage collection.
-         * None by default.
-         */
-        default List<String> preemptedPackages() {
-            return List.of();
-        }
-
         /** Returns the driver of a new cluster. */
         Driver drive(List<Node> voters, Host host) throws IOException;
-    }
-
-    /**
-     * A request of a {@linkplain Servers#runbooks runbook}. It is repeated until it succeeds, so it must be idempotent.
-     *
-     * @param request a {@link Request.Maintain}, whose operation fails unless the server responds as expected; a {@link
-     *     Request.Append}, which Schism numbers itself; or a {@link Request.ShutDown},
-     *     at which a leader must transfer its leadership without waiting for a timer
-     * @param atLeader whether the leader gets it, or else a voter that follows the leader
-     * @param delay how far the receiver's clock jumps before the first attempt, to fire timers with long periods
-     * @param site where a thread of the partitioned follower is parked, as in the step {@code park}. Of consecutive
-     *     tasks with the same site, the first must lead a thread there; otherwise the others are skipped. The thread
-     *     continues after the last one, or at {@link Option#UNPARKS}.
-     */
-    record Task(Request request, boolean atLeader, Set<Option> options, Duration delay, Optional<String> site) {
-        /** Changes how a task runs. */
-        public enum Option {
-            /** The first attempt must succeed. For an operation that does not depend on the state of the cluster. */
-            ONCE,
-            /**
-             * Like {@link #ONCE}, for a {@link Request.Maintain} that affects neither the cluster nor other tasks. A
-             * wrong response is named after its operation, and the runbook continues, so that an old failure hides no
-             * new one.
-             */
-            ISOLATED,
-            /**
-             * One follower is partitioned from its peers, and gets the request unless the leader does. The partition
-             * lasts until a task without this option. The runbook then needs exactly three voters, and an election
-             * timeout of at most ten ticks.
-             */
-            PARTITIONED,
-            /** The thread at the task's site continues first. */
-            UNPARKS,
-            /**
-             * For a {@link Request.ShutDown}: the node is killed, and must exit with status 0 or 1 during its next
-             * start, for a reason that an earlier task has set up. The start after that must succeed.
-             */
-            REFUSES_TO_START,
-            /**
-             * Like {@link #ONCE}. The receiver must then exit with status 0 or 1 within 30 ticks, and its next start
-             * must succeed.
-             */
-            STOPS_NODE
-        }
-
-        /** Creates a task without options or a delay. */
-        public Task(Request request, boolean atLeader) {
-            this(request, atLeader, Set.of(), Duration.ZERO);
-        }
-
-        /** Creates a task during which no thread is parked. */
-        public Task(Request request, boolean atLeader, Set<Option> options, Duration delay) {
-            this(request, atLeader, options, delay, Optional.empty());
-        }
-
-        public Task {
-            options = Set.copyOf(options);
-            if (delay.isNegative()) {
-                throw new IllegalArgumentException("the delay (" + delay + ") of a task must not be negative");
-            }
-            if (site.isPresent() && !options.contains(Option.PARTITIONED)) {
-                throw new IllegalArgumentException("a task with a site (" + site.get() + ") needs PARTITIONED");
-            }
-            if (options.contains(Option.REFUSES_TO_START) && !(request instanceof Request.ShutDown)) {
-                throw new IllegalArgumentException("REFUSES_TO_START needs a shutdown, not " + request);
-            }
-            if (!(request instanceof Request.Maintain
-                    || request instanceof Request.Append
-                    || request instanceof Request.ShutDown)) {
-                throw new IllegalArgumentException("a runbook cannot contain " + request);
-            }
-        }
-
-        /** Returns a copy with another option. */
-        public Task with(Option option) {
-            Set<Option> all = EnumSet.of(option);
-            all.addAll(options);
-            return new Task(request, atLeader, all, delay, site);
-        }
-
-        /** Returns a copy with a site, and with {@link Option#PARTITIONED}. */
-        public Task parkedAt(String newSite) {
-            return new Task(request, atLeader, with(Option.PARTITIONED).options, delay, Optional.of(newSite));
-        }
     }
 
     /** A property that not every system has. */
@@ -283,8 +181,6 @@ public interface LockStep {
         CHECKS_QUORUM,
         /** Any majority of the voters elects a leader as soon as its timeouts allow, and serves writes on its own. */
         FAILS_OVER,
-        /** The members of a settled cluster have no {@linkplain Driver#brokenInvariants broken invariants}. */
-        KEEPS_INVARIANTS,
         /**
          * A member loses nothing if a read fails while it restarts. It may exit. Only then does a search fail reads.
          */
@@ -363,12 +259,6 @@ public interface LockStep {
         default void disconnect(Node end, Message message) throws IOException {}
 
         /**
-         * Begins or ends a {@linkplain Task.Option#PARTITIONED partition} of one node. Schism discards the messages
-         * itself, so this is needed only if the nodes also watch their connections. Does nothing by default.
-         */
-        default void setPartitioned(Node node, boolean partitioned) throws IOException {}
-
-        /**
          * Returns whether the system has such a request. A step whose request is not supported does not apply. By
          * default, appends, reads, transfers, additions, promotions and removals are.
          */
@@ -399,16 +289,6 @@ public interface LockStep {
          */
         default Optional<RaftEvent.Configured> configuration(Node node, long time) throws IOException {
             return Optional.empty();
-        }
-
-        /**
-         * Inspects a running member of a settled cluster, if the system has {@link Guarantee#KEEPS_INVARIANTS}. An
-         * invariant fails the episode only if it stays broken for 60 heartbeat intervals under one leader.
-         *
-         * @return a clause that describes each broken invariant, by its name in lowercase letters and dashes
-         */
-        default Map<String, String> brokenInvariants(Node node) throws IOException {
-            return Map.of();
         }
 
         @Override
@@ -467,7 +347,7 @@ public interface LockStep {
         /**
          * Leaves the data under test and the members as they are, but may add log entries or rewrite files.
          *
-         * @param operation one of {@link Servers#maintenance}, or that of a {@link Task}
+         * @param operation one of {@link Servers#maintenance}
          */
         record Maintain(String operation) implements Request {}
 

@@ -114,23 +114,6 @@ public final class SettingSpace {
     }
 
     /**
-     * Returns a draw that is like another, but gives a setting this value. The settings that depend on it change too.
-     * Returns an equal draw unless the space {@linkplain #offers offers} the value.
-     */
-    public Map<String, String> including(Map<String, String> drawn, String name, String value) {
-        Map<String, String> settings = new TreeMap<>(drawn);
-        for (Choice choice : choices) {
-            for (Map<String, String> alternative : choice.alternatives()) {
-                if (value.equals(alternative.get(name)) && !value.equals(settings.get(name))) {
-                    choice.names().forEach(settings::remove);
-                    settings.putAll(alternative);
-                }
-            }
-        }
-        return settings;
-    }
-
-    /**
      * Returns the draws that a shrinker should try instead of one: without its optional settings, and then without
      * each.
      */

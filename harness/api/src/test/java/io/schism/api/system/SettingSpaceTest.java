@@ -36,15 +36,6 @@ class SettingSpaceTest {
     }
 
     @Test
-    void includesAValueWithItsGroupAndWithoutItsAlternatives() {
-        SettingSpace exclusive = space.sometimes(List.of(Map.of("e", "1"), Map.of("f", "1", "g", "1")));
-        Map<String, String> drawn = Map.of("a", "2", "e", "1");
-
-        assertThat(exclusive.including(drawn, "f", "1")).isEqualTo(Map.of("a", "2", "f", "1", "g", "1"));
-        assertThat(exclusive.including(drawn, "f", "2")).isEqualTo(drawn);
-    }
-
-    @Test
     void rejectsARepeatedSetting() {
         assertThatIllegalArgumentException().isThrownBy(() -> space.always("d", "2"));
     }

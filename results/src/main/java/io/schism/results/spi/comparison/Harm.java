@@ -38,7 +38,6 @@ public enum Harm {
         return anomaly.systemFailure()
                 .map(kind -> switch (kind) {
                     case INTERNAL_ERROR -> LOGGED_ERROR;
-                    case BROKEN_INVARIANT -> BROKEN_RULE;
                     case IMPOSSIBLE_RESPONSE -> WRONG_RESULT;
                     default -> OUTAGE;
                 })

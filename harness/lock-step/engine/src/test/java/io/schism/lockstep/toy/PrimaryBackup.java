@@ -2,7 +2,6 @@ package io.schism.lockstep.toy;
 
 import io.schism.api.system.EmbeddedNode;
 import io.schism.api.system.LockStep.Request;
-import io.schism.api.system.LockStep.Task.Option;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.statemachine.KeyValueStateMachine;
 import java.io.IOException;
@@ -12,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -34,43 +32,6 @@ public class PrimaryBackup extends ToyStore {
     }
 
     @Override
-    public Map<String, List<Task>> runbooks() {
-        Task write = new Task(new Request.Append(0, false), true);
-        return Map.of(
-                "isolated",
-                List.of(
-                        atFollower("vacuum").with(Option.ISOLATED),
-                        atFollower("sweep").with(Option.ISOLATED)),
-                "at-once",
-                List.of(atFollower("vacuum").with(Option.ONCE)),
-                "retire",
-                List.of(atFollower("retire").with(Option.STOPS_NODE), write),
-                "damage",
-                List.of(atFollower("damage"), new Task(new Request.ShutDown(), false).with(Option.REFUSES_TO_START)),
-                "partition",
-                List.of(
-                        write.with(Option.PARTITIONED),
-                        atFollower("lag").with(Option.PARTITIONED),
-                        atFollower("catch-up")),
-                "missing-site",
-                List.of(
-                        write.parkedAt("Replica.removed:call"),
-                        atFollower("vacuum").with(Option.ISOLATED).parkedAt("Replica.removed:call"),
-                        atFollower("sweep").with(Option.ISOLATED),
-                        write.parkedAt("Replica.renamed:call")),
-                "no-partition",
-                List.of(write, atFollower("lag")),
-                "vacuum",
-                List.of(atFollower("vacuum")),
-                "handover",
-                List.of(new Task(new Request.ShutDown(), true)));
-    }
-
-    private static Task atFollower(String operation) {
-        return new Task(new Request.Maintain(operation), false);
-    }
-
-    @Override
     public Set<Guarantee> guarantees() {
         return EnumSet.complementOf(EnumSet.of(Guarantee.FOLLOWERS_CAMPAIGN));
     }
@@ -84,9 +45,6 @@ public class PrimaryBackup extends ToyStore {
         private String flaw;
         private long term = 1;
         private int ticks;
-        private int inspections;
-        private int rejections;
-        private int requests;
 
         private record State(List<byte[]> log, Set<String> members) {}
 
@@ -95,7 +53,6 @@ public class PrimaryBackup extends ToyStore {
             context = newContext;
             flaw = context.setting("flaw");
             members = new TreeSet<>(context.voters());
-            refuseIfDamaged();
             Path marker = context.data().resolve("started");
             boolean abdicates = flaw.endsWith("silent") || (flaw.equals("abdicating") && Files.exists(marker));
             Files.writeString(marker, "");
@@ -107,14 +64,6 @@ public class PrimaryBackup extends ToyStore {
             if (context.name().equals("n1") && !abdicates) {
                 var unused = Executors.newSingleThreadScheduledExecutor()
                         .scheduleAtFixedRate(this::heartbeat, 1, 1, TimeUnit.SECONDS);
-            }
-        }
-
-        private void refuseIfDamaged() throws IOException {
-            Path damage = context.data().resolve("damage");
-            boolean damaged = flaw.equals("unforgiving") ? Files.exists(damage) : Files.deleteIfExists(damage);
-            if (damaged && !flaw.equals("careless")) {
-                Runtime.getRuntime().halt(flaw.equals("panicking") ? 2 : 1);
             }
         }
 
@@ -207,20 +156,8 @@ public class PrimaryBackup extends ToyStore {
         }
 
         @Override
-        public CompletableFuture<?> administer(Request request) throws IOException {
-            if (flaw.equals("hesitant-admin") && ++requests < 3) {
-                throw new IllegalStateException("not yet");
-            } else if (request.equals(new Request.Maintain(log.isEmpty() ? "catch-up" : "lag"))) {
-                throw new IllegalStateException("the log has " + log.size() + " entries");
-            } else if (request.equals(new Request.Maintain("damage"))) {
-                Files.createFile(context.data().resolve("damage"));
-            } else if (request.equals(new Request.Maintain("retire")) && !flaw.equals("careless")) {
-                var unused = Executors.newSingleThreadScheduledExecutor()
-                        .schedule(
-                                () -> Runtime.getRuntime().halt(flaw.equals("panicking") ? 2 : 0),
-                                1,
-                                TimeUnit.MILLISECONDS);
-            } else if (flaw.equals("idle-admin")) {
+        public CompletableFuture<?> administer(Request request) {
+            if (flaw.equals("idle-admin")) {
                 return CompletableFuture.completedFuture(true);
             } else if (flaw.equals("reelected")) {
                 term++;
@@ -236,21 +173,10 @@ public class PrimaryBackup extends ToyStore {
                 members.remove(remove.member().name());
             } else if (flaw.equals("greedy")) {
                 members.remove("n3");
-            } else if (request instanceof Request.Transfer
-                    || flaw.equals("failing-admin")
-                    || (flaw.equals("slow-admin") && ++rejections < 20)) {
+            } else if (request instanceof Request.Transfer || flaw.equals("failing-admin")) {
                 throw new UnsupportedOperationException();
             }
             return flaw.equals("mute-admin") ? new CompletableFuture<>() : CompletableFuture.completedFuture(true);
-        }
-
-        @Override
-        public Map<String, String> brokenInvariants() {
-            term += flaw.endsWith("and-reelected") ? 1 : 0;
-            boolean broken = flaw.endsWith("written") && !log.isEmpty()
-                    ? flaw.contains("unless")
-                    : flaw.startsWith("untidy") || (flaw.startsWith("tidying") && ++inspections < 50);
-            return broken && context.name().equals("n3") ? Map.of("tidy", "a file remains") : Map.of();
         }
 
         @Override

@@ -36,22 +36,21 @@ public sealed interface CodeChange permits JavaChange, GoChange, CodeChange.Unme
     /** Returns the number of lines; 0 if they are not known. */
     int size();
 
-    /** Returns the function of each line, by its id. If the lines are not known, it has those that a diff names. */
-    List<SourceFunction> functions();
+    /** Returns the method of each line, indexed by its id. Empty unless the builds are Java code. */
+    default List<SourceFunction> functions() {
+        return List.of();
+    }
 
-    /** Returns whether it adds, removes or reorders uses of locks, channels, or volatile or atomic variables. */
-    boolean altersSynchronization();
+    /** Returns whether it adds, removes or reorders uses of locks, or of volatile or atomic variables, in Java code. */
+    default boolean altersSynchronization() {
+        return false;
+    }
 
     /** Returns the result of a search, given the ids of the lines that ran in it. */
     ChangeCoverage coverage(Set<Integer> reached);
 
     /** A change whose lines are not known. The reason is one line, with a hint. */
-    record Unmeasured(String reason, List<SourceFunction> functions, boolean altersSynchronization)
-            implements CodeChange {
-        Unmeasured(String reason) {
-            this(reason, List.of(), false);
-        }
-
+    record Unmeasured(String reason) implements CodeChange {
         @Override
         public int size() {
             return 0;

@@ -25,8 +25,6 @@ public final class GoChange implements CodeChange {
     private final Set<ChangedLine> lines = new LinkedHashSet<>();
     private final Map<GoCounters.FunctionId, List<CountedLine>> byFunction = new HashMap<>();
     private final List<String> filesWithoutCounters = new ArrayList<>();
-    private final List<SourceFunction> functions = new ArrayList<>();
-    private final boolean altersSynchronization;
     private int outsideBlocks;
     private volatile boolean sampled;
 
@@ -34,7 +32,6 @@ public final class GoChange implements CodeChange {
 
     private GoChange(GoCounters counters, GoMetadata metadata, UnifiedDiff diff) {
         this.counters = counters;
-        altersSynchronization = diff.altersSynchronization();
         diff.files()
                 .forEach((path, places) -> metadata.find(path)
                         .ifPresentOrElse(
@@ -46,9 +43,7 @@ public final class GoChange implements CodeChange {
         Optional<GoCounters> counters = Files.isRegularFile(program) ? GoCounters.locate(program) : Optional.empty();
         if (counters.isEmpty()) {
             return new Unmeasured(
-                    "the program has no coverage counters; build it with go build -cover, and use explore --diff",
-                    diff.map(UnifiedDiff::functions).orElse(List.of()),
-                    diff.filter(UnifiedDiff::altersSynchronization).isPresent());
+                    "the program has no coverage counters; build it with go build -cover, and use explore --diff");
         } else if (diff.isEmpty()) {
             return new Unmeasured(
                     "a Go binary does not show which lines changed; pass the output of git diff to explore --diff");
@@ -65,7 +60,6 @@ public final class GoChange implements CodeChange {
         if (block.isEmpty()) {
             outsideBlocks++;
         } else if (lines.add(line)) {
-            functions.add(SourceFunction.of(file.path(), block.get().functionName()));
             byFunction
                     .computeIfAbsent(block.get().function(), first -> new ArrayList<>())
                     .add(new CountedLine(lines.size() - 1, block.get().counter()));
@@ -89,18 +83,8 @@ public final class GoChange implements CodeChange {
     }
 
     @Override
-    public List<SourceFunction> functions() {
-        return List.copyOf(functions);
-    }
-
-    @Override
     public int size() {
         return lines.size();
-    }
-
-    @Override
-    public boolean altersSynchronization() {
-        return altersSynchronization;
     }
 
     @Override

@@ -38,12 +38,7 @@ final class GoMetadata {
     private final Map<String, GoFile> files = new TreeMap<>();
 
     /** Statements without a branch between them, and the index of their counter in their function. */
-    record Block(
-            GoCounters.FunctionId function,
-            String functionName,
-            int counter,
-            UnifiedDiff.Place start,
-            UnifiedDiff.Place end) {}
+    record Block(GoCounters.FunctionId function, int counter, UnifiedDiff.Place start, UnifiedDiff.Place end) {}
 
     /** A source file. Its path starts with the import path of its package, and so with that of its module. */
     record GoFile(String path, String module, List<Block> blocks) {
@@ -126,13 +121,12 @@ final class GoMetadata {
         for (int i = 0; i < functions; i++) {
             data.position(data.getInt(PACKAGE_HEADER_BYTES + i * Integer.BYTES));
             int blocks = varint(data);
-            String name = strings.get(varint(data));
+            var unusedName = varint(data);
             GoFile file = files.computeIfAbsent(
                     strings.get(varint(data)), path -> new GoFile(path, module, new ArrayList<>()));
             for (int counter = 0; counter < blocks; counter++) {
                 file.blocks()
-                        .add(new Block(
-                                new GoCounters.FunctionId(packageIndex, i), name, counter, place(data), place(data)));
+                        .add(new Block(new GoCounters.FunctionId(packageIndex, i), counter, place(data), place(data)));
                 var unusedStatements = varint(data);
             }
         }

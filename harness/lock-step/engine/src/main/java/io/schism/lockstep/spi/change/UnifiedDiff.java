@@ -11,11 +11,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 
 /** The places that a unified diff changes in Go sources, without tests, comments and closing braces. Immutable. */
 public final class UnifiedDiff {
@@ -23,17 +21,8 @@ public final class UnifiedDiff {
     private static final Pattern NO_CODE = Pattern.compile("[\\s(){},]*(//.*)?", Pattern.DOTALL);
     private static final Pattern INDENT = Pattern.compile("^[\\s}]*");
 
-    /** A declaration, in a line of the hunk or after the numbers in its header. */
-    private static final Pattern FUNCTION = Pattern.compile("(?:^|@@ )func (?:\\([^)]*\\) )?(\\w+)");
-
-    private static final Pattern SYNCHRONIZATION =
-            Pattern.compile("\\.(R?Lock|R?Unlock|Wait|Load|Store|CompareAndSwap)\\(|\\batomic\\."
-                    + "|<-|^\\s*(go |select |(defer )?close\\()");
-
     private final Path path;
-    private final List<SourceFunction> functions = new ArrayList<>();
     private final Map<String, List<Place>> files = new TreeMap<>();
-    private boolean altersSynchronization;
 
     /** A position in the new version of a file. Lines and columns count from 1, and columns are bytes. */
     record Place(int line, int column) implements Comparable<Place> {
@@ -74,34 +63,9 @@ public final class UnifiedDiff {
                 List<Place> places = placesIn(rows);
                 if (file.endsWith(".go") && !file.endsWith("_test.go") && !places.isEmpty()) {
                     files.computeIfAbsent(file, first -> new ArrayList<>()).addAll(places);
-                    addFunctions(file, line, rows);
-                    altersSynchronization |= synchronizesAmongEdits(rows);
                 }
             }
         }
-    }
-
-    private void addFunctions(String file, String header, List<Row> rows) {
-        String name = declaredIn(header).orElse("");
-        for (Row row : rows) {
-            name = declaredIn(row.text()).orElse(name);
-            if (row.sign() != ' ') {
-                functions.add(SourceFunction.of(file, name));
-            }
-        }
-    }
-
-    /** A statement that has moved across a lock leaves that lock unchanged, between a deletion and an addition. */
-    private static boolean synchronizesAmongEdits(List<Row> rows) {
-        int[] edits = IntStream.range(0, rows.size())
-                .filter(index -> rows.get(index).sign() != ' ')
-                .toArray();
-        return rows.subList(edits[0], edits[edits.length - 1] + 1).stream()
-                .anyMatch(row -> SYNCHRONIZATION.matcher(row.text()).find());
-    }
-
-    private static Optional<String> declaredIn(String line) {
-        return FUNCTION.matcher(line).results().findFirst().map(match -> match.group(1));
     }
 
     /**
@@ -132,16 +96,6 @@ public final class UnifiedDiff {
     /** Returns the start of each added line and a place next to each deletion, by the path of the file. */
     Map<String, List<Place>> files() {
         return Collections.unmodifiableMap(files);
-    }
-
-    /** Returns the functions around its added and deleted lines, as far as it shows their declarations. */
-    public List<SourceFunction> functions() {
-        return functions.stream().distinct().toList();
-    }
-
-    /** Returns whether a line in or between the edits of a hunk seems to use a lock, a channel or an atomic. */
-    boolean altersSynchronization() {
-        return altersSynchronization;
     }
 
     private static List<Row> readHunk(Matcher header, Iterator<String> rest) {

@@ -229,13 +229,6 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    @Override
-    public Map<String, String> brokenInvariants(Node node) throws IOException {
-        Member member = member(node);
-        return inspect(member, "brokenInvariants", () -> member.started().brokenInvariants())
-                .orElse(Map.of());
-    }
-
     /** Calls a method on a thread of a node, and returns empty if the node exits meanwhile. */
     private <T> Optional<T> inspect(Member member, String method, Callable<T> call) throws IOException {
         List<T> returned = new ArrayList<>();

@@ -167,7 +167,7 @@ public record Episode(
 
     /** Returns whether it has skipped no kind of progress check more often than another episode. */
     public boolean checkedProgressLike(Episode original) {
-        return Stream.of(Tolerance.UNSETTLED, Tolerance.WAIVED, Tolerance.MISSED_SITE)
+        return Stream.of(Tolerance.UNSETTLED, Tolerance.WAIVED)
                 .allMatch(kind -> counts.of(kind) <= original.counts.of(kind));
     }
 

@@ -19,7 +19,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Runs the checkers on what a cluster has recorded. */
 final class EpisodeCheck {
@@ -86,9 +85,8 @@ final class EpisodeCheck {
     }
 
     private static CheckResult systemHealth(SteppedCluster cluster) {
-        List<Evidence> evidence = Stream.concat(cluster.nonfatalFailures.stream(), cluster.failures.stream())
-                .map(Incident.Failed::evidence)
-                .toList();
+        List<Evidence> evidence =
+                cluster.failures.stream().map(Incident.Failed::evidence).toList();
         List<String> skipped = Tolerance.describe(cluster.log.tolerated);
         String excused = skipped.isEmpty() ? "" : "; skipped " + String.join("; ", skipped);
         return evidence.isEmpty()

@@ -219,7 +219,7 @@ public final class EpisodePool implements AutoCloseable {
                         .crashPointsUnsupportedReason()
                         .ifPresent(reason -> reasons.put(ExtraSteps.CRASH_POINTS, reason)));
         if (!(servers(settings) instanceof EmbeddedServers embedded)) {
-            reasons.put(ExtraSteps.PREEMPTION, "goroutines are parked only in the functions that --diff changes");
+            reasons.put(ExtraSteps.PREEMPTION, "only the threads of Java nodes can be parked");
         } else if (embedded.preemptedClasses().isEmpty()) {
             reasons.put(ExtraSteps.PREEMPTION, "the library names no classes in preemptedClasses()");
         }

@@ -63,28 +63,17 @@ final class FairRounds {
 
     /** Drops the waiting messages, and ends all faults. */
     FairRounds(Stepper stepper, SteppedCluster cluster) throws IOException {
-        this(stepper, cluster, true);
-    }
-
-    private FairRounds(Stepper stepper, SteppedCluster cluster, boolean heals) throws IOException {
         this.stepper = stepper;
         this.cluster = cluster;
-        if (heals) {
-            cluster.log.milestone("the network healed");
-            cluster.messages.clear();
-            stepper.endFaults();
-        }
+        cluster.log.milestone("the network healed");
+        cluster.messages.clear();
+        stepper.endFaults();
         cluster.nodes().forEach(node -> logOffsets.put(node.name(), cluster.outputSize(node)));
         for (SteppedNode node : stepper.running()) {
             stepper.perform(ScheduleStep.of(StepKind.SYNC, node.name()));
         }
         budget = stepper.performed() + MAX_STEPS;
         sentBefore = cluster.messages.sent();
-    }
-
-    /** Returns rounds in which the links stay cut. */
-    static FairRounds duringPartition(Stepper stepper) throws IOException {
-        return new FairRounds(stepper, stepper.cluster, false);
     }
 
     /** Runs another round, and returns false if none is left or the episode has ended. */

@@ -21,30 +21,21 @@ final class GracefulRestart {
 
     private GracefulRestart() {}
 
-    /**
-     * Restarts a running node, and returns whether the step applied.
-     *
-     * @param handsOver whether it is a leader that must have a successor before any time passes; all messages are
-     *     delivered until then
-     */
-    static boolean run(Stepper stepper, SteppedNode node, boolean handsOver) throws IOException {
+    /** Restarts a running node, and returns whether the step applied. */
+    static boolean run(Stepper stepper, SteppedNode node) throws IOException {
         SteppedCluster cluster = stepper.cluster;
         if (node.removalRequested
-                || (handsOver && !node.leads())
                 || node.holdsSyncs
                 || node.holdsStateSyncs()
                 || !cluster.supports(new Request.ShutDown())) {
             return false;
         }
         if (node.process instanceof ControlledProcess.Native program) {
-            terminate(stepper, node, program.process(), handsOver);
+            terminate(stepper, node, program.process());
             return true;
         }
         Invocation shutdown = cluster.invoke(node, new Request.ShutDown(), Optional.empty());
         cluster.threads.release(node);
-        if (handsOver) {
-            requireSuccessor(stepper, node);
-        }
         for (int i = 0; i < MAX_TICKS && shutdown.response.isEmpty() && !node.impaired; i++) {
             if (!stepper.perform(ScheduleStep.of(StepKind.TICK, node.name()))) {
                 return true;
@@ -67,20 +58,12 @@ final class GracefulRestart {
         return true;
     }
 
-    private static void terminate(Stepper stepper, SteppedNode node, SteppedProcess process, boolean handsOver)
-            throws IOException {
+    private static void terminate(Stepper stepper, SteppedNode node, SteppedProcess process) throws IOException {
         SteppedCluster cluster = stepper.cluster;
-        // A parked goroutine would hold up the shutdown, or the successor.
-        for (SteppedNode involved : handsOver ? stepper.running() : List.of(node)) {
-            cluster.threads.release(involved);
-        }
         cluster.prompt(node, () -> {
             node.terminating = true;
             process.terminate();
         });
-        if (handsOver) {
-            requireSuccessor(stepper, node);
-        }
         for (int i = 0; i < MAX_TICKS && node.running() && !node.impaired; i++) {
             stepper.perform(ScheduleStep.of(stepper.time.longestTick(), node.name()));
         }
@@ -92,18 +75,6 @@ final class GracefulRestart {
             reportStall(cluster, node);
         } else {
             startAgain(cluster, node);
-        }
-    }
-
-    private static void requireSuccessor(Stepper stepper, SteppedNode leader) throws IOException {
-        stepper.drain();
-        if (!stepper.ended() && stepper.running().stream().noneMatch(peer -> peer.leads() && !peer.equals(leader))) {
-            stepper.cluster.failures.add(stepper.cluster.log.failure(
-                    SystemFailure.NO_PROGRESS,
-                    Incident.StallKind.REFUSED_TRANSFER.signature(),
-                    leader.name(),
-                    leader.name() + " did not transfer its leadership at the start of its shutdown",
-                    List.of()));
         }
     }
 

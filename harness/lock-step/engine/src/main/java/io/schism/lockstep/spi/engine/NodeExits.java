@@ -37,7 +37,7 @@ final class NodeExits {
         if (status == SteppedCluster.KILLED || EXHAUSTED.matcher(message).find()) {
             throw machineFailure(message);
         }
-        if (explainedByIoError(node, message) || (node.mustExit && status <= 1)) {
+        if (explainedByIoError(node, message)) {
             recordStop(log, node);
         } else if (node.terminating && (status == 0 || status == TERMINATED)) {
             node.stopped = true;
@@ -128,9 +128,9 @@ final class NodeExits {
         return new IOException(message + ", which the machine may have caused; check its memory and /dev/shm");
     }
 
-    /** Exiting is a correct reaction to an I/O error, and to a task of a runbook that requires it. */
+    /** Exiting is a correct reaction to an I/O error. */
     private static void recordStop(EpisodeLog log, SteppedNode node) {
         node.stopped = true;
-        log.milestone(node.name() + (node.impaired ? " exited after its I/O error" : " exited, as required"));
+        log.milestone(node.name() + " exited after its I/O error");
     }
 }

@@ -18,7 +18,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The steps that park and resume threads, and the detection of deadlocks in Java nodes. Not thread-safe. */
+/** Parks and resumes the threads of Java nodes, and detects their deadlocks. Not thread-safe. */
 final class NodeThreads {
     private final SteppedCluster cluster;
 
@@ -30,19 +30,16 @@ final class NodeThreads {
     @Nullable
     ParkTranslation translation;
 
-    /** The site that a runbook has armed. Its stop is not recorded, because it has no step to translate or vary. */
-    private Optional<String> siteOfRunbook = Optional.empty();
-
     NodeThreads(SteppedCluster cluster) {
         this.cluster = cluster;
     }
 
-    void beginStep(ScheduleStep step) throws IOException {
+    void beginStep(ScheduleStep step) {
         // A park step that preceded an unpark step could be undone by it.
         boolean chooses = step.kind() != StepKind.UNPARK;
         for (SteppedNode node : cluster.nodes()) {
-            if (node.process != null) {
-                node.process.preemption().beginStep(chooses && choosers != null ? choosers.apply(node) : null);
+            if (node.process instanceof VirtualProcess process) {
+                process.preemption().beginStep(chooses && choosers != null ? choosers.apply(node) : null);
             }
         }
     }
@@ -52,17 +49,8 @@ final class NodeThreads {
         if (step.kind() == StepKind.UNPARK) {
             return resume(node, step.subject());
         }
-        return node.process != null
-                && node.process.preemption().arm(step.subject(), trapFor(node, step.subject(), step.option("skip")));
-    }
-
-    /** Resumes all threads of a node, and then arms the site of a runbook's task, if it has one. */
-    void armForRunbook(SteppedNode node, Optional<String> site) throws IOException {
-        release(node);
-        siteOfRunbook = site;
-        if (site.isPresent() && node.process != null) {
-            var unused = node.process.preemption().arm(site.get(), new Preemption.Trap(site.get(), 0));
-        }
+        return node.process instanceof VirtualProcess process
+                && process.preemption().arm(step.subject(), trapFor(node, step.subject(), step.option("skip")));
     }
 
     private Preemption.Trap trapFor(SteppedNode node, String site, int skip) {
@@ -71,15 +59,16 @@ final class NodeThreads {
 
     /** Resumes all threads of a node, and parks none for the rest of the step. */
     void release(SteppedNode node) throws IOException {
-        if (node.process != null) {
-            node.process.preemption().beginStep(null);
+        if (node.process instanceof VirtualProcess process) {
+            process.preemption().beginStep(null);
             var unused = resume(node, "");
         }
     }
 
     private boolean resume(SteppedNode node, String site) throws IOException {
         int parked = node.parked().size();
-        boolean applied = node.process != null && node.process.preemption().resume(site);
+        boolean applied = node.process instanceof VirtualProcess process
+                && process.preemption().resume(site);
         if (node.parked().size() < parked) {
             cluster.log.milestone("a parked thread of " + node.name() + " continued");
             cluster.settle(node);
@@ -96,7 +85,9 @@ final class NodeThreads {
             if (process != null) {
                 states.add("Threads of " + node.name() + " (" + Formats.count(node.gate.blocked(), "held sync") + "):");
                 states.addAll(process.threadStates());
-                recordStops(node, process);
+            }
+            if (process instanceof VirtualProcess virtual) {
+                recordStops(node, virtual);
             }
         }
         cluster.log.stuck(
@@ -106,10 +97,8 @@ final class NodeThreads {
 
     /** Records where the threads of an idle node have parked or wait for a lock, and whether some are deadlocked. */
     void observe(SteppedNode node) {
-        if (node.process != null) {
-            recordStops(node, node.process);
-        }
         if (node.process instanceof VirtualProcess process) {
+            recordStops(node, process);
             for (String path : LockWaits.takeNewWaits(process)) {
                 cluster.log.observed(
                         NodeActivity.Aspect.SCHEDULING, node.name() + " waits for a lock in " + path, Map.of());
@@ -118,11 +107,8 @@ final class NodeThreads {
         }
     }
 
-    private void recordStops(SteppedNode node, ControlledProcess process) {
+    private void recordStops(SteppedNode node, VirtualProcess process) {
         for (Preemption.Stop stop : process.preemption().takeStops()) {
-            if (siteOfRunbook.equals(Optional.of(stop.name()))) {
-                continue;
-            }
             String source = " (" + stop.arrival().source() + ")";
             if (stop.chosen()) {
                 cluster.log.insert(ScheduleStep.of(StepKind.PARK, node.name())

@@ -53,7 +53,7 @@ public final class ParkTranslation implements Stepper.Script {
         if (source instanceof EmbeddedServers from && target instanceof EmbeddedServers to) {
             return Optional.of(new SiteAlignment(NodeLoaders.create(from), NodeLoaders.create(to)));
         }
-        return source.preemptedPackages().isEmpty() ? Optional.empty() : Optional.of(new GoSiteMapping());
+        return Optional.empty();
     }
 
     @Override

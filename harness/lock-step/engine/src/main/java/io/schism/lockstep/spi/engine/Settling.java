@@ -96,7 +96,7 @@ final class Settling {
      * voters}. If there are too few for the caller's check, it returns none and counts that check as waived.
      */
     List<SteppedNode> awaitHealthyVoters(int minimum) throws IOException {
-        if (!settle(/* checksReads= */ false)) {
+        if (!settleWithoutReads()) {
             return List.of();
         }
         Optional<SteppedNode> leader = leader();
@@ -108,14 +108,10 @@ final class Settling {
         return voters;
     }
 
-    /** Like {@link #run}, and returns whether the cluster has settled. */
-    boolean settle() throws IOException {
-        return settle(/* checksReads= */ true);
-    }
-
-    private boolean settle(boolean checksReads) throws IOException {
+    /** Returns whether the cluster has settled. */
+    private boolean settleWithoutReads() throws IOException {
         long unsettled = cluster.log.count(Tolerance.UNSETTLED);
-        run(checksReads);
+        run(/* checksReads= */ false);
         return !stepper.ended() && cluster.log.count(Tolerance.UNSETTLED) == unsettled;
     }
 
@@ -215,7 +211,7 @@ final class Settling {
     }
 
     /** The only node of a cluster sends no message that would show its role. */
-    Optional<SteppedNode> leader() throws IOException {
+    private Optional<SteppedNode> leader() throws IOException {
         Optional<SteppedNode> leader = stepper.running().stream()
                 .filter(node -> node.leads() || cluster.membership.isAlone(node))
                 .max(Comparator.comparingLong(node -> node.state().term()));

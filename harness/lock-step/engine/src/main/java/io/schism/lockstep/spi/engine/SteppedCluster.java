@@ -60,9 +60,6 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     final InternalErrors internalErrors = new InternalErrors(this);
     final List<Incident.Failed> failures = new ArrayList<>();
 
-    /** Unlike the {@link #failures}, these do not end the episode, so one that the reference shares hides nothing. */
-    final List<Incident.Failed> nonfatalFailures = new ArrayList<>();
-
     final List<Invocation> invocations = new ArrayList<>();
     final LineRecorder changedLines;
     final FileFaults fileFaults;
@@ -190,8 +187,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         if (!setup.replayable()) {
             process.keepRandomTimeouts();
         }
-        GoPreemption goroutines = new GoPreemption(process, file -> workspace.sitesOf(file, servers));
-        node.process = new ControlledProcess.Native(process, node.gate::blocked, goroutines);
+        node.process = new ControlledProcess.Native(process, node.gate::blocked);
         attachDisk(node);
     }
 

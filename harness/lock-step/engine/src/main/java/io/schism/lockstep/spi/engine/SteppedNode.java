@@ -1,17 +1,16 @@
 package io.schism.lockstep.spi.engine;
 
 import io.schism.checkers.raft.RaftMessage;
+import io.schism.explore.internal.process.VirtualProcess;
 import io.schism.lockstep.spi.process.ControlledProcess;
 import io.schism.nemesis.control.DiskControl.FileOperation;
 import io.schism.nemesis.control.Node;
 import io.schism.results.RoleChange.Role;
 import java.time.Instant;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -64,9 +63,6 @@ public final class SteppedNode {
     /** Whether it has been sent {@code SIGTERM} since its latest start. */
     boolean terminating;
 
-    /** Whether a runbook requires it to exit, during its current start or task. */
-    boolean mustExit;
-
     boolean holdsSyncs;
     boolean removalRequested;
     boolean followsLeader;
@@ -79,9 +75,6 @@ public final class SteppedNode {
 
     /** Whether a leadership transfer has reached it since its latest start. */
     boolean askedToCampaign;
-
-    /** The names of the invariants that have been reported for it. */
-    final Set<String> reportedInvariants = new HashSet<>();
 
     int campaigns;
     int preVotes;
@@ -180,7 +173,7 @@ public final class SteppedNode {
 
     /** Returns the sites at which its threads are parked, oldest first. */
     public List<String> parked() {
-        return process == null ? List.of() : process.preemption().parked();
+        return process instanceof VirtualProcess virtual ? virtual.preemption().parked() : List.of();
     }
 
     /** Returns whether a {@code hold-sync} step is in effect. */

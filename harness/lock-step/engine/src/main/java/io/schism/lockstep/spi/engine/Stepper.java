@@ -259,10 +259,8 @@ public final class Stepper {
         cluster.changedLines.afterStep(cluster.nodes(), length());
         cluster.log.beginStep();
         cluster.fileFaults.beginStep();
-        boolean applied = attempt(() -> {
-            cluster.threads.beginStep(step);
-            return perform(step);
-        });
+        cluster.threads.beginStep(step);
+        boolean applied = attempt(() -> perform(step));
         if (cluster.log.stuck.isPresent()) {
             cluster.log.lines.add(new Line(step, Optional.empty()));
         }
@@ -313,8 +311,7 @@ public final class Stepper {
             counts.merge(step.kind(), 1L, Long::sum);
             cluster.transitions.applied(step, request);
         }
-        // No other steps can express the tasks of a runbook.
-        if (applied && (!step.kind().adapts() || step.kind() == StepKind.RUNBOOK)) {
+        if (applied && !step.kind().adapts()) {
             unrolled.subList(before, unrolled.size()).clear();
             unrolled.add(step);
         }
@@ -393,12 +390,7 @@ public final class Stepper {
                 new Settling(this, cluster).run();
                 auditStore();
             }
-            case CHECK_INVARIANTS -> {
-                new InvariantCheck(this).run();
-                auditStore();
-            }
             case ADMINISTER -> new Settling(this, cluster).runFor(step);
-            case RUNBOOK -> new Runbook(this, step).run();
             case CHECK_FAILOVER -> new LeaderChecks(this).checkFailover();
             case CHECK_STABILITY -> new LeaderChecks(this).checkStability();
             case CHECK_ELECTION -> new ElectionCheck(this).run();
@@ -419,7 +411,7 @@ public final class Stepper {
         return switch (step.kind()) {
             case TICK, WAIT, TIMEOUT, PAUSE -> time.apply(node, step.kind());
             case SERVE -> Settling.serve(this, node, step);
-            case RESTART -> GracefulRestart.run(this, node, step.argument().equals("handover"));
+            case RESTART -> GracefulRestart.run(this, node);
             case PARK, UNPARK -> cluster.threads.apply(node, step);
             case HOLD_SYNC, SYNC -> shape.disks() && outages.holdSyncs(node, step);
             case REQUEST, RETRY, PROGRESS, CANCEL -> store().orElseThrow().apply(node, step);

@@ -29,7 +29,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Says what a system or a kind of episode cannot do in a workload. */
@@ -96,22 +95,8 @@ public final class StoreLimits {
                         || step.kind() == StepKind.WRITE_LARGE
                         || step.kind() == StepKind.CHECK_FAILOVER
                         || step.kind() == StepKind.CHECK_ELECTION
-                        || step.kind() == StepKind.CHECK_INVARIANTS
                         || step.kind() == StepKind.RESTORE)) {
             return Optional.of("Schism's own state machine; remove it");
-        } else if (step.kind() == StepKind.RUNBOOK) {
-            Set<String> names = new TreeSet<>(servers.runbooks().keySet());
-            return unless(names.contains(step.subject()), "a runbook of this system; use one of " + names)
-                    .or(() -> unless(
-                            step.argument().equals(step.subject())
-                                    || !Runbook.tasksOf(step, servers).isEmpty(),
-                            "an isolated operation of that runbook; remove the name to run all of it"))
-                    .or(() ->
-                            unless(!kind.store(), "the append workload; remove workload=store from the cluster line"));
-        } else if (step.kind() == StepKind.CHECK_INVARIANTS) {
-            return unless(
-                    servers.guarantees().contains(LockStep.Guarantee.KEEPS_INVARIANTS),
-                    "the guarantee KEEPS_INVARIANTS, which this system lacks; use settle");
         } else if (step.kind() == StepKind.CHECK_FAILOVER
                 || step.kind() == StepKind.CHECK_STABILITY
                 || step.kind() == StepKind.CHECK_ELECTION) {

@@ -18,14 +18,7 @@ public enum Tolerance {
     WAIVED(
             "waived",
             "check",
-            "%s of administration, failover or invariants, because the leader changed or the cluster was free to"
-                    + " refuse"),
-
-    /** No thread parked at a site of a runbook, so the tasks that depend on it were skipped. */
-    MISSED_SITE("missedSites", "site", "the runbook tasks at %s where no thread parked"),
-
-    /** A task of a runbook or a check of an invariant did not pass at its first attempt. */
-    REPEATED("repeated", "failed first attempt", "%s of runbook tasks or invariants"),
+            "%s of administration or failover, because the leader changed or the cluster was free to refuse"),
 
     /** A known bug kept a progress notification from being checked for a new watch. */
     WITHHELD("withheld", "progress notification", "%s for new watches, because of a known bug"),

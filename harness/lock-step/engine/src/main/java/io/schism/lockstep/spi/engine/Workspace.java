@@ -16,9 +16,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +28,6 @@ public final class Workspace implements AutoCloseable {
     final NodeLoaders loaders = new NodeLoaders();
     CodeChange change = CodeChange.NONE;
 
-    private final Map<Path, Optional<GoSites>> goSites = new HashMap<>();
     private final Path root;
     private final boolean embedded;
     private boolean ownsFiles = true;
@@ -123,14 +120,6 @@ public final class Workspace implements AutoCloseable {
                     "the schedule needs disks: " + disksUnsupportedReason().orElseThrow());
         }
         return disks;
-    }
-
-    /** Returns the sites of a native server, which are read once; empty if its goroutines cannot be parked. */
-    Optional<GoSites> sitesOf(Path program, LockStep.Servers servers) throws IOException {
-        if (!goSites.containsKey(program) && !servers.preemptedPackages().isEmpty()) {
-            goSites.put(program, GoSites.read(program, servers.preemptedPackages()));
-        }
-        return goSites.getOrDefault(program, Optional.empty());
     }
 
     /** Returns the working directory of the nodes. */

@@ -20,13 +20,12 @@ public final class GoExecutable {
     private static final int ELF_HEADER_BYTES = 64;
     private static final short ELF_64_LITTLE_ENDIAN = 0x0102;
     private static final short ELF_FIXED_ADDRESS = 2;
-    private static final short ELF_X86_64 = 62;
 
     private final ByteBuffer file;
     private final Map<String, Section> sections = new HashMap<>();
 
     /** The virtual address of a section, its position in the file, and its size in bytes. */
-    record Section(long address, int offset, int size) {
+    private record Section(long address, int offset, int size) {
         /** A section without an address, such as one with debug information, is not loaded. */
         boolean contains(long other) {
             return address != 0 && address <= other && other < address + size;
@@ -87,20 +86,12 @@ public final class GoExecutable {
         return Optional.empty();
     }
 
-    boolean isX86() {
-        return file.getShort(18) == ELF_X86_64;
-    }
-
-    Optional<Section> section(String name) {
-        return Optional.ofNullable(sections.get(name));
-    }
-
     /**
      * Returns the bytes from a virtual address to the end of its section.
      *
      * @throws IllegalArgumentException if no section has that address
      */
-    ByteBuffer bytesFrom(long address) {
+    private ByteBuffer bytesFrom(long address) {
         Section section = sections.values().stream()
                 .filter(candidate -> candidate.contains(address))
                 .findFirst()
@@ -122,7 +113,7 @@ public final class GoExecutable {
     }
 
     /** Reads a string that ends with a zero byte, with one character for each byte. */
-    static String stringAt(ByteBuffer bytes, int start) {
+    private static String stringAt(ByteBuffer bytes, int start) {
         StringBuilder text = new StringBuilder();
         for (int at = start; bytes.get(at) != 0; at++) {
             text.append((char) Byte.toUnsignedInt(bytes.get(at)));

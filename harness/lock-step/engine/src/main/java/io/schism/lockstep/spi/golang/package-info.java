@@ -1,4 +1,4 @@
-/** What the executable of a Go program shows without debug information, and the parking of its goroutines. */
+/** Reads the executable of a Go program, which need not have debug information. */
 @NullMarked
 package io.schism.lockstep.spi.golang;
 

@@ -20,9 +20,6 @@ public interface ControlledProcess {
     /** Describes what each thread is doing, line by line. */
     List<String> threadStates();
 
-    /** Returns the control of its threads. */
-    ThreadControl preemption();
-
     /** Stops the process at once. Idempotent. */
     void kill() throws IOException;
 
@@ -31,8 +28,7 @@ public interface ControlledProcess {
      *
      * @param heldSyncs returns how many of its syncs are being held
      */
-    record Native(SteppedProcess process, IntSupplier heldSyncs, ThreadControl preemption)
-            implements ControlledProcess {
+    record Native(SteppedProcess process, IntSupplier heldSyncs) implements ControlledProcess {
         @Override
         public void awaitIdle() throws IOException {
             process.awaitIdle(heldSyncs);

@@ -129,7 +129,7 @@ public final class FileCalls {
 
     /**
      * Holds a sync, unless its file is known to be outside the disk. The clock uses its slack while a sync is held, so
-     * a short sleep would outrun work that the schedule does not control, such as a runbook's standalone server.
+     * a short sleep would outrun a sync that the schedule does not control.
      */
     private static void awaitGate(Object handle) {
         VirtualProcess process = Strand.require().process;

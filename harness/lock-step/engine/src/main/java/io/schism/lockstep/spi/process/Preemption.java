@@ -8,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Parks the strands of one {@link VirtualProcess} at the sites that a {@link SiteMarker} has named, and keeps them
  * parked across steps. Needs no locks, because the engine and the strands of a process never run at the same time.
  */
-public final class Preemption implements ThreadControl {
+public final class Preemption {
     /** A race needs a write, and reads are far more frequent, so the sites next to a write weigh more. */
     static final double WRITE = 1;
 
@@ -59,43 +58,14 @@ public final class Preemption implements ThreadControl {
 
         /** Returns whether a thread parks. The weight, from 0 to 1, estimates how likely a race is at this arrival. */
         boolean parksAt(String site, double weight);
-
-        /**
-         * Returns the simple names of the functions in whose sites it is interested. It is asked about no other sites
-         * of a native server, but about all sites of a Java server.
-         */
-        default Set<String> scope() {
-            return Set.of();
-        }
-
-        /** Returns a chooser with a scope that accepts some sites, whatever their weight. */
-        static Chooser within(Set<String> scope, Predicate<String> sites) {
-            return new Chooser() {
-                @Override
-                public boolean parksAt(String site, double weight) {
-                    return sites.test(site);
-                }
-
-                @Override
-                public Set<String> scope() {
-                    return scope;
-                }
-            };
-        }
     }
 
     /**
-     * A strand or a goroutine at a site.
+     * A strand at a site.
      *
      * @param stack its frames, innermost first
-     * @param context what identifies a site of a Go program besides its name; empty for Java, whose bytecode does that
      */
-    public record Arrival(String site, List<StackTraceElement> stack, List<String> context) {
-
-        /** Creates the arrival of a strand. */
-        public Arrival(String site, List<StackTraceElement> stack) {
-            this(site, stack, List.of());
-        }
+    public record Arrival(String site, List<StackTraceElement> stack) {
 
         /** Returns the file and the line, such as {@code Server.java:12}. */
         public String source() {
@@ -133,25 +103,25 @@ public final class Preemption implements ThreadControl {
 
     Preemption() {}
 
-    @Override
+    /** Sets a trap under the name that the schedule gives its site. Returns false if that name is already armed. */
     public boolean arm(String name, Trap trap) {
         return armed.putIfAbsent(name, new Armed(name, trap, new ArrayList<>())) == null;
     }
 
-    @Override
+    /** Begins a step, in which a thread also parks at any site that the chooser accepts. */
     public void beginStep(@Nullable Chooser newChooser) {
         chooser = newChooser;
         arrivalsInStep.clear();
     }
 
-    @Override
+    /** Disarms a site and resumes its threads; an empty name selects all sites. Returns whether any matched. */
     public boolean resume(String site) {
         Predicate<String> named = other -> site.isEmpty() || site.equals(other);
         boolean disarmed = armed.keySet().removeIf(named);
         return parked.values().removeIf(named) || disarmed;
     }
 
-    @Override
+    /** Returns the sites of the parked threads, oldest first. */
     public List<String> parked() {
         return List.copyOf(parked.values());
     }
@@ -164,7 +134,7 @@ public final class Preemption implements ThreadControl {
         owners.clear();
     }
 
-    @Override
+    /** Returns the stops since the last call. */
     public List<Stop> takeStops() {
         List<Stop> taken = List.copyOf(stops);
         stops.clear();

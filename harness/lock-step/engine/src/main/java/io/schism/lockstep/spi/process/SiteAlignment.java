@@ -22,6 +22,8 @@ import java.util.stream.Stream;
  * unchanged classes. Arrivals within calls that only one build makes are therefore not counted.
  */
 public final class SiteAlignment implements SiteMapping {
+    /** How many of the innermost callers must match for two threads to count as parked at the same place. */
+    private static final int COMPARED_CALLERS = 3;
 
     private final BuildCode source;
     private final BuildCode target;

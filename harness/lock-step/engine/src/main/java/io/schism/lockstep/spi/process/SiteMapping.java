@@ -5,10 +5,7 @@ import io.schism.lockstep.spi.process.Preemption.Stop;
 import io.schism.lockstep.spi.process.Preemption.Trap;
 
 /** Maps the places at which the threads of a source have parked to a target that runs other code. Thread-safe. */
-public sealed interface SiteMapping permits SiteAlignment, CallbackMapping, GoSiteMapping {
-    /** How many of the innermost callers must match for two threads to count as parked at the same place. */
-    int COMPARED_CALLERS = 3;
-
+public sealed interface SiteMapping permits SiteAlignment, CallbackMapping {
     /** Translates a site at which no thread of the source is known to have parked. */
     Trap translate(String site, int skip);
 

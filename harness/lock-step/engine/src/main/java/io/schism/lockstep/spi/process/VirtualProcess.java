@@ -212,7 +212,7 @@ public final class VirtualProcess implements ControlledProcess {
                                 .anyMatch(frame -> frame.getClassName().startsWith("io.schism.")));
     }
 
-    @Override
+    /** Returns the control that parks and resumes its threads. */
     public Preemption preemption() {
         return preemption;
     }

@@ -82,11 +82,8 @@ public enum StepKind {
     STEP_DOWN(1),
     /** Sends A an administrative request that must change neither the data nor the members. */
     MAINTAIN(1, "[a-z]+(-[a-z]+)*", "defragment"),
-    /**
-     * Shuts A down gracefully, and starts it again. With {@code handover}, A must lead, and transfer its leadership
-     * first.
-     */
-    RESTART(1, "(handover)?", "handover"),
+    /** Shuts A down gracefully, and starts it again. */
+    RESTART(1),
     /** Starts A for the first time, once a member has applied its addition. */
     JOIN(1),
     /** Fails if a Java node has logged or responded with a failed assertion or a similar programming error. */
@@ -106,16 +103,12 @@ public enum StepKind {
      * remove it again.
      */
     ADMINISTER(0, "transfer|add-voter|add-learner|remove", "transfer"),
-    /** Like {@link #SETTLE}, after which the cluster must complete a runbook, or one isolated operation of it. */
-    RUNBOOK(0, "[a-z]+(-[a-z]+)*( [a-z]+(-[a-z]+)*)?", "alarms"),
     /** Like {@link #SETTLE}, after which the leader is isolated until the others have served a write. */
     CHECK_FAILOVER(0),
     /** Like {@link #SETTLE}, after which a leader must stay in office, even if one follower times out. */
     CHECK_STABILITY(0),
     /** Like {@link #SETTLE}, after which a follower must win an election in which only the leader rejects it. */
     CHECK_ELECTION(0),
-    /** Like {@link #SETTLE}, after which every member must satisfy the invariants of its system. */
-    CHECK_INVARIANTS(0),
     /**
      * Drops all waiting messages, then runs all nodes fairly until each has served a new write. With {@code campaign},
      * followers must then start an election. For an application, the argument is the command to write.
@@ -185,15 +178,7 @@ public enum StepKind {
     /** Returns whether a step of this kind ends all faults, and then takes other steps that adapt to the cluster. */
     public boolean adapts() {
         return switch (this) {
-            case SETTLE,
-                    SERVE,
-                    ADMINISTER,
-                    RUNBOOK,
-                    CHECK_FAILOVER,
-                    CHECK_STABILITY,
-                    CHECK_ELECTION,
-                    CHECK_INVARIANTS,
-                    HEAL -> true;
+            case SETTLE, SERVE, ADMINISTER, CHECK_FAILOVER, CHECK_STABILITY, CHECK_ELECTION, HEAL -> true;
             default -> false;
         };
     }

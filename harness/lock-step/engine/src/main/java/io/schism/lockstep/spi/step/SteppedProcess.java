@@ -9,7 +9,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -286,20 +285,6 @@ public final class SteppedProcess implements AutoCloseable {
         return tracer.readMemory(address, length);
     }
 
-    /** Returns the file of the program that it is running, which a wrapper script has started. */
-    public Path executable() throws IOException {
-        return Files.readSymbolicLink(Path.of("/proc", Integer.toString(tracer.pid()), "exe"));
-    }
-
-    /**
-     * Attaches a debugger to an idle process on x86-64. Call this at most once.
-     *
-     * @throws IOException if a thread cannot be traced
-     */
-    public Debugger debug(Debugger.Listener listener) throws IOException {
-        return tracer.debug(listener);
-    }
-
     /** Describes what each thread is doing, in one line each. */
     public List<String> threadStates() {
         return threads.describe();
@@ -401,7 +386,6 @@ public final class SteppedProcess implements AutoCloseable {
 
     private void closeFiles() throws IOException {
         threads.close();
-        tracer.closeDebugger();
         if (clock != null) {
             clock.close();
             clock = null;

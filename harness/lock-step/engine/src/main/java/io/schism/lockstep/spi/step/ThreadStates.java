@@ -277,10 +277,6 @@ final class ThreadStates implements AutoCloseable {
 
     /** The file starts with the number of the call, with -1 outside a call, or with "running". */
     private int currentCall(Task thread) {
-        if (tracer.holds(thread.id)) {
-            // A thread that stays at a breakpoint is as idle as one that waits for a lock.
-            return SystemCall.FUTEX.number();
-        }
         try {
             int length = readStart(thread.syscall);
             int number = 0;

@@ -8,42 +8,30 @@ import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import jnr.ffi.LibraryLoader;
 import jnr.ffi.Memory;
 import jnr.ffi.Pointer;
 import jnr.ffi.Runtime;
 import jnr.ffi.annotations.In;
 import jnr.ffi.annotations.Out;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Traces the main thread of one process with ptrace(2), and its other threads once it has a {@link Debugger}. The
- * kernel kills the process when the tracing thread ends, so it never outlives the harness. All calls must come from the
- * thread that created the instance.
+ * Traces the main thread of one process with ptrace(2). The kernel kills the process when the tracing thread ends, so
+ * it never outlives the harness. All calls must come from the thread that created the instance.
  */
 public final class Tracer {
-    static final int SIGTRAP = 5;
 
     private static final int SIGQUIT = 3;
     private static final int SIGKILL = 9;
     private static final int SIGTERM = 15;
     private static final int SIGURG = 23;
     private static final int PTRACE_CONT = 7;
-    private static final int PTRACE_SINGLESTEP = 9;
-    private static final int PTRACE_GETREGS = 12;
-    private static final int PTRACE_SETREGS = 13;
-    private static final int PTRACE_GETFPREGS = 14;
-    private static final int PTRACE_SETFPREGS = 15;
     private static final int PTRACE_SETOPTIONS = 0x4200;
     private static final int PTRACE_SEIZE = 0x4206;
-    private static final int PTRACE_INTERRUPT = 0x4207;
-    private static final int PTRACE_O_TRACECLONE = 0x8;
     private static final int PTRACE_O_TRACEEXEC = 0x10;
     private static final int PTRACE_O_TRACEEXIT = 0x40;
     private static final int PTRACE_O_EXITKILL = 0x100000;
     private static final int OPTIONS = PTRACE_O_TRACEEXEC | PTRACE_O_EXITKILL;
-    private static final int PTRACE_EVENT_CLONE = 3;
     private static final int PTRACE_EVENT_EXEC = 4;
     private static final int PTRACE_EVENT_EXIT = 6;
     private static final int WNOHANG = 1;
@@ -56,25 +44,15 @@ public final class Tracer {
     private static final int EINTR = 4;
     private static final int AFFINITY_BYTES = 128;
 
-    // The sizes of struct user_regs_struct and struct user_fpregs_struct on x86-64.
-    private static final int REGISTER_WORDS = 27;
-    private static final int VECTOR_WORDS = 64;
-
-    private static final long POLL_NANOS = 100_000;
-
     private static final Libc LIBC = LibraryLoader.create(Libc.class).load("c");
     private static final Runtime NATIVE = Runtime.getRuntime(LIBC);
 
     private final int pid;
-    private int options = OPTIONS;
-    private @Nullable Debugger debugger;
 
     /** The functions of the C library. Public only because jnr-ffi implements it. */
     @SuppressWarnings({"IdentifierName", "MemberName"})
     public interface Libc {
         long ptrace(long request, long pid, long address, long data);
-
-        long ptrace(long request, long pid, long address, long[] data);
 
         int prctl(int option, long second, long third, long fourth, long fifth);
 
@@ -107,39 +85,6 @@ public final class Tracer {
 
         /** It has ended. After a signal, the status is 128 plus the signal's number. */
         record Exit(int status) implements Event {}
-    }
-
-    /**
-     * The result of waitpid(2) for one thread.
-     *
-     * @param untraced whether the thread has already been reaped, or was never traced
-     * @param word the status, if it has changed
-     */
-    record Status(boolean changed, boolean untraced, int word) {
-        boolean stopped() {
-            return changed && (word & 0x7f) == 0x7f;
-        }
-
-        boolean ended() {
-            return changed && !stopped();
-        }
-
-        boolean cloned() {
-            return event() == PTRACE_EVENT_CLONE;
-        }
-
-        /** Returns the signal that a stopped thread is about to receive, or 0. */
-        int signal() {
-            return event() == 0 ? (word >> 8) & 0xff : 0;
-        }
-
-        private int event() {
-            return word >> 16;
-        }
-
-        private int exitStatus() {
-            return (word & 0x7f) == 0 ? (word >> 8) & 0xff : 128 + (word & 0x7f);
-        }
     }
 
     /**
@@ -203,122 +148,36 @@ public final class Tracer {
 
     /** Returns the next event, optionally waiting for one. Must not be called after an exit. */
     public Event poll(boolean wait) throws IOException {
-        boolean othersChanged = debugger != null && debugger.pollThreads();
-        // The end of the main thread is reported only after those of the other traced threads.
-        Status status = statusOf(pid, wait && debugger == null);
-        if (status.untraced()) {
+        int[] result = new int[1];
+        int changed = LIBC.waitpid(pid, result, wait ? WALL : WALL | WNOHANG);
+        if (changed < 0 && NATIVE.getLastError() != EINTR) {
             throw new IOException("cannot wait for process " + pid + " (errno " + NATIVE.getLastError() + ")");
-        } else if (status.ended()) {
-            return new Event.Exit(status.exitStatus());
-        } else if (!status.changed()) {
-            if (wait && !othersChanged) {
-                LockSupport.parkNanos(POLL_NANOS);
-            }
-            return othersChanged ? new Event.Signaled() : new Event.None();
-        } else if (status.event() == PTRACE_EVENT_EXEC) {
-            return new Event.Exec();
-        } else if (status.event() == PTRACE_EVENT_EXIT) {
-            return new Event.Exiting();
-        } else if (debugger != null) {
-            debugger.handleStop(pid, status);
-        } else {
-            resume(pid, status.signal());
         }
+        int status = result[0];
+        int fatalSignal = status & 0x7f;
+        int codeOrSignal = (status >> 8) & 0xff;
+        int ptraceEvent = status >> 16;
+        if (changed <= 0) {
+            return new Event.None();
+        } else if (fatalSignal != 0x7f) {
+            return new Event.Exit(fatalSignal == 0 ? codeOrSignal : 128 + fatalSignal);
+        } else if (ptraceEvent == PTRACE_EVENT_EXEC) {
+            return new Event.Exec();
+        } else if (ptraceEvent == PTRACE_EVENT_EXIT) {
+            return new Event.Exiting();
+        }
+        var unused = LIBC.ptrace(PTRACE_CONT, pid, 0, ptraceEvent == 0 ? codeOrSignal : 0);
         return new Event.Signaled();
     }
 
     /** Continues after {@link Event.Exec} or {@link Event.Exiting}. */
     public void resume() {
-        resume(pid, 0);
+        var unused = LIBC.ptrace(PTRACE_CONT, pid, 0, 0);
     }
 
     /** Requests {@link Event.Exiting}, which the kernel may omit after a kill. The main thread must be stopped. */
     void stopAtExit() {
-        enable(PTRACE_O_TRACEEXIT);
-    }
-
-    /** Also traces the threads that the main thread starts. It must be stopped. */
-    void followClones() {
-        enable(PTRACE_O_TRACECLONE);
-    }
-
-    private void enable(int option) {
-        options |= option;
-        var unused = LIBC.ptrace(PTRACE_SETOPTIONS, pid, 0, options);
-    }
-
-    /** Starts to trace all threads of an idle process. */
-    Debugger debug(Debugger.Listener listener) throws IOException {
-        Debugger created = new Debugger(this, listener);
-        debugger = created;
-        created.attach();
-        return created;
-    }
-
-    /** Returns whether its debugger holds a thread at a breakpoint. */
-    boolean holds(int thread) {
-        return debugger != null && debugger.holds(thread);
-    }
-
-    /** Frees its debugger, once the process has ended or loaded another program. */
-    void closeDebugger() throws IOException {
-        if (debugger != null) {
-            debugger.close();
-            debugger = null;
-        }
-    }
-
-    static Status statusOf(int thread, boolean wait) {
-        int[] word = new int[1];
-        int result = LIBC.waitpid(thread, word, wait ? WALL : WALL | WNOHANG);
-        return new Status(result > 0, result < 0 && NATIVE.getLastError() != EINTR, word[0]);
-    }
-
-    /** Traces a further thread, and all that it starts. */
-    static void seizeWithClones(int thread) throws IOException {
-        check(LIBC.ptrace(PTRACE_SEIZE, thread, 0, OPTIONS | PTRACE_O_TRACECLONE), thread);
-    }
-
-    /** Makes a thread stop before its next instruction, without waiting for that. */
-    static void stop(int thread) {
-        var unused = LIBC.ptrace(PTRACE_INTERRUPT, thread, 0, 0);
-    }
-
-    /** Lets a stopped thread continue with a signal, or with none if that is 0. */
-    static void resume(int thread, int signal) {
-        var unused = LIBC.ptrace(PTRACE_CONT, thread, 0, signal);
-    }
-
-    /** Lets a stopped thread execute one instruction. */
-    static void step(int thread) {
-        var unused = LIBC.ptrace(PTRACE_SINGLESTEP, thread, 0, 0);
-    }
-
-    static long[] registers(int thread) throws IOException {
-        return transfer(PTRACE_GETREGS, thread, new long[REGISTER_WORDS]);
-    }
-
-    static void setRegisters(int thread, long[] registers) throws IOException {
-        var unused = transfer(PTRACE_SETREGS, thread, registers);
-    }
-
-    static long[] vectorRegisters(int thread) throws IOException {
-        return transfer(PTRACE_GETFPREGS, thread, new long[VECTOR_WORDS]);
-    }
-
-    static void setVectorRegisters(int thread, long[] registers) throws IOException {
-        var unused = transfer(PTRACE_SETFPREGS, thread, registers);
-    }
-
-    private static long[] transfer(int request, int thread, long[] words) throws IOException {
-        check(LIBC.ptrace(request, thread, 0, words), thread);
-        return words;
-    }
-
-    private static void check(long result, int thread) throws IOException {
-        if (result != 0) {
-            throw new IOException("cannot trace thread " + thread + " (errno " + NATIVE.getLastError() + ")");
-        }
+        var unused = LIBC.ptrace(PTRACE_SETOPTIONS, pid, 0, OPTIONS | PTRACE_O_TRACEEXIT);
     }
 
     /** Sends {@code SIGKILL}. */

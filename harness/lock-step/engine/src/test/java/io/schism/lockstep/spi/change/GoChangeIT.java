@@ -83,7 +83,6 @@ class GoChangeIT {
 
         ChangeCoverage coverage = change.coverage(run.get().stream().boxed().collect(Collectors.toSet()));
 
-        assertThat(change.functions()).containsOnly(new SourceFunction("v3/main", "main"));
         assertThat(coverage.lines()).isEqualTo(4);
         assertThat(coverage.missed())
                 .containsExactly(new ChangeCoverage.SourceLines("example.org/store/server/v3/main.go", List.of(7, 9)));

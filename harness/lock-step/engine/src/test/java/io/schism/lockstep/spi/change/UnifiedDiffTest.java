@@ -11,8 +11,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class UnifiedDiffTest {
     @TempDir
@@ -41,44 +39,6 @@ class UnifiedDiffTest {
 
         assertThat(diff.files())
                 .isEqualTo(Map.of("log.go", List.of(new UnifiedDiff.Place(8, 5), new UnifiedDiff.Place(23, 1))));
-    }
-
-    @Test
-    void namesTheFunctionsAroundItsEdits() throws IOException {
-        UnifiedDiff diff = read("""
-                +++ b/server/storage/wal/wal.go
-                @@ -7,4 +7,4 @@ func (w *WAL) cut() error {
-                -  old()
-                 }
-                 func untouched() {}
-                 func sync[T any]() {
-                +  added()
-                """);
-
-        assertThat(diff.functions())
-                .containsExactly(new SourceFunction("wal/wal", "cut"), new SourceFunction("wal/wal", "sync"));
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "'-  s.mu.RUnlock()', true",
-        "'+  s.done <- err', true",
-        "'+  go s.sync()', true",
-        "'+  atomic.AddInt64(&s.count, 1)', true",
-        "'+  // s.mu.Lock() is held', false",
-        "'+  lg.Info(\"ready to go \")', false"
-    })
-    void recognizesAChangeOfSynchronization(String edit, boolean expected) throws IOException {
-        UnifiedDiff diff = read("+++ b/log.go\n@@ -1,3 +1,3 @@\n   s.mu.Lock()\n+  run()\n" + edit + "\n");
-
-        assertThat(diff.altersSynchronization()).isEqualTo(expected);
-    }
-
-    @Test
-    void aStatementThatLeavesACriticalSectionAltersSynchronization() throws IOException {
-        UnifiedDiff diff = read("+++ b/log.go\n@@ -1,2 +1,2 @@\n-  run()\n   s.mu.Unlock()\n+  run()\n");
-
-        assertThat(diff.altersSynchronization()).isTrue();
     }
 
     @Test

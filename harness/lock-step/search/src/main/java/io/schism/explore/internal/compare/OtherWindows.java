@@ -10,7 +10,6 @@ import io.schism.lockstep.spi.schedule.StepKind;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -80,17 +79,15 @@ final class OtherWindows {
         };
         var unused = reference.run(original, script(recorder, List.of()), () -> true);
         return passed.stream()
-                .sorted(Comparator.comparing((String site) -> !isAtChange(site)).thenComparingInt(this::depthOf))
+                .sorted(Comparator.comparing((String site) -> !isInSameFunction(site))
+                        .thenComparingInt(this::depthOf))
                 .limit(MAX_SITES)
                 .map(this::parkingAt)
                 .toList();
     }
 
-    /** Returns whether a site is in the function of the parked thread, or in one that its code may have come from. */
-    private boolean isAtChange(String site) {
-        String function = functionOf(site);
-        return function.equals(functionOf(park.stop().name()))
-                || reference.editedFunctions().contains(function.substring(function.lastIndexOf('.') + 1));
+    private boolean isInSameFunction(String site) {
+        return functionOf(site).equals(functionOf(park.stop().name()));
     }
 
     private static String functionOf(String site) {
@@ -119,12 +116,10 @@ final class OtherWindows {
     private Stepper.Script script(Predicate<String> parksAt, List<ScheduleStep> rest) {
         List<ScheduleStep> before = new ArrayList<>(steps.subList(0, parking));
         before.remove(trap);
-        Set<String> scope = new HashSet<>(reference.editedFunctions());
-        park.stop().arrival().stack().forEach(frame -> scope.add(frame.getMethodName()));
         return Stepper.Script.withSetup(SetupOptions.of(steps), cluster -> {
             Stepper.Script.of(before).play(cluster);
             cluster.parkWhere(
-                    node -> node.name().equals(park.node()) ? Chooser.within(scope, parksAt) : Chooser.NOWHERE);
+                    node -> node.name().equals(park.node()) ? (site, weight) -> parksAt.test(site) : Chooser.NOWHERE);
             cluster.apply(steps.get(parking));
             cluster.parkWhere(node -> Chooser.NOWHERE);
             ReplayScript.lenient(rest, 0).play(cluster);

@@ -51,7 +51,6 @@ public final class Reference implements AutoCloseable {
     private Optional<EpisodePool> tested = Optional.empty();
     private Optional<SiteMapping> alignment = Optional.empty();
     private boolean synchronizesDifferently;
-    private Set<String> editedFunctions = Set.of();
     private final NavigableMap<Long, Future<Optional<Episode>>> playedAhead = new TreeMap<>();
     private final Map<Episode, Future<Optional<Replay>>> prefetched =
             Collections.synchronizedMap(new IdentityHashMap<>());
@@ -112,8 +111,7 @@ public final class Reference implements AutoCloseable {
         }
 
         static boolean halts(Anomaly anomaly) {
-            return anomaly.systemFailure().filter(HALTS::contains).isPresent()
-                    || anomaly.equals(Runbook.WRONG_RESPONSE);
+            return anomaly.systemFailure().filter(HALTS::contains).isPresent();
         }
     }
 
@@ -231,16 +229,9 @@ public final class Reference implements AutoCloseable {
     /**
      * Declares that the builds differ in their use of locks or shared variables. A place at which a thread of the
      * tested build is parked may then have no equivalent here.
-     *
-     * @param editedFunctions the simple names of the functions that a diff edits, including renamed and deleted ones
      */
-    public void expectOtherSynchronization(Set<String> editedFunctions) {
+    public void expectOtherSynchronization() {
         synchronizesDifferently = true;
-        this.editedFunctions = Set.copyOf(editedFunctions);
-    }
-
-    Set<String> editedFunctions() {
-        return editedFunctions;
     }
 
     boolean synchronizesDifferently() {

@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
@@ -42,9 +41,6 @@ final class ScheduleTrials {
 
     /** Each trial of a longer schedule is so expensive that removing its steps one by one is hopeless. */
     private static final int LONG_SCHEDULE = 500;
-
-    private static final Set<SystemFailure> TIMED_OUT =
-            Set.of(SystemFailure.NO_PROGRESS, SystemFailure.BROKEN_INVARIANT);
 
     private final EpisodePool tested;
     private final Reference reference;
@@ -132,8 +128,10 @@ final class ScheduleTrials {
             }
             return same;
         };
-        boolean waits =
-                hit.failure().systemFailure().filter(TIMED_OUT::contains).isPresent();
+        boolean waits = hit.failure()
+                .systemFailure()
+                .filter(SystemFailure.NO_PROGRESS::equals)
+                .isPresent();
         // A long schedule gets few variants, so it must go on shrinking if messages or threads could be reordered.
         boolean sequential = hit.episode().shape().size() == 1
                 && hit.steps().stream()

@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Gathers the {@link ChangeReport} of a search whose builds differ. Not thread-safe. */
 final class ChangeAnalysis {
@@ -52,7 +51,6 @@ final class ChangeAnalysis {
     private final Differences differences;
     private final Fixes fixes;
     private final CodeChange code;
-    private final Set<String> editedFunctions;
     private final ChangeGuide guide;
     private volatile int minEpisodes = MIN_EPISODES;
     private Optional<SideBySide> failure = Optional.empty();
@@ -75,10 +73,6 @@ final class ChangeAnalysis {
         expectsSame = options.expectsSame();
         Map<String, String> usual = pool.settingSpace().usual();
         code = CodeChange.between(reference.pool().servers(usual), pool.servers(usual), options.diff());
-        editedFunctions = options.diff().stream()
-                .flatMap(diff -> diff.functions().stream())
-                .map(SourceFunction::name)
-                .collect(Collectors.toSet());
         guide = new ChangeGuide(code.size());
         running = new Deadline(() -> !progress.stopped());
         differences = new Differences(pool, reference);
@@ -91,12 +85,8 @@ final class ChangeAnalysis {
     void attachTo(RandomSearch search) {
         boolean altersSynchronization = code.altersSynchronization();
         search.aimAt(Set.copyOf(code.functions()), altersSynchronization);
-        // The lines of a diff do not show whether a statement has left a critical section.
-        if (altersSynchronization
-                || !pool.servers(pool.settingSpace().usual())
-                        .preemptedPackages()
-                        .isEmpty()) {
-            reference.expectOtherSynchronization(editedFunctions);
+        if (altersSynchronization) {
+            reference.expectOtherSynchronization();
         }
         minEpisodes = Math.max(MIN_EPISODES, search.openingLength() + MIN_AFTER_OPENING);
         pool.measure(code);

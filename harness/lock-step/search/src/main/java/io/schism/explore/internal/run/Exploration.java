@@ -16,7 +16,6 @@ import io.schism.explore.internal.search.RandomSearch;
 import io.schism.explore.internal.search.SearchFocus;
 import io.schism.explore.internal.search.SearchTotals;
 import io.schism.explore.internal.search.TourGuide;
-import io.schism.explore.internal.search.TourIndex;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.StoreLimits;
 import io.schism.lockstep.spi.engine.Tolerance;
@@ -169,9 +168,7 @@ public final class Exploration {
             pool.open(Optional.of(pool.servers(variants.usual())));
             RandomSearch search = new RandomSearch(pool, options.seed(), selectExtraSteps(pool, variants.usual()));
             search.focusOn(options.focus());
-            if (options.extraSteps().isEmpty() && options.focus().equals(SearchFocus.NONE)) {
-                search.guideBy(new TourGuide(pool, options.voters(), TourIndex.of(target.system())));
-            }
+            addScenarios(search, pool);
             if (compared.isEmpty()) {
                 failures.searchAlone(search, variants);
             } else {
@@ -210,6 +207,19 @@ public final class Exploration {
                 StoreLimits.missing(pool.servers(variants.usual())),
                 pool.disksUnsupportedReason(),
                 skipped);
+    }
+
+    /** Scenarios have a fixed workload and fixed steps, so a search that restricts either plays none. */
+    private void addScenarios(RandomSearch search, EpisodePool pool) {
+        if (options.extraSteps().isPresent()) {
+            skipped.add("scenarios: not played with --extra-steps");
+        } else if (!options.focus().equals(SearchFocus.NONE)) {
+            skipped.add("scenarios: not played with --workload");
+        } else {
+            TourGuide guide = new TourGuide(pool, options.voters());
+            guide.unsupportedReason().ifPresent(reason -> skipped.add("scenarios: " + reason));
+            search.guideBy(guide);
+        }
     }
 
     /** Rejects steps that were asked for but are unsupported, which shows only once the disks exist. */

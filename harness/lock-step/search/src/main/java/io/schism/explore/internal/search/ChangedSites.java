@@ -1,21 +1,18 @@
 package io.schism.explore.internal.search;
 
 import io.schism.lockstep.spi.change.SourceFunction;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** Relates the sites at which threads can be parked to the methods of a change, by their names. Thread-safe. */
 final class ChangedSites {
-    /** Captures the top-level class or the Go package, the method around any lambda, and the operation. */
+    /** Captures the top-level class, the method around any lambda, and the operation. */
     private static final Pattern SITE = Pattern.compile("([^$.]+)[^:]*\\.(?:lambda\\$)?([^.:]+):([^#]+).*");
 
     private final Set<SourceFunction> changed;
-    private final Set<String> scope;
     private final Map<String, Relation> relations = new ConcurrentHashMap<>();
 
     enum Relation {
@@ -28,12 +25,6 @@ final class ChangedSites {
 
     ChangedSites(Set<SourceFunction> changed) {
         this.changed = Set.copyOf(changed);
-        scope = changed.stream().map(SourceFunction::name).collect(Collectors.toUnmodifiableSet());
-    }
-
-    /** Returns the simple names of the changed functions. */
-    Set<String> scope() {
-        return scope;
     }
 
     Relation relationOf(String site) {
@@ -53,8 +44,8 @@ final class ChangedSites {
                 : Relation.NONE;
     }
 
-    /** A Java class is named like its file, and a Go package like its directory. */
-    private static boolean isIn(String owner, SourceFunction function) {
-        return List.of(function.file().split("/")).contains(owner);
+    /** A top-level class is named like its file. */
+    private static boolean isIn(String owner, SourceFunction method) {
+        return ("/" + method.file()).endsWith("/" + owner);
     }
 }

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** The tours of membership changes. Single-use. */
+/** The scenarios that test membership changes. Single-use. */
 final class MembershipTours extends TourPolicy {
     MembershipTours(Stepper cluster, RandomGenerator random) {
         super(cluster, random);

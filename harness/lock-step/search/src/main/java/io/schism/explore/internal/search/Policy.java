@@ -155,11 +155,8 @@ abstract sealed class Policy permits SingleSteps, Rounds, TourPolicy, WholeOpera
         settle();
     }
 
-    /** Settles, and also checks the invariants of a system that has any. */
     final void settle() throws IOException {
-        if (cluster.apply(ScheduleStep.of(StepKind.CHECK_INVARIANTS)).isEmpty()) {
-            cluster.apply(ScheduleStep.of(StepKind.SETTLE));
-        }
+        cluster.apply(ScheduleStep.of(StepKind.SETTLE));
     }
 
     /** Applies the next step, or the next few. */

@@ -25,12 +25,12 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * The tour of races in the changed functions of a server. It first learns which operations pass which of their
- * sites. It then parks one thread at a time, runs other operations beside it, and resumes the thread. Most races need
- * no more than that (Lu et al., "Learning from Mistakes", ASPLOS 2008), but random episodes spread their preemptions
- * over thousands of sites. Single-use.
+ * The scenario that looks for races in the changed methods of a Java library. It first records which operations pass
+ * which sites of those methods. It then parks one thread at a time, runs other operations, and resumes the thread. That
+ * exposes most races (Lu et al., "Learning from Mistakes", ASPLOS 2008), whereas random episodes spread their
+ * preemptions over thousands of sites. Single-use.
  */
-sealed class RaceTours extends TourPolicy permits StoreRaceTours {
+final class RaceTours extends TourPolicy {
     private static final int RACES = 16;
     private static final double INSIDE_SHARE = 0.75;
 
@@ -49,7 +49,7 @@ sealed class RaceTours extends TourPolicy permits StoreRaceTours {
     private static final int TICKS_TO_CATCH_UP = 3;
 
     /** False for a single voter, whose role never changes. */
-    final boolean replicated;
+    private final boolean replicated;
 
     private final ChangedSites sites;
 
@@ -67,7 +67,7 @@ sealed class RaceTours extends TourPolicy permits StoreRaceTours {
         replicated = cluster.shape().voters() > 1;
     }
 
-    final void race() throws IOException {
+    void race() throws IOException {
         inOrder(() -> {
             for (Stage operation : shortOperations()) {
                 survey(operation);
@@ -91,7 +91,7 @@ sealed class RaceTours extends TourPolicy permits StoreRaceTours {
     }
 
     /** Returns the operations after which the cluster need not settle. */
-    List<Stage> shortOperations() {
+    private List<Stage> shortOperations() {
         return List.of(
                 this::write,
                 () -> apply(StepKind.TICK, leader()),
@@ -103,14 +103,14 @@ sealed class RaceTours extends TourPolicy permits StoreRaceTours {
     }
 
     /** Sets up the state in which a thread is then parked. */
-    void prepareRace() throws IOException {
+    private void prepareRace() throws IOException {
         if (replicated && chance(BACKLOG_RATE)) {
             leaveBehind(follower(), this::burst);
         }
     }
 
     /** Draws the requests that run while a thread of a node is parked. */
-    List<Stage> drawRequests(Node node) {
+    private List<Stage> drawRequests(Node node) {
         return Stream.<Stage>of(
                         this::write,
                         this::readEverywhere,
@@ -121,7 +121,7 @@ sealed class RaceTours extends TourPolicy permits StoreRaceTours {
     }
 
     /** Ends a race. No write follows until the cluster has settled, because it would make up for a lost wake-up. */
-    void resume(Node node) throws IOException {
+    private void resume(Node node) throws IOException {
         apply(StepKind.UNPARK, node);
         flow();
     }
@@ -129,10 +129,10 @@ sealed class RaceTours extends TourPolicy permits StoreRaceTours {
     private void survey(Stage operation) throws IOException {
         runWith(operation, node -> {
             Passage passage = new Passage(operation, node.leads());
-            return Preemption.Chooser.within(sites.scope(), site -> {
+            return (site, weight) -> {
                 addPassage(site, passage);
                 return false;
-            });
+            };
         });
     }
 
@@ -171,7 +171,7 @@ sealed class RaceTours extends TourPolicy permits StoreRaceTours {
         runWith(
                 passage.operation(),
                 node -> parkedNode().isEmpty() && (passage.atLeader() || !node.leads())
-                        ? Preemption.Chooser.within(sites.scope(), target::equals)
+                        ? (site, weight) -> site.equals(target)
                         : Preemption.Chooser.NOWHERE);
         Optional<Node> parked = parkedNode();
         if (parked.isPresent()) {
@@ -197,7 +197,7 @@ sealed class RaceTours extends TourPolicy permits StoreRaceTours {
         return copy;
     }
 
-    final Optional<Node> parkedNode() {
+    private Optional<Node> parkedNode() {
         return cluster.running().stream()
                 .filter(node -> !node.parked().isEmpty())
                 .map(SteppedNode::name)
@@ -229,7 +229,7 @@ sealed class RaceTours extends TourPolicy permits StoreRaceTours {
         tickLeader();
     }
 
-    void installSnapshot(Node follower) throws IOException {
+    private void installSnapshot(Node follower) throws IOException {
         leaveBehind(follower, this::burst);
         cluster.apply(ScheduleStep.of(StepKind.HEAL_LINK, leader(), follower));
         tickLeader();

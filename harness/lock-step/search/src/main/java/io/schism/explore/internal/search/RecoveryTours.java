@@ -24,7 +24,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The tours of recovery from disks. Single-use. */
+/** The scenarios that test slow disks, disk faults and recovery. Single-use. */
 sealed class RecoveryTours extends TourPolicy permits StoreRecoveryTours {
     private static final int MAX_ROUNDS = 24;
     private static final int MAX_IDLE_ROUNDS = 8;

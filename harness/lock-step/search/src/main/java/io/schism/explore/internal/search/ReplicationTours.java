@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
-/** The tours of replication and leadership, and those of the runbooks. Single-use. */
+/** The scenarios that test replication and leadership. Single-use. */
 final class ReplicationTours extends TourPolicy {
     private static final int LONG_LOG = 240;
     private static final int LAGGING_ROUNDS = 3;
@@ -131,13 +131,8 @@ final class ReplicationTours extends TourPolicy {
         }
         network.isolate(Set.of());
         step(StepKind.SETTLE, "");
-        // The invariants come after a write, because only a conflicting entry is sure to remove what follows a
-        // snapshot.
+        // Only a conflicting entry is sure to remove the entries that follow a snapshot.
         write();
-    }
-
-    void complete(String runbook) throws IOException {
-        inOrder(() -> step(StepKind.RUNBOOK, runbook));
     }
 
     /** Loses the responses to several appends, which the leader then sends again in other batches. */

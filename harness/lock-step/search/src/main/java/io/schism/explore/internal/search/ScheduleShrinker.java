@@ -1,7 +1,6 @@
 package io.schism.explore.internal.search;
 
 import io.schism.api.spi.shrink.DeltaDebugging;
-import io.schism.api.system.LockStep;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.ShrinkTrial.Item;
 import io.schism.lockstep.spi.engine.ApplicationClients;
@@ -20,7 +19,6 @@ import io.schism.results.RoleChange;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -76,7 +74,6 @@ public final class ScheduleShrinker {
         if (current.shape().kind().application()) {
             shrinkOutline();
         }
-        simplify(this::singleOperations);
         var unusedSuffix = indexOfFailing(suffixes());
         var unusedRaces = indexOfFailing(withLastRace());
         var unusedMessages = indexOfFailing(withoutMessages());
@@ -121,19 +118,6 @@ public final class ScheduleShrinker {
         return ShrinkTrial.of(hit.episode(), hit.step());
     }
 
-    /** Together, these trials take about as long as their runbook. The operation that a failure names comes first. */
-    private List<ShrinkTrial> singleOperations() {
-        LockStep.Servers servers = pool.servers(current.shape().settings());
-        String message = best.failure().message();
-        return current.steps().stream()
-                .filter(step -> step.kind() == StepKind.RUNBOOK)
-                .flatMap(whole -> Runbook.isolatedSteps(whole, servers).stream()
-                        .sorted(Comparator.comparing(part -> !message.contains(
-                                part.argument().substring(part.subject().length()))))
-                        .map(part -> current.replacing(whole.argument(), part.argument())))
-                .toList();
-    }
-
     /** Many failures need only their last steps. Together, these trials have fewer steps than the schedule. */
     private List<ShrinkTrial> suffixes() {
         List<ShrinkTrial> trials = new ArrayList<>();
@@ -144,7 +128,7 @@ public final class ScheduleShrinker {
     }
 
     /**
-     * A tour has many races, of which mostly the last one matters. It may need the data of all earlier steps, which a
+     * Of the races in a scenario, usually only the last matters. It may need the data of all earlier steps, which a
      * single node replays far more quickly.
      */
     private List<ShrinkTrial> withLastRace() {
@@ -245,7 +229,6 @@ public final class ScheduleShrinker {
         }
         trials.add(current.replacing(StepKind.WRITE_LARGE, StepKind.WRITE));
         trials.add(current.replacing(StepKind.POWER, StepKind.POWER)); // without its options
-        trials.add(current.replacing(StepKind.CHECK_INVARIANTS, StepKind.SETTLE));
         trials.add(current.replacing(StepKind.ADMINISTER, StepKind.SETTLE));
         trials.add(current.replacing(StepKind.HEAL, StepKind.HEAL));
         return trials;

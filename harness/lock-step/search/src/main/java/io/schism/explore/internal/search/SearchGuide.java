@@ -19,8 +19,8 @@ public interface SearchGuide {
      * The start of an episode, which continues at random. Immutable.
      *
      * @param prefix its first steps; if there are none, the episode has the usual length
-     * @param tour what it continues with instead, if anything
-     * @param detours whether random disruptions come between the stages of that tour
+     * @param tour the scenario to play instead of random steps, if any
+     * @param detours whether to add random faults between the stages of that scenario
      */
     record Proposal(ClusterShape shape, List<ScheduleStep> prefix, Optional<Tour> tour, boolean detours) {
         /** Creates a proposal that continues with random steps. */

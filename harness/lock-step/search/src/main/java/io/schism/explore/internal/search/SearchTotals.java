@@ -144,7 +144,7 @@ public final class SearchTotals {
         return new TreeMap<>(firstRequests);
     }
 
-    /** Returns how often a thread or a goroutine was parked. */
+    /** Returns how often a thread was parked. */
     public synchronized long parked() {
         return parked;
     }

@@ -8,7 +8,6 @@ import io.schism.checkers.store.StoreRequest.Delete;
 import io.schism.checkers.store.StoreRequest.Get;
 import io.schism.checkers.store.StoreRequest.Grant;
 import io.schism.checkers.store.StoreRequest.KeepAlive;
-import io.schism.checkers.store.StoreRequest.ListLeases;
 import io.schism.checkers.store.StoreRequest.Part;
 import io.schism.checkers.store.StoreRequest.Put;
 import io.schism.checkers.store.StoreRequest.Revoke;
@@ -38,7 +37,6 @@ final class StandingClients {
     private static final int KEYS_PER_LEASE = 6;
 
     private static final int LIVE_LEASES = 2;
-    private static final long SHORT_TTL_SECONDS = 2;
 
     /** Above the IDs of drawn grants, and those of a {@link LeaseHolder}. */
     private static final long FIRST_LEASE = 200_000;
@@ -98,24 +96,6 @@ final class StandingClients {
             for (long lease : leases) {
                 send(node.name(), new KeepAlive(lease));
             }
-        }
-    }
-
-    /** Lists the leases of each node. */
-    void listLeases() throws IOException {
-        for (SteppedNode node : cluster.running()) {
-            if (!leases.isEmpty()) {
-                send(node.name(), new ListLeases(leases.element()));
-            }
-        }
-    }
-
-    /** Takes a lease with one key, and leaves it to expire. */
-    void grantShortLease(Node node) throws IOException {
-        if (store.support().has(LeaseStore.class)) {
-            long lease = FIRST_LEASE + cluster.length();
-            send(node, new Grant(SHORT_TTL_SECONDS, lease));
-            send(node, new Put(KEYS.first() + "short", "s" + lease, lease, false));
         }
     }
 

@@ -9,9 +9,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/**
- * The tours that take {@link StandingClients} through each way in which a node loses or replaces its state. Single-use.
- */
+/** The scenarios in which a node loses or replaces its state while {@link StandingClients} use it. Single-use. */
 final class StoreRecoveryTours extends RecoveryTours {
     /** The third rotation of the leases is the first that revokes one. */
     private static final int ROTATIONS = 3;

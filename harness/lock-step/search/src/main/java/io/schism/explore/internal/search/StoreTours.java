@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** The tours of a key-value store. Single-use. */
+/** The scenarios that test the requests and watches of a key-value store. Single-use. */
 final class StoreTours extends TourPolicy {
     /** A single voter needs no messages, so it serves about ten times as many requests in the same time. */
     private static final int BURST_ALONE = 80;

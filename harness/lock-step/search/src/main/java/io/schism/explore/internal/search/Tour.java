@@ -3,13 +3,14 @@ package io.schism.explore.internal.search;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.LockStep.Request;
-import io.schism.api.system.SettingSpace;
+import io.schism.explore.internal.engine.StoreLimits;
 import io.schism.linux.spi.disk.PowerCut;
 import io.schism.lockstep.spi.change.SourceFunction;
 import io.schism.lockstep.spi.engine.Runbook;
 import io.schism.lockstep.spi.engine.Stepper;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.StepKind;
+import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,37 +18,33 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * A directed episode, which takes a healthy cluster through a few related operations and settles in between. Random
- * episodes leave out most features and interrupt the rest, so they take long to use each. Tours are short, so that an
- * old bug ends only one of them, and a new one is quick to shrink. Immutable.
+ * A scripted episode, which takes a healthy cluster through a few related operations and lets it settle after each.
+ * Random episodes rarely complete such a sequence. Scenarios are short, so an old bug ends only one of them, and a new
+ * one shrinks quickly. Immutable.
+ *
+ * <p>A scenario chooses only the steps. The engine skips a step that the system does not support, and checks only the
+ * guarantees that the system declares.
  */
 public final class Tour {
-    /** The id of the tour of races. */
-    static final String RACES = "races";
+    /** The smallest cluster that stays available while one node is down. */
+    static final int MIN_VOTERS = 3;
 
-    private static final int MIN_VOTERS = 3;
-
-    final Setup setup;
-
-    /** Its name in a {@link TourIndex}. The tour of a runbook has that runbook's name. */
+    /** The scenario's name, such as {@code lose-power}. */
     public final String id;
 
-    /** The value that it has in every play, if any. */
-    private final Optional<TourVariant> variant;
-
+    final Setup setup;
     private final Script script;
 
     /**
-     * The cluster that a tour needs.
+     * The cluster that a scenario needs.
      *
-     * @param keepsDefaults whether it does without the {@link LockStep.Servers#tourSettings}
-     * @param settings override the drawn ones
+     * @param keepsDefaults whether it ignores the {@link LockStep.Servers#tourSettings}
+     * @param settings the settings that override the drawn ones
      */
     record Setup(int voters, boolean disks, boolean store, boolean keepsDefaults, Map<String, String> settings) {
         Setup(int voters, boolean disks, boolean store) {
@@ -63,38 +60,47 @@ public final class Tour {
         void follow(P policy) throws IOException;
     }
 
-    /** Creates the tours of one policy on one kind of cluster. */
+    /** Creates the scenarios that share a policy and a kind of cluster. */
     private record Family<P extends TourPolicy>(Setup setup, BiFunction<Stepper, RandomGenerator, P> policies) {
         Tour tour(Route<P> route, String id) {
             return new Tour(setup, id, (cluster, random, detours) -> {
+                cluster.application().ifPresent(application -> application.seed(random.nextLong()));
                 P policy = policies.apply(cluster, random);
                 if (detours) {
                     policy.allowDetours();
                 }
                 route.follow(policy);
                 policy.heal();
+                if (cluster.application().isPresent()) {
+                    policy.queryAll();
+                }
             });
+        }
+
+        Family<P> with(Map<String, String> settings) {
+            return new Family<>(
+                    new Setup(setup.voters(), setup.disks(), setup.store(), setup.keepsDefaults(), settings), policies);
         }
     }
 
     private Tour(Setup setup, String id, Script script) {
-        this(setup, id, Optional.empty(), script);
-    }
-
-    private Tour(Setup setup, String id, Optional<TourVariant> variant, Script script) {
         this.setup = setup;
         this.id = id;
-        this.variant = variant;
         this.script = script;
     }
 
     /**
-     * Returns the tours of a system, the broad ones first and the slow ones last. It has none unless it has runbooks.
+     * Returns the scenarios whose essential steps a system supports, the broad ones first and the slow ones last.
+     *
+     * @param chosenVoters the number of voters that the user chose, if any; with too few, no scenario applies
+     * @param hasDisks whether episodes can run on simulated disks
+     * @param hasCrashPoints whether {@link ExtraSteps#CRASH_POINTS} are supported
      */
-    static List<Tour> allOf(LockStep.Servers servers, OptionalInt chosenVoters, boolean hasDisks) {
+    static List<Tour> allOf(
+            LockStep.Servers servers, OptionalInt chosenVoters, boolean hasDisks, boolean hasCrashPoints) {
         int voters = chosenVoters.orElse(MIN_VOTERS);
         List<Tour> tours = new ArrayList<>();
-        if (servers.runbooks().isEmpty() || voters < MIN_VOTERS) {
+        if (voters < MIN_VOTERS) {
             return tours;
         }
         if (hasOwnStore(servers)) {
@@ -108,59 +114,43 @@ public final class Tour {
         tours.add(recovery.tour(RecoveryTours::losePower, "lose-power"));
         boolean forwardsWrites = servers.guarantees().contains(LockStep.Guarantee.FOLLOWERS_SERVE_WRITES);
         tours.add(replication.tour(policy -> policy.changeLeaders(forwardsWrites), "change-leaders"));
-        if (servers.guarantees().contains(LockStep.Guarantee.COMPLETES_ADMINISTRATION)) {
-            tours.addAll(ofMembership(new Family<>(plain, MembershipTours::new), servers));
-        }
-        new TreeMap<>(servers.runbooks()).forEach((name, tasks) -> {
-            if (Runbook.canRun(tasks, servers, voters)) {
-                tours.add(replication.tour(policy -> policy.complete(name), name));
-            }
-        });
+        tours.addAll(ofMembership(new Family<>(plain, MembershipTours::new), servers));
         var withoutSnapshots = new Family<>(new Setup(voters, false, false, true, Map.of()), ReplicationTours::new);
         tours.add(withoutSnapshots.tour(ReplicationTours::readWhileLagging, "lagging-reads"));
         tours.add(withoutSnapshots.tour(ReplicationTours::growLog, "long-log"));
         if (hasOwnStore(servers)) {
             tours.addAll(ofStoreOnDisks(voters, chosenVoters.orElse(1)));
         }
-        tours.add(recovery.tour(RecoveryTours::outrunDisks, "slow-disk"));
-        if (!servers.backpressureSettings().isEmpty()) {
-            Setup constrained = new Setup(voters, true, false, false, servers.backpressureSettings());
-            tours.add(new Family<>(constrained, RecoveryTours::new).tour(RecoveryTours::outrunDisks, "backpressure"));
+        tours.addAll(ofSlowDisks(recovery, servers));
+        if (hasCrashPoints) {
+            tours.addAll(ofCrashPoints(recovery, servers));
         }
-        if (!servers.backgroundSyncSettings().isEmpty()) {
-            Setup background = new Setup(voters, true, false, false, servers.backgroundSyncSettings());
-            tours.add(new Family<>(background, RecoveryTours::new)
-                    .tour(RecoveryTours::losePowerAfterWrite, "background-sync"));
-        }
-        tours.addAll(ofFileFaults(recovery, servers));
-        if (servers.guarantees().contains(LockStep.Guarantee.SURVIVES_READ_ERRORS)) {
-            Optional<Map<String, String>> repair = servers.logRepairSettings();
-            tours.add(new Family<>(new Setup(voters, true, false, false, repair.orElse(Map.of())), RecoveryTours::new)
-                    .tour(policy -> policy.failReads(repair.isPresent()), "fail-reads"));
+        // As in random episodes, an application gets neither I/O errors nor torn logs, which its library must handle.
+        if (hasCrashPoints && !isApplication(servers)) {
+            tours.addAll(ofDiskFaults(recovery, servers));
         }
         tours.removeIf(tour -> tour.setup.disks() && !hasDisks);
         return tours;
     }
 
-    /** Returns the tours of races in a change. A store also gets one on a single voter, which takes far fewer steps. */
-    static List<Tour> ofRaces(LockStep.Servers servers, OptionalInt chosenVoters, Set<SourceFunction> changed) {
+    /** Returns the scenario that looks for races in the changed methods of a Java library. */
+    static Tour ofRaces(OptionalInt chosenVoters, Set<SourceFunction> changed) {
         ChangedSites sites = new ChangedSites(changed);
-        int voters = chosenVoters.orElse(MIN_VOTERS);
-        if (!hasOwnStore(servers)) {
-            return List.of(new Family<>(
-                            new Setup(voters, false, false), (cluster, random) -> new RaceTours(cluster, random, sites))
-                    .tour(RaceTours::race, RACES));
-        }
-        return Stream.of(chosenVoters.orElse(1), voters)
-                .distinct()
-                .map(count -> new Family<>(
-                                new Setup(count, false, true),
-                                (cluster, random) -> new StoreRaceTours(cluster, random, sites))
-                        .tour(RaceTours::race, RACES))
-                .toList();
+        Setup setup = new Setup(chosenVoters.orElse(MIN_VOTERS), false, false);
+        return new Family<>(setup, (cluster, random) -> new RaceTours(cluster, random, sites))
+                .tour(RaceTours::race, "races");
     }
 
-    /** The store of an embedded library is Schism's. */
+    private static boolean isApplication(LockStep.Servers servers) {
+        return StoreLimits.usualKind(servers).application();
+    }
+
+    /** A native server names its requests only once it runs, so it is assumed to have the usual ones. */
+    private static boolean supports(LockStep.Servers servers, Request request) {
+        return !(servers instanceof EmbeddedServers library) || library.supports(request);
+    }
+
+    /** An embedded library runs Schism's store, which is not under test. */
     private static boolean hasOwnStore(LockStep.Servers servers) {
         return servers.storeSupport().isPresent() && !(servers instanceof EmbeddedServers);
     }
@@ -199,61 +189,85 @@ public final class Tour {
     }
 
     private static List<Tour> ofMembership(Family<MembershipTours> family, LockStep.Servers servers) {
-        List<Tour> tours = new ArrayList<>(List.of(
-                family.tour(MembershipTours::addLearners, "add-learners"),
-                family.tour(MembershipTours::promoteLearner, "promote"),
-                family.tour(MembershipTours::replaceLeader, "replace-leader"),
-                family.tour(MembershipTours::shrinkAndGrow, "shrink"),
-                family.tour(MembershipTours::followUnknownLeader, "unknown-leader"),
-                family.tour(MembershipTours::missChanges, "miss-changes"),
-                family.tour(MembershipTours::loseChange, "lose-change")));
-        if (servers instanceof EmbeddedServers library
-                && library.supports(new Request.Replace(ClusterShape.node(1), ClusterShape.node(2)))) {
+        Node member = ClusterShape.node(1);
+        Node newcomer = ClusterShape.node(MIN_VOTERS + 1);
+        // These scenarios require each change to succeed.
+        boolean administers =
+                servers.guarantees().contains(LockStep.Guarantee.COMPLETES_ADMINISTRATION) && !isApplication(servers);
+        List<Tour> tours = new ArrayList<>();
+        if (administers) {
+            tours.add(family.tour(MembershipTours::addLearners, "add-learners"));
+            tours.add(family.tour(MembershipTours::shrinkAndGrow, "shrink"));
+        }
+        if (supports(servers, new Request.Add(newcomer, true)) && supports(servers, new Request.Promote(newcomer))) {
+            tours.add(family.tour(MembershipTours::promoteLearner, "promote"));
+        }
+        if (Stream.of(new Request.Add(newcomer, false), new Request.Remove(member), new Request.Transfer(member))
+                .allMatch(request -> supports(servers, request))) {
+            tours.add(family.tour(MembershipTours::replaceLeader, "replace-leader"));
+            tours.add(family.tour(MembershipTours::followUnknownLeader, "unknown-leader"));
+            tours.add(family.tour(MembershipTours::missChanges, "miss-changes"));
+            tours.add(family.tour(MembershipTours::loseChange, "lose-change"));
+        }
+        if (servers instanceof EmbeddedServers library && library.supports(new Request.Replace(member, newcomer))) {
             tours.add(family.tour(MembershipTours::interruptJointConsensus, "joint-consensus"));
         }
         return tours;
     }
 
-    private static List<Tour> ofFileFaults(Family<RecoveryTours> family, LockStep.Servers servers) {
+    private static List<Tour> ofSlowDisks(Family<RecoveryTours> family, LockStep.Servers servers) {
         List<Tour> tours = new ArrayList<>(List.of(
-                family.tour(policy -> policy.tearWrites(PowerCut.Kind.ZEROS), "zero-writes"),
-                family.tour(policy -> policy.tearWrites(PowerCut.Kind.TEAR), "tear-writes"),
-                family.tour(RecoveryTours::holdSyncs, "hold-syncs"),
+                family.tour(RecoveryTours::outrunDisks, "slow-disk"),
+                family.tour(RecoveryTours::holdSyncs, "hold-syncs")));
+        if (!servers.backpressureSettings().isEmpty()) {
+            tours.add(family.with(servers.backpressureSettings()).tour(RecoveryTours::outrunDisks, "backpressure"));
+        }
+        if (!servers.backgroundSyncSettings().isEmpty()) {
+            tours.add(family.with(servers.backgroundSyncSettings())
+                    .tour(RecoveryTours::losePowerAfterWrite, "background-sync"));
+        }
+        return tours;
+    }
+
+    private static List<Tour> ofCrashPoints(Family<RecoveryTours> family, LockStep.Servers servers) {
+        List<Tour> tours = new ArrayList<>(List.of(
                 family.tour(policy -> policy.interruptAppending(StepKind.CRASH_AT), "crash-append"),
-                family.tour(policy -> policy.interruptAppending(StepKind.FAIL_AT), "fail-append"),
                 family.tour(policy -> policy.interruptInstalling(StepKind.CRASH_AT), "crash-install"),
-                family.tour(policy -> policy.interruptInstalling(StepKind.FAIL_AT), "fail-install"),
-                family.tour(policy -> policy.interruptTruncating(StepKind.CRASH_AT), "crash-truncate"),
-                family.tour(policy -> policy.interruptTruncating(StepKind.FAIL_AT), "fail-truncate")));
+                family.tour(policy -> policy.interruptTruncating(StepKind.CRASH_AT), "crash-truncate")));
         if (servers instanceof EmbeddedServers library && library.supports(new Request.Compact())) {
             tours.add(family.tour(RecoveryTours::interruptPurging, "crash-purge"));
         }
         if (!(servers instanceof EmbeddedServers)) {
             tours.add(family.tour(policy -> policy.interruptJoining(StepKind.CRASH_AT), "crash-join"));
-            tours.add(family.tour(policy -> policy.interruptJoining(StepKind.FAIL_AT), "fail-join"));
         }
-        if (!servers.maintenance().isEmpty()) {
-            tours.add(family.tour(policy -> policy.interruptMaintenance(StepKind.FAIL_AT), "fail-maintenance"));
-            if (!hasOwnStore(servers)) {
-                tours.add(family.tour(policy -> policy.interruptMaintenance(StepKind.CRASH_AT), "crash-maintenance"));
-            }
+        if (!servers.maintenance().isEmpty() && !hasOwnStore(servers)) {
+            tours.add(family.tour(policy -> policy.interruptMaintenance(StepKind.CRASH_AT), "crash-maintenance"));
         }
         return tours;
     }
 
-    /** Returns a tour with the same steps that always has a value of a setting. */
-    Tour with(String setting, String value) {
-        TourVariant added = new TourVariant(id, setting, value);
-        return new Tour(setup, added.id(), Optional.of(added), script);
+    private static List<Tour> ofDiskFaults(Family<RecoveryTours> family, LockStep.Servers servers) {
+        List<Tour> tours = new ArrayList<>(List.of(
+                family.tour(policy -> policy.tearWrites(PowerCut.Kind.ZEROS), "zero-writes"),
+                family.tour(policy -> policy.tearWrites(PowerCut.Kind.TEAR), "tear-writes"),
+                family.tour(policy -> policy.interruptAppending(StepKind.FAIL_AT), "fail-append"),
+                family.tour(policy -> policy.interruptInstalling(StepKind.FAIL_AT), "fail-install"),
+                family.tour(policy -> policy.interruptTruncating(StepKind.FAIL_AT), "fail-truncate")));
+        if (!(servers instanceof EmbeddedServers)) {
+            tours.add(family.tour(policy -> policy.interruptJoining(StepKind.FAIL_AT), "fail-join"));
+        }
+        if (!servers.maintenance().isEmpty()) {
+            tours.add(family.tour(policy -> policy.interruptMaintenance(StepKind.FAIL_AT), "fail-maintenance"));
+        }
+        if (servers.guarantees().contains(LockStep.Guarantee.SURVIVES_READ_ERRORS)) {
+            Optional<Map<String, String>> repair = servers.logRepairSettings();
+            tours.add(family.with(repair.orElse(Map.of()))
+                    .tour(policy -> policy.failReads(repair.isPresent()), "fail-reads"));
+        }
+        return tours;
     }
 
-    /** Returns a draw of a space, with the value that this tour always has. */
-    Map<String, String> adapt(Map<String, String> drawn, SettingSpace space) {
-        return variant.map(needed -> space.including(drawn, needed.setting(), needed.value()))
-                .orElse(drawn);
-    }
-
-    /** Applies its steps, with or without {@linkplain TourPolicy#allowDetours detours}, and heals the cluster. */
+    /** Applies the steps, optionally with {@linkplain TourPolicy#allowDetours detours}, and heals the cluster. */
     void play(Stepper cluster, RandomGenerator random, boolean detours) throws IOException {
         script.play(cluster, random, detours);
     }

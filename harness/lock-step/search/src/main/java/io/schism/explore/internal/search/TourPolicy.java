@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** The steps that all {@linkplain Tour tours} share. A subclass has one method for each of its tours. Single-use. */
+/** The steps that all {@linkplain Tour scenarios} share. Subclasses have one method per scenario. Single-use. */
 abstract sealed class TourPolicy extends Policy
         permits MembershipTours, RaceTours, RecoveryTours, ReplicationTours, StoreTours {
     static final int BURST_OF_WRITES = 6;
@@ -21,7 +21,7 @@ abstract sealed class TourPolicy extends Policy
     private static final int MAX_CAMPAIGNS = 4;
     private static final int TICKS_TO_JOIN = 3;
 
-    /** etcd wants 5 s, and its longest tick takes 1 s in tours. */
+    /** etcd rejects membership changes for 5 s after it connects, and its longest tick takes 1 s. */
     private static final int TICKS_TO_TRUST_PEERS = 6;
 
     private static final double DETOUR_RATE = 0.4;
@@ -66,9 +66,8 @@ abstract sealed class TourPolicy extends Policy
     }
 
     /**
-     * Lets a restart, a snapshot or a change of leader follow some stages. Many bugs need two operations, of which one
-     * only changes how a node has come by its state. In half of these tours, power failures also undo changes to
-     * directories.
+     * Adds a random restart, snapshot or change of leader after some stages, because many bugs depend on how a node
+     * acquired its state. In half of such episodes, power failures also undo unsynced changes to directories.
      */
     final void allowDetours() {
         detours = true;
@@ -194,8 +193,11 @@ abstract sealed class TourPolicy extends Policy
         serve(voter);
     }
 
+    /** Requires an operation to succeed. Does nothing unless the system guarantees that. */
     final void administer(StepKind operation) throws IOException {
-        step(StepKind.ADMINISTER, operation.id());
+        if (cluster.membership().owesAdministration()) {
+            step(StepKind.ADMINISTER, operation.id());
+        }
     }
 
     final void maintainAll(Node node) throws IOException {

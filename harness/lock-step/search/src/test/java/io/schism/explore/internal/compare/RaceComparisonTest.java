@@ -24,7 +24,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -153,7 +152,7 @@ class RaceComparisonTest {
             tested.open(Optional.empty());
             reference.open(1);
             if (altersSynchronization) {
-                reference.expectOtherSynchronization(Set.of());
+                reference.expectOtherSynchronization();
             }
             Deadline budget = new Deadline(() -> played.get() < EPISODES);
             Deadline running = stops ? budget : new Deadline(() -> true);

@@ -22,16 +22,4 @@ class ChangedSitesTest {
         assertThat(new ChangedSites(Set.of(new SourceFunction("raft/Server", "vote"))).relationOf(site))
                 .isEqualTo(expected);
     }
-
-    @ParameterizedTest
-    @CsvSource({
-        "lease.lessor.Renew:RLock#2, INSIDE",
-        "lease.Renew:return, INSIDE",
-        "etcdserver.EtcdServer.Renew:Renew, CALL",
-        "etcdserver.EtcdServer.Renew:select, NONE"
-    })
-    void recognizesTheSitesOfAGoFunctionByItsPackage(String site, Relation expected) {
-        assertThat(new ChangedSites(Set.of(new SourceFunction("lease/lessor", "Renew"))).relationOf(site))
-                .isEqualTo(expected);
-    }
 }

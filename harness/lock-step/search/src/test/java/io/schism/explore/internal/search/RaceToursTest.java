@@ -65,11 +65,7 @@ class RaceToursTest {
     }
 
     private List<Episode> play(String flaw, String method) throws IOException {
-        Tour tour = Tour.ofRaces(
-                        pool.servers(Map.of()),
-                        OptionalInt.of(1),
-                        Set.of(new SourceFunction("explore/RacyStore", method)))
-                .get(0);
+        Tour tour = Tour.ofRaces(OptionalInt.of(1), Set.of(new SourceFunction("explore/RacyStore", method)));
         List<Episode> episodes = new ArrayList<>();
         for (int seed = 0; seed < SEEDS; seed++) {
             SplittableRandom random = new SplittableRandom(seed);

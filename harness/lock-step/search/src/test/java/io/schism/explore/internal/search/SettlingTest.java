@@ -1,10 +1,8 @@
 package io.schism.explore.internal.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.system.LockStep;
-import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.lockstep.spi.engine.Episode;
@@ -17,7 +15,6 @@ import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.lockstep.toy.PrimaryBackup;
 import io.schism.lockstep.toy.ToyStore;
-import io.schism.results.Failure;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +25,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class SettlingTest {
 
@@ -51,16 +47,8 @@ class SettlingTest {
         "all-vote, add-learner n1 n4; heal, impossible-response (role of a member)",
         "failing-admin, administer add-learner, no-progress (refused membership change)",
         "mute-admin, administer add-voter, no-progress (refused membership change)",
-        "failing-admin, runbook vacuum, no-progress (runbook)",
-        "mute-admin, runbook vacuum, no-progress (runbook)",
-        "hesitant-admin, runbook at-once, impossible-response (runbook)",
-        "mute-admin, runbook at-once, no-progress (runbook)",
-        "careless, runbook retire; heal, impossible-response (missing exit)",
-        "panicking, runbook retire, crash (exit status 2)",
-        "careless, runbook damage; heal, impossible-response (unsafe start)",
         "mute-admin, administer remove, no-progress (refused membership change)",
         "lonely, administer remove; administer remove; administer add-learner, no-progress (refused membership change)",
-        "untidy, check-invariants, broken-invariant (tidy)",
         "resending, write n1; settle, no-progress (message loop)",
         "greedy, compact n1; settle, lost-member (voter)"
     })
@@ -87,12 +75,9 @@ class SettlingTest {
         "none, remove n1 n3; check-stability, 1",
         "none, check-stability, 0",
         "none, check-election, 1",
-        "none, runbook partition, 0",
-        "none, remove n1 n3; runbook partition, 1",
         "none, prefer n1 n3; prefer n1 n2; administer add-learner, 1",
         "none, prefer n1 n3; prefer n1 n3; administer add-learner, 0",
         "none, administer remove; administer remove; administer remove, 1",
-        "untidy-and-reelected, check-invariants, 1",
         "reelected, administer add-learner, 1"
     })
     void countsTheAdministrationThatItWaives(String flaw, String steps, long expected) throws IOException {
@@ -133,27 +118,6 @@ class SettlingTest {
     }
 
     @Test
-    void aFailedIsolatedTaskHidesNoOther() throws IOException {
-        assertThat(failures("failing-admin", "runbook isolated"))
-                .containsOnly("impossible-response (vacuum)", "impossible-response (sweep)");
-        assertThat(failures("none", "runbook isolated")).isEmpty();
-    }
-
-    @Test
-    void aMissingSiteSkipsOnlyTheTasksThatDependOnIt() throws IOException {
-        Episode control = run(new PrimaryBackup(), 3, "none", "runbook missing-site");
-
-        assertThat(control.failures()).isEmpty();
-        assertThat(control.counts().of(Tolerance.MISSED_SITE))
-                .as("one site with two tasks, and one with a single task")
-                .isEqualTo(2);
-        assertThat(control.counts().of(Tolerance.WAIVED)).isZero();
-        assertThat(control.checkedProgressLike(run(new PrimaryBackup(), 3, "none", "settle")))
-                .isFalse();
-        assertThat(failures("failing-admin", "runbook missing-site")).containsOnly("impossible-response (sweep)");
-    }
-
-    @Test
     void shrinkingFindsTheCauseOfAStallInItsFirstFailingTrial() throws IOException {
         Episode whole = run(
                 new PrimaryBackup(),
@@ -178,36 +142,6 @@ class SettlingTest {
                 .containsExactly(2);
     }
 
-    @Test
-    void shrinkingSelectsTheIsolatedOperationThatFailed() throws IOException {
-        Episode whole = run(new PrimaryBackup(), 3, "failing-admin", "runbook isolated");
-        Failure sweep = whole.failures().stream()
-                .filter(failure -> failure.anomaly().id().equals("impossible-response (sweep)"))
-                .findFirst()
-                .orElseThrow();
-
-        try (EpisodePool pool = new EpisodePool(new PrimaryBackup(), Optional.empty(), 1)) {
-            pool.open(Optional.empty());
-            assertThat(ScheduleShrinker.shrink(pool, new Hit(whole, sweep), () -> true)
-                            .steps())
-                    .containsExactly(ScheduleStep.parse("runbook isolated sweep"));
-        }
-        assertThat(failures("failing-admin", "runbook isolated sweep")).containsOnly("impossible-response (sweep)");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"runbook isolated mop", "runbook vacuum vacuum"})
-    void onlyAnIsolatedOperationCanRunAlone(String step) throws IOException {
-        try (EpisodePool pool = new EpisodePool(new PrimaryBackup(), Optional.empty(), 1)) {
-            LockStep.Servers servers = pool.servers(Map.of());
-
-            assertThatThrownBy(() -> StoreLimits.require(
-                            servers, StoreLimits.usualKind(servers), List.of(ScheduleStep.parse(step))))
-                    .isInstanceOf(UsageException.class)
-                    .hasMessageContaining("an isolated operation");
-        }
-    }
-
     @ParameterizedTest
     @CsvSource({"APPEND, true", "SNAPSHOT, false"})
     void onlyAnExchangeWithoutNewsEndsEarly(String type, boolean early) throws IOException {
@@ -216,61 +150,6 @@ class SettlingTest {
         assertThat(loop.failures())
                 .anyMatch(failure -> failure.anomaly().toString().equals("no-progress (message loop)"));
         assertThat(loop.counts().steps().get(StepKind.DELIVER) < 5_000).isEqualTo(early);
-    }
-
-    @Test
-    void aPartitionLastsThroughRepeatedTasksAndEndsWithThem() throws IOException {
-        assertThat(failures("hesitant-admin", "runbook partition")).isEmpty();
-        assertThat(failures("hesitant-admin", "runbook no-partition")).containsOnly("no-progress (runbook)");
-    }
-
-    @Test
-    void excusesOnlyTheStartThatMustBeRefused() throws IOException {
-        assertThat(failures("unforgiving", "runbook damage"))
-                .singleElement()
-                .asString()
-                .startsWith("failed-restart");
-        assertThat(failures("panicking", "runbook damage"))
-                .singleElement()
-                .asString()
-                .startsWith("failed-restart");
-    }
-
-    @Test
-    void onlyARunbookRequiresAHandoverAtAShutdown() throws IOException {
-        assertThat(failures("none", "runbook handover")).containsOnly("no-progress (refused transfer)");
-        assertThat(failures("none", "restart n1")).isEmpty();
-    }
-
-    @Test
-    void anInvariantMayBeBrokenOnlyForAWhile() throws IOException {
-        assertThat(failures("tidying", "check-invariants")).isEmpty();
-        assertThat(run(new PrimaryBackup(), 3, "tidying", "check-invariants")
-                        .counts()
-                        .of(Tolerance.REPEATED))
-                .isOne();
-        assertThat(run(new PrimaryBackup(), 3, "none", "check-invariants")
-                        .counts()
-                        .of(Tolerance.REPEATED))
-                .isZero();
-    }
-
-    @Test
-    void aBrokenInvariantHidesNoLaterFailure() throws IOException {
-        assertThat(failures("untidy", "check-invariants; serve n2"))
-                .containsOnly("broken-invariant (tidy)", "no-progress (refused read)");
-    }
-
-    @Test
-    void countsATaskThatItRepeats() throws IOException {
-        assertThat(run(new PrimaryBackup(), 3, "failing-admin", "runbook vacuum")
-                        .counts()
-                        .of(Tolerance.REPEATED))
-                .isOne();
-        assertThat(run(new PrimaryBackup(), 3, "none", "runbook vacuum")
-                        .counts()
-                        .of(Tolerance.REPEATED))
-                .isZero();
     }
 
     @Test

@@ -2,7 +2,10 @@ package io.schism.explore.internal.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.system.SettingSpace;
+import io.schism.explore.PrimaryBackup;
+import io.schism.explore.internal.engine.Episode;
+import io.schism.explore.internal.schedule.ScheduleStep;
+import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.SearchGuide.Proposal;
 import io.schism.lockstep.spi.change.SourceFunction;
 import io.schism.lockstep.spi.engine.EpisodePool;
@@ -11,130 +14,28 @@ import io.schism.lockstep.toy.ToyStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class TourGuideTest {
     private static final ClusterShape DRAWN = new ClusterShape(5, 1, false, Map.of());
 
-    private static final TourIndex INDEX = TourIndex.parse("""
-            store/Cleaner
-              clean vacuum diverge
-              pause hold-syncs ...
-            net/Sender
-              send replicate diverge vacuum ...
-            log/Output
-              print diverge+flaw=verbose vacuum+flaw=verbose replicate+flaw=verbose
-              flush replicate diverge+flaw=verbose vacuum+flaw=gone gone+flaw=verbose ...
-            """);
-
-    private static class OperatedStore extends ToyStore {
-        @Override
-        public Map<String, List<Task>> runbooks() {
-            return Map.of("vacuum", List.of(new Task(new Request.Maintain("vacuum"), true)));
-        }
-    }
-
-    private static final class VariedStore extends OperatedStore {
-        @Override
-        public SettingSpace lockStepSettings(Map<String, String> explicit) {
-            return SettingSpace.EMPTY.sometimes("flaw", "verbose", "hesitant");
-        }
-
-        @Override
-        public List<String> preemptedClasses() {
-            return List.of(ToyStore.Server.class.getName());
-        }
-    }
-
-    @Test
-    void opensWithTheSettingThatAChangeNeedsAndKeepsItInRepeats() throws IOException {
-        List<Proposal> proposals = proposalsFor("print", 9);
-
-        assertThat(idsOf(proposals))
-                .startsWith("diverge+flaw=verbose", "vacuum+flaw=verbose", "replicate+flaw=verbose");
-        assertThat(proposals)
-                .filteredOn(proposal -> !proposal.tour().orElseThrow().id.equals("races"))
-                .allMatch(TourGuideTest::isVerbose)
-                .anyMatch(Proposal::detours);
-    }
-
-    @Test
-    void looksForRacesWithAndWithoutTheSettingThatAChangeNeeds() throws IOException {
-        assertThat(idsOf(proposalsFor("print", 40))).contains("races+flaw=verbose", "races", "diverge");
-    }
-
-    @Test
-    void variesOnlyTheListedTourIfAChangeRunsWithoutASettingToo() throws IOException {
-        assertThat(idsOf(proposalsFor("flush", 19)))
-                .startsWith("replicate", "diverge+flaw=verbose")
-                .contains("races")
-                .filteredOn(id -> id.contains("+"))
-                .hasSize(1);
-    }
-
-    private static List<Proposal> proposalsFor(String function, int count) throws IOException {
-        try (EpisodePool pool = new EpisodePool(new VariedStore(), Optional.empty(), 1)) {
-            TourGuide guide = new TourGuide(pool, OptionalInt.empty(), INDEX);
-            guide.aimAt(Set.of(new SourceFunction("log/Output", function)), false);
-            return take(guide, count);
-        }
-    }
-
-    private static boolean isVerbose(Proposal proposal) {
-        return "verbose".equals(proposal.shape().settings().get("flaw"));
-    }
-
     @Test
     void opensWithToursAndThenLeavesMostEpisodesRandom() throws IOException {
-        assertThat(toursOf(new OperatedStore(), OptionalInt.empty()))
-                .startsWith(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 21, 22, 23, 25)
-                .endsWith(34, 35, 37, 38, 41, 46);
-    }
+        int count = idsOf(new ToyStore(), true).size();
+        List<Integer> positions = toursOf(new ToyStore(), OptionalInt.empty());
 
-    @Test
-    void opensWithTheToursThatRunTheChangeAndItsFile() throws IOException {
-        try (EpisodePool pool = new EpisodePool(new OperatedStore(), Optional.empty(), 1)) {
-            TourGuide guide = new TourGuide(pool, OptionalInt.empty(), INDEX);
-            guide.aimAt(Set.of(new SourceFunction("store/Cleaner", "pause")), false);
-            List<Proposal> opening = take(guide, guide.openingLength());
-
-            assertThat(idsOf(opening))
-                    .startsWith("hold-syncs", "vacuum", "diverge")
-                    .doesNotHaveDuplicates();
-        }
-    }
-
-    @Test
-    void playsARunbookThatRunsTheChangeBeforeToursThatRankHigher() throws IOException {
-        try (EpisodePool pool = new EpisodePool(new OperatedStore(), Optional.empty(), 1)) {
-            TourGuide guide = new TourGuide(pool, OptionalInt.empty(), INDEX);
-            guide.aimAt(Set.of(new SourceFunction("net/Sender", "send")), false);
-
-            assertThat(idsOf(take(guide, 3))).containsExactly("vacuum", "replicate", "diverge");
-        }
-    }
-
-    @Test
-    void repeatsTheOnlyToursThatRunAChangeEarlyAndStillPlaysAllOthers() throws IOException {
-        try (EpisodePool pool = new EpisodePool(new OperatedStore(), Optional.empty(), 1)) {
-            TourGuide guide = new TourGuide(pool, OptionalInt.empty(), INDEX);
-            guide.aimAt(Set.of(new SourceFunction("store/Cleaner", "clean")), false);
-            List<String> all = Tour.allOf(pool.servers(Map.of()), OptionalInt.empty(), true).stream()
-                    .map(tour -> tour.id)
-                    .toList();
-
-            assertThat(idsOf(take(guide, all.size() + 4)))
-                    .startsWith("vacuum", "diverge", "vacuum", "diverge", "vacuum", "diverge", "hold-syncs")
-                    .containsAll(all);
-        }
+        assertThat(positions.subList(0, count))
+                .isEqualTo(IntStream.range(0, count).boxed().toList());
+        assertThat(positions.get(2 * count - 1)).isBetween(2 * count, 3 * count);
+        assertThat(positions).filteredOn(position -> position >= 80).hasSize(4);
     }
 
     @Test
@@ -147,14 +48,14 @@ class TourGuideTest {
     }
 
     private static List<String> openingWithPreemption(boolean altersSynchronization) throws IOException {
-        ToyStore preempted = new OperatedStore() {
+        ToyStore preempted = new ToyStore() {
             @Override
             public List<String> preemptedClasses() {
                 return List.of(ToyStore.Server.class.getName());
             }
         };
         try (EpisodePool pool = new EpisodePool(preempted, Optional.empty(), 1)) {
-            TourGuide guide = new TourGuide(pool, OptionalInt.empty(), TourIndex.EMPTY);
+            TourGuide guide = new TourGuide(pool, OptionalInt.empty());
             guide.aimAt(Set.of(new SourceFunction("store/Cleaner", "clean")), altersSynchronization);
             return idsOf(take(guide, guide.openingLength()));
         }
@@ -166,30 +67,12 @@ class TourGuideTest {
                 .toList();
     }
 
-    @Test
-    void repeatsATourWithTheSettingThatIsNamedLikeTheChange() throws IOException {
-        try (EpisodePool pool = new EpisodePool(new OperatedStore(), Optional.empty(), 1)) {
-            TourGuide guide = new TourGuide(pool, OptionalInt.empty(), INDEX);
-            guide.aimAt(Set.of(new SourceFunction("log/Output", "isVerbose")), false);
-            take(guide, guide.openingLength());
-            Iterator<ClusterShape> draws = Stream.iterate(0, i -> i + 1)
-                    .map(i -> DRAWN.withSettings(Map.of("flaw", i == 5 ? "verbose" : "hesitant")))
-                    .iterator();
-
-            assertThat(guide.propose(DRAWN, draws::next, new SplittableRandom(1))
-                            .orElseThrow()
-                            .shape()
-                            .settings())
-                    .containsEntry("flaw", "verbose");
-        }
-    }
-
     /** A broken build can leave a tour with any roles. Here it has neither a visible leader nor a follower. */
     @Test
     void everyTourCopesWithMissingRoles() throws IOException {
-        try (EpisodePool pool = new EpisodePool(new OperatedStore(), Optional.empty(), 1)) {
+        try (EpisodePool pool = new EpisodePool(new ToyStore(), Optional.empty(), 1)) {
             pool.open(Optional.of(pool.servers(Map.of())));
-            for (Tour tour : Tour.allOf(pool.servers(Map.of()), OptionalInt.empty(), true)) {
+            for (Tour tour : Tour.allOf(pool.servers(Map.of()), OptionalInt.empty(), true, true)) {
                 assertThat(pool.run(
                                 new ClusterShape(1, 0, true, Map.of()),
                                 cluster -> tour.play(cluster, new SplittableRandom(1), true),
@@ -203,8 +86,8 @@ class TourGuideTest {
 
     @Test
     void repeatsFirstTheTourThatRanAChangedLine() throws IOException {
-        try (EpisodePool pool = new EpisodePool(new OperatedStore(), Optional.empty(), 1)) {
-            TourGuide guide = new TourGuide(pool, OptionalInt.empty(), INDEX);
+        try (EpisodePool pool = new EpisodePool(new ToyStore(), Optional.empty(), 1)) {
+            TourGuide guide = new TourGuide(pool, OptionalInt.empty());
             List<Proposal> opening = take(guide, guide.openingLength());
             guide.add(Map.of(), Set.of(7), opening.get(3).tour());
 
@@ -218,8 +101,8 @@ class TourGuideTest {
 
     @Test
     void adoptsTheSettingsThatRanALineWhichTheOpeningMissed() throws IOException {
-        try (EpisodePool pool = new EpisodePool(new OperatedStore(), Optional.empty(), 1)) {
-            TourGuide guide = new TourGuide(pool, OptionalInt.empty(), INDEX);
+        try (EpisodePool pool = new EpisodePool(new ToyStore(), Optional.empty(), 1)) {
+            TourGuide guide = new TourGuide(pool, OptionalInt.empty());
             take(guide, guide.openingLength()).forEach(tour -> guide.add(Map.of(), Set.of(1), tour.tour()));
 
             guide.add(Map.of("flaw", "verbose"), Set.of(1), Optional.empty());
@@ -237,27 +120,9 @@ class TourGuideTest {
     }
 
     @Test
-    void manyRunbooksDoNotCrowdOutTheOtherTours() throws IOException {
-        ToyStore system = new ToyStore() {
-            @Override
-            public Map<String, List<Task>> runbooks() {
-                List<Task> tasks = List.of(new Task(new Request.Maintain("vacuum"), true));
-                return Map.of("a", tasks, "b", tasks, "c", tasks, "d", tasks);
-            }
-        };
-        try (EpisodePool pool = new EpisodePool(system, Optional.empty(), 1)) {
-            TourGuide guide = new TourGuide(pool, OptionalInt.empty(), TourIndex.EMPTY);
-
-            guide.aimAt(Set.of(new SourceFunction("store/Cleaner", "pause")), false);
-
-            assertThat(idsOf(take(guide, 6))).containsExactly("a", "b", "c", "replicate", "d", "diverge");
-        }
-    }
-
-    @Test
     void onlyARepeatHasDetours() throws IOException {
-        try (EpisodePool pool = new EpisodePool(new OperatedStore(), Optional.empty(), 1)) {
-            TourGuide guide = new TourGuide(pool, OptionalInt.empty(), INDEX);
+        try (EpisodePool pool = new EpisodePool(new ToyStore(), Optional.empty(), 1)) {
+            TourGuide guide = new TourGuide(pool, OptionalInt.empty());
 
             assertThat(take(guide, guide.openingLength())).noneMatch(Proposal::detours);
             assertThat(take(guide, guide.openingLength())).allMatch(Proposal::detours);
@@ -265,16 +130,61 @@ class TourGuideTest {
     }
 
     @Test
-    void needsRunbooksAndThreeVoters() throws IOException {
-        assertThat(toursOf(new ToyStore(), OptionalInt.empty())).isEmpty();
-        assertThat(toursOf(new OperatedStore(), OptionalInt.of(2))).isEmpty();
+    void needsThreeVoters() throws IOException {
+        assertThat(toursOf(new ToyStore(), OptionalInt.of(2))).isEmpty();
+    }
+
+    @Test
+    void selectsOnlyWhatASystemSupportsAndGuarantees() throws IOException {
+        PrimaryBackup withoutGuarantees = new PrimaryBackup() {
+            @Override
+            public Set<Guarantee> guarantees() {
+                return Set.of();
+            }
+        };
+
+        assertThat(idsOf(new ToyStore(), true))
+                .contains("replicate", "crash-append")
+                .doesNotContain("promote", "shrink");
+        assertThat(idsOf(new ToyStore(), false)).contains("lose-power").doesNotContain("crash-append", "tear-writes");
+        assertThat(idsOf(withoutGuarantees, true)).contains("promote").doesNotContain("shrink", "fail-reads");
+        assertThat(idsOf(new PrimaryBackup(), true))
+                .contains("promote", "shrink", "fail-reads")
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void demandsNoGuaranteeThatASystemLacks() throws IOException {
+        try (EpisodePool pool = new EpisodePool(new ToyStore(), Optional.empty(), 1)) {
+            pool.open(Optional.of(pool.servers(Map.of())));
+            for (Tour tour : Tour.allOf(pool.servers(Map.of()), OptionalInt.empty(), true, true)) {
+                Episode episode = pool.run(
+                                new ClusterShape(1, 0, true, Map.of()),
+                                cluster -> tour.play(cluster, new SplittableRandom(1), false),
+                                () -> true)
+                        .orElseThrow();
+
+                assertThat(episode.steps())
+                        .as(tour.id)
+                        .extracting(ScheduleStep::kind)
+                        .doesNotContain(StepKind.ADMINISTER, StepKind.CHECK_FAILOVER, StepKind.CHECK_STABILITY);
+            }
+        }
+    }
+
+    private static List<String> idsOf(ToyStore system, boolean hasCrashPoints) throws IOException {
+        try (EpisodePool pool = new EpisodePool(system, Optional.empty(), 1)) {
+            return Tour.allOf(pool.servers(Map.of()), OptionalInt.empty(), true, hasCrashPoints).stream()
+                    .map(tour -> tour.id)
+                    .toList();
+        }
     }
 
     private static List<Integer> toursOf(ToyStore system, OptionalInt voters) throws IOException {
         try (EpisodePool pool = new EpisodePool(system, Optional.empty(), 1)) {
-            TourGuide guide = new TourGuide(pool, voters, INDEX);
+            TourGuide guide = new TourGuide(pool, voters);
             List<Integer> indexes = new ArrayList<>();
-            for (int index = 0; index < 50; index++) {
+            for (int index = 0; index < 100; index++) {
                 if (guide.propose(DRAWN, () -> DRAWN, new SplittableRandom(1)).isPresent()) {
                     indexes.add(index);
                 }
