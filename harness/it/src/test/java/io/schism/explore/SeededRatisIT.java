@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.cli.CommandRun;
 import io.schism.lockstep.spi.engine.EpisodePool;
-import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.ratis.internal.RatisProvider;
 import java.io.File;
 import java.io.IOException;
@@ -79,58 +78,59 @@ class SeededRatisIT {
         "isTransitional, false, joint-consensus, commit-by-quorum",
         "isSingleMode, true, change-leaders, elected-by-quorum"
     })
-    void aTourDetectsAWrongQuorum(String method, boolean result, String tour, String rule) throws IOException {
+    void aScenarioDetectsAWrongQuorum(String method, boolean result, String scenario, String rule) throws IOException {
         Path build = buildWith(
                 "impl/RaftConfigurationImpl.class",
                 method,
                 result ? Opcodes.ICONST_1 : Opcodes.ICONST_0,
                 Opcodes.IRETURN);
 
-        assertThat(anomaliesOfTour(tour, Optional.of(build.toString()))).contains(rule);
-        assertThat(anomaliesOfTour(tour, Optional.empty())).doesNotContain(rule);
+        assertThat(anomaliesOfScenario(scenario, Optional.of(build.toString()))).contains(rule);
+        assertThat(anomaliesOfScenario(scenario, Optional.empty())).doesNotContain(rule);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"crash-truncate", "slow-disk", "backpressure"})
-    void aTourDetectsASegmentThatIsNeverTruncated(String tour) throws IOException {
+    void aScenarioDetectsASegmentThatIsNeverTruncated(String scenario) throws IOException {
         Path build = buildWith("raftlog/segmented/SegmentedRaftLogWorker$TruncateLog.class", "execute", Opcodes.RETURN);
 
-        assertThat(anomaliesOfTour(tour, Optional.of(build.toString()))).isNotEmpty();
-        assertThat(anomaliesOfTour(tour, Optional.empty())).isEmpty();
+        assertThat(anomaliesOfScenario(scenario, Optional.of(build.toString()))).isNotEmpty();
+        assertThat(anomaliesOfScenario(scenario, Optional.empty())).isEmpty();
     }
 
     @Test
-    void aTourDetectsAnAsynchronousFlushWithoutASync() throws IOException {
+    void aScenarioDetectsAnAsynchronousFlushWithoutASync() throws IOException {
         Path build = buildWith(
                 "raftlog/segmented/BufferedWriteChannel.class",
                 "fileChannelForce",
                 Opcodes.ACONST_NULL,
                 Opcodes.ARETURN);
-        String tour = "background-sync";
+        String scenario = "background-sync";
 
-        assertThat(anomaliesOfTour(tour, Optional.of(build.toString()))).contains("ack-synced");
-        assertThat(anomaliesOfTour(tour, Optional.empty())).doesNotContain("ack-synced");
+        assertThat(anomaliesOfScenario(scenario, Optional.of(build.toString()))).contains("ack-synced");
+        assertThat(anomaliesOfScenario(scenario, Optional.empty())).doesNotContain("ack-synced");
     }
 
     @Test
-    void aTourDetectsALogThatIgnoresAnInstalledSnapshot() throws IOException {
+    void aScenarioDetectsALogThatIgnoresAnInstalledSnapshot() throws IOException {
         Path build = buildWith("raftlog/segmented/SegmentedRaftLogWorker.class", "syncWithSnapshot", Opcodes.RETURN);
 
-        assertThat(anomaliesOfTour("diverge", Optional.of(build.toString()))).isNotEmpty();
-        assertThat(anomaliesOfTour("diverge", Optional.empty())).isEmpty();
+        assertThat(anomaliesOfScenario("diverge", Optional.of(build.toString())))
+                .isNotEmpty();
+        assertThat(anomaliesOfScenario("diverge", Optional.empty())).isEmpty();
     }
 
     @Test
-    void aTourCrashesBetweenTheRemovalsOfTwoSegments() throws IOException {
+    void aScenarioCrashesBetweenTheRemovalsOfTwoSegments() throws IOException {
         try (EpisodePool pool = new EpisodePool(new RatisProvider(), Optional.empty(), 1)) {
-            assertThat(OpeningTour.play(pool, "crash-purge").steps())
+            assertThat(SingleScenario.play(pool, "crash-purge").steps())
                     .anyMatch(step -> step.toString().matches("crash-at n. unlink file=.*/log_# skip=1"));
         }
     }
 
-    private static List<String> anomaliesOfTour(String tour, Optional<String> build) throws IOException {
+    private static List<String> anomaliesOfScenario(String scenario, Optional<String> build) throws IOException {
         try (EpisodePool pool = new EpisodePool(new RatisProvider(), build, 1)) {
-            return OpeningTour.play(pool, tour).failures().stream()
+            return SingleScenario.play(pool, scenario).failures().stream()
                     .map(failure -> failure.anomaly().toString())
                     .filter(anomaly -> !anomaly.equals("read-index-confirmed"))
                     .toList();

@@ -125,7 +125,7 @@ public interface LockStep {
          * default. A scenario is a scripted episode; a search plays those whose steps the system supports. Some repeats
          * of a scenario override only the settings that they have drawn.
          */
-        default Map<String, String> tourSettings() {
+        default Map<String, String> scenarioSettings() {
             return Map.of();
         }
 

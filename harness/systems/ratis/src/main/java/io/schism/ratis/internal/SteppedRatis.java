@@ -55,7 +55,7 @@ final class SteppedRatis implements EmbeddedServers {
 
     /** Enables the features that only add work for the server, and disables what fails on purpose or by a known bug. */
     @Override
-    public Map<String, String> tourSettings() {
+    public Map<String, String> scenarioSettings() {
         Map<String, String> changed = new HashMap<>(Map.of(LibraryUsage.DATA.name(), "on"));
         if (settings.text(RatisSettings.SNAPSHOT_FILES).equals(RatisSettings.SNAPSHOT_FILES.defaultValue())) {
             changed.put(RatisSettings.SNAPSHOT_FILES.name(), "large");

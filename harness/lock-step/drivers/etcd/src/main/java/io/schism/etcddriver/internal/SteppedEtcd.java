@@ -161,7 +161,7 @@ final class SteppedEtcd implements LockStep.Servers {
     }
 
     @Override
-    public Map<String, String> tourSettings() {
+    public Map<String, String> scenarioSettings() {
         Map<String, String> all = new HashMap<>(FREQUENT_SNAPSHOTS);
         OPTIONS.forEach(all::putAll);
         all.put("etcd.strict-reconfig-check", "true");

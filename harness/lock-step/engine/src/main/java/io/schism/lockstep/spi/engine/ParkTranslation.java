@@ -3,7 +3,6 @@ package io.schism.lockstep.spi.engine;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
 import io.schism.lockstep.spi.process.CallbackMapping;
-import io.schism.lockstep.spi.process.GoSiteMapping;
 import io.schism.lockstep.spi.process.Preemption.Stop;
 import io.schism.lockstep.spi.process.Preemption.Trap;
 import io.schism.lockstep.spi.process.SiteAlignment;

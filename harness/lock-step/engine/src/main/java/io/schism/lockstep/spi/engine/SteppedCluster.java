@@ -14,7 +14,6 @@ import io.schism.core.spi.protocol.DiskEvents;
 import io.schism.linux.spi.disk.PowerCut;
 import io.schism.lockstep.spi.engine.SteppedClients.Invocation;
 import io.schism.lockstep.spi.process.ControlledProcess;
-import io.schism.lockstep.spi.process.GoPreemption;
 import io.schism.lockstep.spi.process.RewritingLoader;
 import io.schism.lockstep.spi.process.VirtualProcess;
 import io.schism.lockstep.spi.schedule.ClusterShape;

@@ -6,7 +6,6 @@ import io.schism.api.system.LockStep;
 import io.schism.linux.spi.disk.InProcessDisk;
 import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.lockstep.spi.change.CodeChange;
-import io.schism.lockstep.spi.golang.GoSites;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.nemesis.control.Node;

@@ -12,7 +12,6 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.lockstep.spi.process.ControlledProcess;
-import io.schism.lockstep.spi.process.ThreadControl;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.spi.schedule.StepKind;
@@ -122,11 +121,6 @@ class SteppedClusterTest {
         @Override
         public List<String> threadStates() {
             return process.threadStates();
-        }
-
-        @Override
-        public ThreadControl preemption() {
-            return process.preemption();
         }
 
         @Override

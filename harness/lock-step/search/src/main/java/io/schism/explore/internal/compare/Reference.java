@@ -13,7 +13,6 @@ import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.InternalErrors;
 import io.schism.lockstep.spi.engine.ParkTranslation;
-import io.schism.lockstep.spi.engine.Runbook;
 import io.schism.lockstep.spi.engine.SetupOptions;
 import io.schism.lockstep.spi.engine.Stepper;
 import io.schism.lockstep.spi.engine.StoreLimits;

@@ -11,7 +11,6 @@ import io.schism.explore.internal.search.RandomSearch;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.SearchGuide;
 import io.schism.lockstep.spi.change.CodeChange;
-import io.schism.lockstep.spi.change.SourceFunction;
 import io.schism.lockstep.spi.engine.Deadline;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
@@ -32,7 +31,7 @@ final class ChangeAnalysis {
     /** How many episodes a change needs to pass. A busy machine may complete only one or two within the time limit. */
     private static final int MIN_EPISODES = 10;
 
-    /** How many of those must follow the opening tours. */
+    /** How many of those must follow the opening scenarios. */
     private static final int MIN_AFTER_OPENING = 8;
 
     /** How many episodes are all compared. Most differences show in them, and a replay costs about one episode. */
@@ -102,8 +101,8 @@ final class ChangeAnalysis {
     private boolean isCompared(Episode episode, RandomSearch.Origin origin) {
         if (expectsSame || episode.result().verdict() == Verdict.INVALID) {
             return true;
-        } else if (origin.proposal().flatMap(SearchGuide.Proposal::tour).isPresent()) {
-            // Each step of a tour stands for hundreds of messages, whose order a harmless change can alter.
+        } else if (origin.proposal().flatMap(SearchGuide.Proposal::scenario).isPresent()) {
+            // Each step of a scenario stands for hundreds of messages, whose order a harmless change can alter.
             return false;
         }
         boolean missedChange = code.size() > 0 && episode.reached().firstSteps().isEmpty();

@@ -13,9 +13,9 @@ import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.compare.Reference;
 import io.schism.explore.internal.search.RandomSearch;
+import io.schism.explore.internal.search.ScenarioGuide;
 import io.schism.explore.internal.search.SearchFocus;
 import io.schism.explore.internal.search.SearchTotals;
-import io.schism.explore.internal.search.TourGuide;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.StoreLimits;
 import io.schism.lockstep.spi.engine.Tolerance;
@@ -216,7 +216,7 @@ public final class Exploration {
         } else if (!options.focus().equals(SearchFocus.NONE)) {
             skipped.add("scenarios: not played with --workload");
         } else {
-            TourGuide guide = new TourGuide(pool, options.voters());
+            ScenarioGuide guide = new ScenarioGuide(pool, options.voters());
             guide.unsupportedReason().ifPresent(reason -> skipped.add("scenarios: " + reason));
             search.guideBy(guide);
         }

@@ -40,7 +40,7 @@ final class RandomPreemption {
     private final Policy policy;
     private final Stepper cluster;
 
-    /** False in a tour, which decides itself when its parked threads continue. */
+    /** False in a scenario, which decides itself when its parked threads continue. */
     private final boolean enabled;
 
     /** Visits count by role, because the same code runs beside different threads in each. */

@@ -203,12 +203,12 @@ public final class RandomSearch {
                 List<ScheduleStep> prefix = proposal.get().prefix();
                 Stepper.Script script = cluster -> {
                     Stepper.Script.of(prefix).play(cluster);
-                    Optional<Tour> tour = proposal.get().tour();
-                    if (tour.isPresent()) {
+                    Optional<LockStepScenario> scenario = proposal.get().scenario();
+                    if (scenario.isPresent()) {
                         playAndCheckLogs(
                                 cluster,
-                                stepper -> tour.get()
-                                        .play(stepper, random, proposal.get().detours()));
+                                stepper -> scenario.get()
+                                        .play(stepper, random, proposal.get().disruptions()));
                     } else {
                         play(
                                 cluster,

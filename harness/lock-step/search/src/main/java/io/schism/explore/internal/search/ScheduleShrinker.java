@@ -6,7 +6,6 @@ import io.schism.explore.internal.search.ShrinkTrial.Item;
 import io.schism.lockstep.spi.engine.ApplicationClients;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
-import io.schism.lockstep.spi.engine.Runbook;
 import io.schism.lockstep.spi.engine.Stepper;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.EpisodeWorkload;

@@ -19,10 +19,11 @@ public interface SearchGuide {
      * The start of an episode, which continues at random. Immutable.
      *
      * @param prefix its first steps; if there are none, the episode has the usual length
-     * @param tour the scenario to play instead of random steps, if any
-     * @param detours whether to add random faults between the stages of that scenario
+     * @param scenario the scenario to play instead of random steps, if any
+     * @param disruptions whether to add random faults between the stages of that scenario
      */
-    record Proposal(ClusterShape shape, List<ScheduleStep> prefix, Optional<Tour> tour, boolean detours) {
+    record Proposal(
+            ClusterShape shape, List<ScheduleStep> prefix, Optional<LockStepScenario> scenario, boolean disruptions) {
         /** Creates a proposal that continues with random steps. */
         public Proposal(ClusterShape shape, List<ScheduleStep> prefix) {
             this(shape, prefix, Optional.empty(), false);

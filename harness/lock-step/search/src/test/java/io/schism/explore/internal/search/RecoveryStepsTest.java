@@ -65,19 +65,19 @@ class RecoveryStepsTest {
     }
 
     @Test
-    void theTourOfReadErrorsExposesAnErrorThatIsTakenForTheEndOfTheLog() throws IOException {
-        Stepper.Script tour = cluster -> {
-            RecoveryTours policy = new RecoveryTours(cluster, new SplittableRandom(1));
+    void theScenarioOfReadErrorsExposesAnErrorThatIsTakenForTheEndOfTheLog() throws IOException {
+        Stepper.Script scenario = cluster -> {
+            RecoveryScenarios policy = new RecoveryScenarios(cluster, new SplittableRandom(1));
             policy.failReads(false);
             policy.heal();
         };
-        Episode found = play(new RecoveringStore(), "eof", tour);
+        Episode found = play(new RecoveringStore(), "eof", scenario);
 
         assertThat(found.failures()).isNotEmpty();
         assertThat(play(new RecoveringStore(), "eof", Stepper.Script.of(found.steps()))
                         .lines())
                 .isEqualTo(found.lines());
-        assertThat(play(new RecoveringStore(), "none", tour).failures()).isEmpty();
+        assertThat(play(new RecoveringStore(), "none", scenario).failures()).isEmpty();
     }
 
     @Test

@@ -8,7 +8,6 @@ import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Stepper;
-import io.schism.lockstep.spi.engine.StoreLimits;
 import io.schism.lockstep.spi.engine.Tolerance;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ScheduleStep;

@@ -3,10 +3,9 @@ package io.schism.explore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.explore.internal.search.RandomSearch;
+import io.schism.explore.internal.search.ScenarioGuide;
 import io.schism.explore.internal.search.SearchGuide;
 import io.schism.explore.internal.search.SearchGuide.Proposal;
-import io.schism.explore.internal.search.TourGuide;
-import io.schism.lockstep.spi.change.SourceFunction;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.schedule.ClusterShape;
@@ -20,9 +19,9 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/** Plays a tour as the first episode of a search. */
-final class OpeningTour {
-    private OpeningTour() {}
+/** Plays a scenario as the first episode of a search. */
+final class SingleScenario {
+    private SingleScenario() {}
 
     static Episode play(EpisodePool pool, String id) throws IOException {
         pool.open(Optional.of(pool.servers(pool.settingSpace().usual())));
@@ -49,12 +48,12 @@ final class OpeningTour {
     }
 
     private static Proposal firstPlayOf(EpisodePool pool, String id) {
-        TourGuide guide = new TourGuide(pool, OptionalInt.empty());
+        ScenarioGuide guide = new ScenarioGuide(pool, OptionalInt.empty());
         ClusterShape usual = new ClusterShape(3, 0, false, pool.settingSpace().usual());
         return Stream.generate(() -> guide.propose(usual, () -> usual, new SplittableRandom(1)))
                 .flatMap(Optional::stream)
-                .takeWhile(proposal -> !proposal.detours())
-                .filter(proposal -> proposal.tour().orElseThrow().id.equals(id))
+                .takeWhile(proposal -> !proposal.disruptions())
+                .filter(proposal -> proposal.scenario().orElseThrow().id.equals(id))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("the system has no scenario " + id));
     }

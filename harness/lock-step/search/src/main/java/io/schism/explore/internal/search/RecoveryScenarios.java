@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** The scenarios that test slow disks, disk faults and recovery. Single-use. */
-sealed class RecoveryTours extends TourPolicy permits StoreRecoveryTours {
+sealed class RecoveryScenarios extends ScenarioPolicy permits StoreRecoveryScenarios {
     private static final int MAX_ROUNDS = 24;
     private static final int MAX_IDLE_ROUNDS = 8;
     private static final int QUEUED_WRITES = 4;
@@ -67,7 +67,7 @@ sealed class RecoveryTours extends TourPolicy permits StoreRecoveryTours {
         void runAt(Node node) throws IOException;
     }
 
-    RecoveryTours(Stepper cluster, RandomGenerator random) {
+    RecoveryScenarios(Stepper cluster, RandomGenerator random) {
         super(cluster, random);
     }
 

@@ -24,13 +24,13 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * Mixes {@linkplain Tour scenarios} into a search. The search opens with scenarios, continues with mostly scenarios for
- * one or two rounds, and then plays one at intervals.
+ * Mixes {@linkplain LockStepScenario scenarios} into a search. The search opens with scenarios, continues with mostly
+ * scenarios for one or two rounds, and then plays one at intervals. An application gets them only at intervals.
  *
- * <p>The first play of a scenario has the usual settings. Repeats draw their settings, add detours, and favor the
+ * <p>The first play of a scenario has the usual settings. Repeats draw their settings, add disruptions, and favor the
  * scenarios that have run a changed line. Not thread-safe.
  */
-public final class TourGuide implements SearchGuide {
+public final class ScenarioGuide implements SearchGuide {
     /** The maximum number of scenarios before the first random episode. */
     private static final int MAX_OPENING = 32;
 
@@ -59,20 +59,20 @@ public final class TourGuide implements SearchGuide {
     private final OptionalInt chosenVoters;
     private final boolean parksThreads;
     private final int earlyRounds;
-    private final List<Progress> tours = new ArrayList<>();
+    private final List<Progress> scenarios = new ArrayList<>();
     private final Set<Integer> reachedLines = new HashSet<>();
-    private final Set<Tour> observedTours = new HashSet<>();
+    private final Set<LockStepScenario> observedScenarios = new HashSet<>();
     private int episodes;
 
     private static final class Progress {
-        final Tour tour;
+        final LockStepScenario scenario;
         final Set<Map.Entry<String, String>> triedValues = new HashSet<>();
         Optional<Map<String, String>> nextSettings = Optional.empty();
         boolean reachesChange;
         int plays;
 
-        Progress(Tour tour) {
-            this.tour = tour;
+        Progress(LockStepScenario scenario) {
+            this.scenario = scenario;
         }
 
         int weightedPlays() {
@@ -85,7 +85,7 @@ public final class TourGuide implements SearchGuide {
      *
      * @param chosenVoters the number of voters that the user chose, if any
      */
-    public TourGuide(EpisodePool pool, OptionalInt chosenVoters) {
+    public ScenarioGuide(EpisodePool pool, OptionalInt chosenVoters) {
         this.pool = pool;
         this.chosenVoters = chosenVoters;
         Map<String, String> settings = withOverrides(pool.settingSpace().usual());
@@ -94,8 +94,8 @@ public final class TourGuide implements SearchGuide {
         parksThreads = !unsupported.contains(ExtraSteps.PREEMPTION);
         earlyRounds = earlyRounds(pool, servers);
         boolean hasDisks = pool.disksUnsupportedReason().isEmpty();
-        Tour.allOf(servers, chosenVoters, hasDisks, !unsupported.contains(ExtraSteps.CRASH_POINTS))
-                .forEach(tour -> tours.add(new Progress(tour)));
+        LockStepScenario.allOf(servers, chosenVoters, hasDisks, !unsupported.contains(ExtraSteps.CRASH_POINTS))
+                .forEach(scenario -> scenarios.add(new Progress(scenario)));
     }
 
     /**
@@ -111,38 +111,40 @@ public final class TourGuide implements SearchGuide {
 
     /** Returns why it has no scenario to propose, or empty if it has one. */
     public Optional<String> unsupportedReason() {
-        return tours.isEmpty() ? Optional.of("they need at least " + Tour.MIN_VOTERS + " voters") : Optional.empty();
+        return scenarios.isEmpty()
+                ? Optional.of("they need at least " + LockStepScenario.MIN_VOTERS + " voters")
+                : Optional.empty();
     }
 
     @Override
     public void aimAt(Set<SourceFunction> changed, boolean altersSynchronization) {
         if (parksThreads && !changed.isEmpty()) {
-            Tour races = Tour.ofRaces(chosenVoters, changed);
+            LockStepScenario races = LockStepScenario.ofRaces(chosenVoters, changed);
             for (int position : altersSynchronization ? LIKELY_RACES : RACES) {
-                tours.add(Math.min(position, tours.size()), new Progress(races));
+                scenarios.add(Math.min(position, scenarios.size()), new Progress(races));
             }
         }
     }
 
     @Override
     public int openingLength() {
-        return Math.min(earlyRounds == 0 ? 0 : tours.size(), MAX_OPENING);
+        return Math.min(earlyRounds == 0 ? 0 : scenarios.size(), MAX_OPENING);
     }
 
     @Override
     public void observe(Episode episode, Optional<Proposal> origin) {
-        add(episode.shape().settings(), episode.reached().firstSteps().keySet(), origin.flatMap(Proposal::tour));
+        add(episode.shape().settings(), episode.reached().firstSteps().keySet(), origin.flatMap(Proposal::scenario));
     }
 
     /**
      * Records the changed lines that an episode ran. A line that first runs under drawn settings may depend on them, so
      * the other scenarios get those settings next.
      */
-    void add(Map<String, String> settings, Set<Integer> lines, Optional<Tour> played) {
-        boolean firstPlay = played.filter(observedTours::add).isPresent();
+    void add(Map<String, String> settings, Set<Integer> lines, Optional<LockStepScenario> played) {
+        boolean firstPlay = played.filter(observedScenarios::add).isPresent();
         boolean promising = reachedLines.addAll(lines) && !firstPlay;
-        for (Progress progress : tours) {
-            if (played.equals(Optional.of(progress.tour))) {
+        for (Progress progress : scenarios) {
+            if (played.equals(Optional.of(progress.scenario))) {
                 progress.reachesChange |= !lines.isEmpty();
             } else if (promising) {
                 progress.nextSettings = Optional.of(settings);
@@ -152,42 +154,42 @@ public final class TourGuide implements SearchGuide {
 
     @Override
     public Optional<Proposal> propose(ClusterShape drawn, Supplier<ClusterShape> others, RandomGenerator random) {
-        if (tours.isEmpty() || !takesTurn()) {
+        if (scenarios.isEmpty() || !takesTurn()) {
             return Optional.empty();
         }
-        Progress next = Collections.min(tours, Comparator.comparingInt(Progress::weightedPlays));
+        Progress next = Collections.min(scenarios, Comparator.comparingInt(Progress::weightedPlays));
         boolean repeat = next.plays++ > 0;
         Map<String, String> chosen = repeat
                 ? next.nextSettings.orElseGet(() -> leastTried(next, others))
                 : pool.settingSpace().usual();
         next.nextSettings = next.nextSettings.filter(pending -> !pending.equals(chosen));
         next.triedValues.addAll(Map.copyOf(chosen).entrySet());
-        Tour.Setup setup = next.tour.setup;
+        LockStepScenario.Setup setup = next.scenario.setup;
         Map<String, String> settings = withOverrides(chosen);
         if (setup.keepsDefaults() || (repeat && random.nextInt(KEEPS_DEFAULTS) == 0)) {
             settings.keySet().retainAll(chosen.keySet());
         }
         settings.putAll(setup.settings());
-        return Optional.of(new Proposal(shapeOf(setup, settings), List.of(), Optional.of(next.tour), repeat));
+        return Optional.of(new Proposal(shapeOf(setup, settings), List.of(), Optional.of(next.scenario), repeat));
     }
 
     /** Counts an episode, and returns whether it is a scenario. */
     private boolean takesTurn() {
-        int played = tours.stream().mapToInt(progress -> progress.plays).sum();
+        int played = scenarios.stream().mapToInt(progress -> progress.plays).sum();
         if (played < openingLength()) {
             return true;
         }
         episodes++;
-        return played < earlyRounds * tours.size() ? episodes % EARLY_INTERVAL != 0 : episodes % INTERVAL == 0;
+        return played < earlyRounds * scenarios.size() ? episodes % EARLY_INTERVAL != 0 : episodes % INTERVAL == 0;
     }
 
     private Map<String, String> withOverrides(Map<String, String> chosen) {
         Map<String, String> settings = new HashMap<>(chosen);
-        settings.putAll(pool.servers(chosen).tourSettings());
+        settings.putAll(pool.servers(chosen).scenarioSettings());
         return settings;
     }
 
-    private ClusterShape shapeOf(Tour.Setup setup, Map<String, String> settings) {
+    private ClusterShape shapeOf(LockStepScenario.Setup setup, Map<String, String> settings) {
         EpisodeKind kind = setup.store()
                 ? new EpisodeKind(EpisodeWorkload.STORE, true)
                 : StoreLimits.usualKind(pool.servers(settings));
@@ -199,7 +201,8 @@ public final class TourGuide implements SearchGuide {
         return Stream.generate(draws)
                 .limit(CANDIDATES)
                 .map(ClusterShape::settings)
-                .max(Comparator.comparingLong(settings -> untried(settings, List.of(next)) + untried(settings, tours)))
+                .max(Comparator.comparingLong(
+                        settings -> untried(settings, List.of(next)) + untried(settings, scenarios)))
                 .orElseThrow();
     }
 

@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Plays single tours on etcd 3.7. The seeded bugs are its unsafe settings, and those of {@link SeededEtcd}. */
+/** Plays single scenarios on etcd 3.7. The seeded bugs are its unsafe settings, and those of {@link SeededEtcd}. */
 @Timeout(600)
-class StoreToursIT {
+class StoreScenariosIT {
     @BeforeEach
     void requireEtcd() {
         NeedsEtcd.version("3.7");
@@ -49,8 +49,8 @@ class StoreToursIT {
         "miss-changes, .*the removal of n. succeeds",
         "lose-change, remove .* -> append"
     })
-    void theReleasePassesATourThatReachesItsFault(String tour, String line) throws IOException {
-        Episode episode = play(tour, Map.of());
+    void theReleasePassesAScenarioThatReachesItsFault(String scenario, String line) throws IOException {
+        Episode episode = play(scenario, Map.of());
 
         assertThat(episode.failures()).isEmpty();
         assertThat(episode.counts().of(Tolerance.UNSETTLED)).isZero();
@@ -63,8 +63,8 @@ class StoreToursIT {
         "lagging-reads, read, serializable",
         "crash-maintenance, unsafe-no-fsync, on"
     })
-    void aTourDetectsAnUnsafeSetting(String tour, String setting, String value) throws IOException {
-        assertThat(play(tour, Map.of(setting, value)).failures()).isNotEmpty();
+    void aScenarioDetectsAnUnsafeSetting(String scenario, String setting, String value) throws IOException {
+        assertThat(play(scenario, Map.of(setting, value)).failures()).isNotEmpty();
     }
 
     /** Only a leader that has neither timed out nor heard of its successor has to ask a quorum whether it leads. */
@@ -96,13 +96,13 @@ class StoreToursIT {
                 .containsExactly("impossible-response (malformed message)");
     }
 
-    private static Episode play(String tour, Map<String, String> settings) throws IOException {
-        return play(LockStep.require(new EtcdProvider()), tour, settings);
+    private static Episode play(String scenario, Map<String, String> settings) throws IOException {
+        return play(LockStep.require(new EtcdProvider()), scenario, settings);
     }
 
-    private static Episode play(LockStep etcd, String tour, Map<String, String> settings) throws IOException {
+    private static Episode play(LockStep etcd, String scenario, Map<String, String> settings) throws IOException {
         try (EpisodePool pool = new EpisodePool(etcd, Optional.of("3.7"), settings, 1)) {
-            return OpeningTour.play(pool, tour);
+            return SingleScenario.play(pool, scenario);
         }
     }
 }

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /** The scenarios that test membership changes. Single-use. */
-final class MembershipTours extends TourPolicy {
-    MembershipTours(Stepper cluster, RandomGenerator random) {
+final class MembershipScenarios extends ScenarioPolicy {
+    MembershipScenarios(Stepper cluster, RandomGenerator random) {
         super(cluster, random);
     }
 

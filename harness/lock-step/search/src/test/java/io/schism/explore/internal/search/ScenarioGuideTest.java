@@ -24,13 +24,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class TourGuideTest {
+class ScenarioGuideTest {
     private static final ClusterShape DRAWN = new ClusterShape(5, 1, false, Map.of());
 
     @Test
-    void opensWithToursAndThenLeavesMostEpisodesRandom() throws IOException {
+    void opensWithScenariosAndThenLeavesMostEpisodesRandom() throws IOException {
         int count = idsOf(new ToyStore(), true).size();
-        List<Integer> positions = toursOf(new ToyStore(), OptionalInt.empty());
+        List<Integer> positions = scenariosOf(new ToyStore(), OptionalInt.empty());
 
         assertThat(positions.subList(0, count))
                 .isEqualTo(IntStream.range(0, count).boxed().toList());
@@ -55,7 +55,7 @@ class TourGuideTest {
             }
         };
         try (EpisodePool pool = new EpisodePool(preempted, Optional.empty(), 1)) {
-            TourGuide guide = new TourGuide(pool, OptionalInt.empty());
+            ScenarioGuide guide = new ScenarioGuide(pool, OptionalInt.empty());
             guide.aimAt(Set.of(new SourceFunction("store/Cleaner", "clean")), altersSynchronization);
             return idsOf(take(guide, guide.openingLength()));
         }
@@ -63,21 +63,22 @@ class TourGuideTest {
 
     private static List<String> idsOf(List<Proposal> proposals) {
         return proposals.stream()
-                .map(proposal -> proposal.tour().orElseThrow().id)
+                .map(proposal -> proposal.scenario().orElseThrow().id)
                 .toList();
     }
 
-    /** A broken build can leave a tour with any roles. Here it has neither a visible leader nor a follower. */
+    /** A broken build can leave a scenario with any roles. Here it has neither a visible leader nor a follower. */
     @Test
-    void everyTourCopesWithMissingRoles() throws IOException {
+    void everyScenarioCopesWithMissingRoles() throws IOException {
         try (EpisodePool pool = new EpisodePool(new ToyStore(), Optional.empty(), 1)) {
             pool.open(Optional.of(pool.servers(Map.of())));
-            for (Tour tour : Tour.allOf(pool.servers(Map.of()), OptionalInt.empty(), true, true)) {
+            for (LockStepScenario scenario :
+                    LockStepScenario.allOf(pool.servers(Map.of()), OptionalInt.empty(), true, true)) {
                 assertThat(pool.run(
                                 new ClusterShape(1, 0, true, Map.of()),
-                                cluster -> tour.play(cluster, new SplittableRandom(1), true),
+                                cluster -> scenario.play(cluster, new SplittableRandom(1), true),
                                 () -> true))
-                        .as(tour.id)
+                        .as(scenario.id)
                         .hasValueSatisfying(
                                 episode -> assertThat(episode.stuck()).isEmpty());
             }
@@ -85,25 +86,26 @@ class TourGuideTest {
     }
 
     @Test
-    void repeatsFirstTheTourThatRanAChangedLine() throws IOException {
+    void repeatsFirstTheScenarioThatRanAChangedLine() throws IOException {
         try (EpisodePool pool = new EpisodePool(new ToyStore(), Optional.empty(), 1)) {
-            TourGuide guide = new TourGuide(pool, OptionalInt.empty());
+            ScenarioGuide guide = new ScenarioGuide(pool, OptionalInt.empty());
             List<Proposal> opening = take(guide, guide.openingLength());
-            guide.add(Map.of(), Set.of(7), opening.get(3).tour());
+            guide.add(Map.of(), Set.of(7), opening.get(3).scenario());
 
-            assertThat(opening).extracting(Proposal::tour).doesNotHaveDuplicates();
+            assertThat(opening).extracting(Proposal::scenario).doesNotHaveDuplicates();
             assertThat(take(guide, 3))
-                    .extracting(Proposal::tour)
-                    .containsOnly(opening.get(3).tour());
-            assertThat(take(guide, 1).get(0).tour()).isEqualTo(opening.get(0).tour());
+                    .extracting(Proposal::scenario)
+                    .containsOnly(opening.get(3).scenario());
+            assertThat(take(guide, 1).get(0).scenario())
+                    .isEqualTo(opening.get(0).scenario());
         }
     }
 
     @Test
     void adoptsTheSettingsThatRanALineWhichTheOpeningMissed() throws IOException {
         try (EpisodePool pool = new EpisodePool(new ToyStore(), Optional.empty(), 1)) {
-            TourGuide guide = new TourGuide(pool, OptionalInt.empty());
-            take(guide, guide.openingLength()).forEach(tour -> guide.add(Map.of(), Set.of(1), tour.tour()));
+            ScenarioGuide guide = new ScenarioGuide(pool, OptionalInt.empty());
+            take(guide, guide.openingLength()).forEach(scenario -> guide.add(Map.of(), Set.of(1), scenario.scenario()));
 
             guide.add(Map.of("flaw", "verbose"), Set.of(1), Optional.empty());
             assertThat(take(guide, 1).get(0).shape().settings()).isEmpty();
@@ -112,7 +114,7 @@ class TourGuideTest {
         }
     }
 
-    private static List<Proposal> take(TourGuide guide, int count) {
+    private static List<Proposal> take(ScenarioGuide guide, int count) {
         return Stream.generate(() -> guide.propose(DRAWN, () -> DRAWN, new SplittableRandom(1)))
                 .flatMap(Optional::stream)
                 .limit(count)
@@ -120,18 +122,18 @@ class TourGuideTest {
     }
 
     @Test
-    void onlyARepeatHasDetours() throws IOException {
+    void onlyARepeatHasDisruptions() throws IOException {
         try (EpisodePool pool = new EpisodePool(new ToyStore(), Optional.empty(), 1)) {
-            TourGuide guide = new TourGuide(pool, OptionalInt.empty());
+            ScenarioGuide guide = new ScenarioGuide(pool, OptionalInt.empty());
 
-            assertThat(take(guide, guide.openingLength())).noneMatch(Proposal::detours);
-            assertThat(take(guide, guide.openingLength())).allMatch(Proposal::detours);
+            assertThat(take(guide, guide.openingLength())).noneMatch(Proposal::disruptions);
+            assertThat(take(guide, guide.openingLength())).allMatch(Proposal::disruptions);
         }
     }
 
     @Test
     void needsThreeVoters() throws IOException {
-        assertThat(toursOf(new ToyStore(), OptionalInt.of(2))).isEmpty();
+        assertThat(scenariosOf(new ToyStore(), OptionalInt.of(2))).isEmpty();
     }
 
     @Test
@@ -157,15 +159,16 @@ class TourGuideTest {
     void demandsNoGuaranteeThatASystemLacks() throws IOException {
         try (EpisodePool pool = new EpisodePool(new ToyStore(), Optional.empty(), 1)) {
             pool.open(Optional.of(pool.servers(Map.of())));
-            for (Tour tour : Tour.allOf(pool.servers(Map.of()), OptionalInt.empty(), true, true)) {
+            for (LockStepScenario scenario :
+                    LockStepScenario.allOf(pool.servers(Map.of()), OptionalInt.empty(), true, true)) {
                 Episode episode = pool.run(
                                 new ClusterShape(1, 0, true, Map.of()),
-                                cluster -> tour.play(cluster, new SplittableRandom(1), false),
+                                cluster -> scenario.play(cluster, new SplittableRandom(1), false),
                                 () -> true)
                         .orElseThrow();
 
                 assertThat(episode.steps())
-                        .as(tour.id)
+                        .as(scenario.id)
                         .extracting(ScheduleStep::kind)
                         .doesNotContain(StepKind.ADMINISTER, StepKind.CHECK_FAILOVER, StepKind.CHECK_STABILITY);
             }
@@ -174,15 +177,15 @@ class TourGuideTest {
 
     private static List<String> idsOf(ToyStore system, boolean hasCrashPoints) throws IOException {
         try (EpisodePool pool = new EpisodePool(system, Optional.empty(), 1)) {
-            return Tour.allOf(pool.servers(Map.of()), OptionalInt.empty(), true, hasCrashPoints).stream()
-                    .map(tour -> tour.id)
+            return LockStepScenario.allOf(pool.servers(Map.of()), OptionalInt.empty(), true, hasCrashPoints).stream()
+                    .map(scenario -> scenario.id)
                     .toList();
         }
     }
 
-    private static List<Integer> toursOf(ToyStore system, OptionalInt voters) throws IOException {
+    private static List<Integer> scenariosOf(ToyStore system, OptionalInt voters) throws IOException {
         try (EpisodePool pool = new EpisodePool(system, Optional.empty(), 1)) {
-            TourGuide guide = new TourGuide(pool, voters);
+            ScenarioGuide guide = new ScenarioGuide(pool, voters);
             List<Integer> indexes = new ArrayList<>();
             for (int index = 0; index < 100; index++) {
                 if (guide.propose(DRAWN, () -> DRAWN, new SplittableRandom(1)).isPresent()) {

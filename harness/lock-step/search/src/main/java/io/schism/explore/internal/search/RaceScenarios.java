@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * exposes most races (Lu et al., "Learning from Mistakes", ASPLOS 2008), whereas random episodes spread their
  * preemptions over thousands of sites. Single-use.
  */
-final class RaceTours extends TourPolicy {
+final class RaceScenarios extends ScenarioPolicy {
     private static final int RACES = 16;
     private static final double INSIDE_SHARE = 0.75;
 
@@ -61,7 +61,7 @@ final class RaceTours extends TourPolicy {
     /** An operation, and whether it has passed a site at a leader or at another node. */
     private record Passage(Stage operation, boolean atLeader) {}
 
-    RaceTours(Stepper cluster, RandomGenerator random, ChangedSites sites) {
+    RaceScenarios(Stepper cluster, RandomGenerator random, ChangedSites sites) {
         super(cluster, random);
         this.sites = sites;
         replicated = cluster.shape().voters() > 1;

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /** The scenarios that test the requests and watches of a key-value store. Single-use. */
-final class StoreTours extends TourPolicy {
+final class StoreScenarios extends ScenarioPolicy {
     /** A single voter needs no messages, so it serves about ten times as many requests in the same time. */
     private static final int BURST_ALONE = 80;
 
@@ -50,7 +50,7 @@ final class StoreTours extends TourPolicy {
 
     private final StoreTraffic traffic;
 
-    StoreTours(Stepper cluster, RandomGenerator random) {
+    StoreScenarios(Stepper cluster, RandomGenerator random) {
         super(cluster, random);
         traffic = new StoreTraffic(this, cluster, cluster.store().orElseThrow(), Set.of());
     }

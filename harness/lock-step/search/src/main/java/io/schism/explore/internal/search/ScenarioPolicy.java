@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** The steps that all {@linkplain Tour scenarios} share. Subclasses have one method per scenario. Single-use. */
-abstract sealed class TourPolicy extends Policy
-        permits MembershipTours, RaceTours, RecoveryTours, ReplicationTours, StoreTours {
+/** The steps that all scenarios share. Subclasses have one method per scenario. Single-use. */
+abstract sealed class ScenarioPolicy extends Policy
+        permits MembershipScenarios, RaceScenarios, RecoveryScenarios, ReplicationScenarios, StoreScenarios {
     static final int BURST_OF_WRITES = 6;
 
     private static final int MAX_CAMPAIGNS = 4;
@@ -24,17 +24,17 @@ abstract sealed class TourPolicy extends Policy
     /** etcd rejects membership changes for 5 s after it connects, and its longest tick takes 1 s. */
     private static final int TICKS_TO_TRUST_PEERS = 6;
 
-    private static final double DETOUR_RATE = 0.4;
+    private static final double DISRUPTION_RATE = 0.4;
 
     private final List<Stage> stages = new ArrayList<>();
-    private boolean detours;
+    private boolean disruptions;
 
     /** Applies some steps. */
     interface Stage {
         void run() throws IOException;
     }
 
-    TourPolicy(Stepper cluster, RandomGenerator random) {
+    ScenarioPolicy(Stepper cluster, RandomGenerator random) {
         super(cluster, random, Set.of());
     }
 
@@ -60,8 +60,8 @@ abstract sealed class TourPolicy extends Policy
         if (isHealthy()) {
             settle();
         }
-        if (detours && isHealthy() && chance(DETOUR_RATE)) {
-            detour();
+        if (disruptions && isHealthy() && chance(DISRUPTION_RATE)) {
+            disruption();
         }
     }
 
@@ -69,14 +69,14 @@ abstract sealed class TourPolicy extends Policy
      * Adds a random restart, snapshot or change of leader after some stages, because many bugs depend on how a node
      * acquired its state. In half of such episodes, power failures also undo unsynced changes to directories.
      */
-    final void allowDetours() {
-        detours = true;
+    final void allowDisruptions() {
+        disruptions = true;
         if (chance(0.5)) {
             outages.undoDirectoryChanges();
         }
     }
 
-    private void detour() throws IOException {
+    private void disruption() throws IOException {
         List<Stage> choices = new ArrayList<>(List.of(
                 () -> act(anyOf(RESTARTS), anyOf(cluster.runningOrAll()).name()), () -> restartAll(StepKind.CRASH)));
         if (cluster.membership().stayingVoters().size() > 2) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class RaceToursTest {
+class RaceScenariosTest {
     private static final int SEEDS = 6;
 
     private final EpisodePool pool = new EpisodePool(new RacyStore(), Optional.empty(), 1);
@@ -65,13 +65,14 @@ class RaceToursTest {
     }
 
     private List<Episode> play(String flaw, String method) throws IOException {
-        Tour tour = Tour.ofRaces(OptionalInt.of(1), Set.of(new SourceFunction("explore/RacyStore", method)));
+        LockStepScenario scenario =
+                LockStepScenario.ofRaces(OptionalInt.of(1), Set.of(new SourceFunction("explore/RacyStore", method)));
         List<Episode> episodes = new ArrayList<>();
         for (int seed = 0; seed < SEEDS; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             episodes.add(pool.run(
                             new ClusterShape(1, 0, false, Map.of("flaw", flaw)),
-                            cluster -> tour.play(cluster, random, false),
+                            cluster -> scenario.play(cluster, random, false),
                             () -> true)
                     .orElseThrow());
         }

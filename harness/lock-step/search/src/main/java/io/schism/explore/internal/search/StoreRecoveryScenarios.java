@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /** The scenarios in which a node loses or replaces its state while {@link StandingClients} use it. Single-use. */
-final class StoreRecoveryTours extends RecoveryTours {
+final class StoreRecoveryScenarios extends RecoveryScenarios {
     /** The third rotation of the leases is the first that revokes one. */
     private static final int ROTATIONS = 3;
 
@@ -27,7 +27,7 @@ final class StoreRecoveryTours extends RecoveryTours {
 
     private final StandingClients clients;
 
-    StoreRecoveryTours(Stepper cluster, RandomGenerator random) {
+    StoreRecoveryScenarios(Stepper cluster, RandomGenerator random) {
         super(cluster, random);
         clients = new StandingClients(this, cluster.store().orElseThrow());
     }

@@ -15,11 +15,11 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /** The scenarios that test replication and leadership. Single-use. */
-final class ReplicationTours extends TourPolicy {
+final class ReplicationScenarios extends ScenarioPolicy {
     private static final int LONG_LOG = 240;
     private static final int LAGGING_ROUNDS = 3;
 
-    ReplicationTours(Stepper cluster, RandomGenerator random) {
+    ReplicationScenarios(Stepper cluster, RandomGenerator random) {
         super(cluster, random);
     }
 
