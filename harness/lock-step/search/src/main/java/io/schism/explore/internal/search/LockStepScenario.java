@@ -4,7 +4,6 @@ import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.LockStep.Request;
 import io.schism.explore.internal.engine.StoreLimits;
-import io.schism.linux.spi.disk.PowerCut;
 import io.schism.lockstep.spi.change.SourceFunction;
 import io.schism.lockstep.spi.engine.Stepper;
 import io.schism.lockstep.spi.schedule.ClusterShape;
@@ -254,8 +253,7 @@ public final class LockStepScenario {
 
     private static List<LockStepScenario> ofDiskFaults(Family<RecoveryScenarios> family, LockStep.Servers servers) {
         List<LockStepScenario> scenarios = new ArrayList<>(List.of(
-                family.scenario(policy -> policy.tearWrites(PowerCut.Kind.ZEROS), "zero-writes"),
-                family.scenario(policy -> policy.tearWrites(PowerCut.Kind.TEAR), "tear-writes"),
+                family.scenario(RecoveryScenarios::tearWrites, "tear-writes"),
                 family.scenario(policy -> policy.interruptAppending(StepKind.FAIL_AT), "fail-append"),
                 family.scenario(policy -> policy.interruptInstalling(StepKind.FAIL_AT), "fail-install"),
                 family.scenario(policy -> policy.interruptTruncating(StepKind.FAIL_AT), "fail-truncate")));

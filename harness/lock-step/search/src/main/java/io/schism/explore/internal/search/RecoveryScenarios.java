@@ -79,7 +79,6 @@ sealed class RecoveryScenarios extends ScenarioPolicy permits StoreRecoveryScena
         });
     }
 
-    /** Unlike {@link #losePower}, it makes no member replace its entries. */
     void losePowerAfterWrite() throws IOException {
         write();
         settle();
@@ -157,13 +156,14 @@ sealed class RecoveryScenarios extends ScenarioPolicy permits StoreRecoveryScena
     }
 
     /** Tears a large write near its end on one follower, and anywhere on the others. */
-    void tearWrites(PowerCut.Kind kind) throws IOException {
+    void tearWrites() throws IOException {
         inOrder(() -> {
             List<Node> followers = holdSyncsOf(node -> !node.leads());
             apply(StepKind.WRITE_LARGE, leader());
             flow();
             for (Node follower : followers) {
-                PowerCut cut = new PowerCut(kind, follower.equals(followers.get(0)) ? 99 : random.nextInt(10, 90));
+                PowerCut cut = new PowerCut(
+                        PowerCut.Kind.TEAR, follower.equals(followers.get(0)) ? 99 : random.nextInt(10, 90));
                 cluster.apply(ScheduleStep.of(StepKind.POWER, follower).with(cut.toString()));
             }
         });
