@@ -1,8 +1,8 @@
 package io.schism.lockstep.spi.engine;
 
 import io.schism.checkers.raft.RaftMessage;
-import io.schism.explore.internal.process.VirtualProcess;
 import io.schism.lockstep.spi.process.ControlledProcess;
+import io.schism.lockstep.spi.process.VirtualProcess;
 import io.schism.nemesis.control.DiskControl.FileOperation;
 import io.schism.nemesis.control.Node;
 import io.schism.results.RoleChange.Role;

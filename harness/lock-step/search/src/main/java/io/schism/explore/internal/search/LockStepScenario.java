@@ -3,9 +3,9 @@ package io.schism.explore.internal.search;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.LockStep.Request;
-import io.schism.explore.internal.engine.StoreLimits;
 import io.schism.lockstep.spi.change.SourceFunction;
 import io.schism.lockstep.spi.engine.Stepper;
+import io.schism.lockstep.spi.engine.StoreLimits;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.nemesis.control.Node;
@@ -92,7 +92,7 @@ public final class LockStepScenario {
      *
      * @param chosenVoters the number of voters that the user chose, if any; with too few, no scenario applies
      * @param hasDisks whether episodes can run on simulated disks
-     * @param hasCrashPoints whether {@link ExtraSteps#CRASH_POINTS} are supported
+     * @param hasCrashPoints whether nodes can be crashed at a file operation
      */
     static List<LockStepScenario> allOf(
             LockStep.Servers servers, OptionalInt chosenVoters, boolean hasDisks, boolean hasCrashPoints) {

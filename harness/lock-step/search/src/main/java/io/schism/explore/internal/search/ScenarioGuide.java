@@ -9,6 +9,7 @@ import io.schism.lockstep.spi.engine.StoreLimits;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.EpisodeKind;
 import io.schism.lockstep.spi.schedule.EpisodeWorkload;
+import io.schism.lockstep.spi.schedule.ExtraSteps;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

@@ -2,14 +2,14 @@ package io.schism.explore.internal.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.explore.PrimaryBackup;
-import io.schism.explore.internal.engine.Episode;
-import io.schism.explore.internal.schedule.ScheduleStep;
-import io.schism.explore.internal.schedule.StepKind;
 import io.schism.explore.internal.search.SearchGuide.Proposal;
 import io.schism.lockstep.spi.change.SourceFunction;
+import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.schedule.ClusterShape;
+import io.schism.lockstep.spi.schedule.ScheduleStep;
+import io.schism.lockstep.spi.schedule.StepKind;
+import io.schism.lockstep.toy.PrimaryBackup;
 import io.schism.lockstep.toy.ToyStore;
 import java.io.IOException;
 import java.util.ArrayList;
