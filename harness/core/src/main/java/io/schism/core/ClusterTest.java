@@ -251,17 +251,35 @@ public final class ClusterTest {
         return this;
     }
 
-    /**
-     * The outcome of a test. Immutable.
-     *
-     * @param directory the run directory
-     * @param verdict decides the test; it tells an application's failures from those of its Raft library
-     * @param record all recorded data of the run
-     */
-    public record TestResult(Path directory, RunVerdict verdict, RunRecord record) {
-        /** Returns the combined result of the checkers. */
+    /** The outcome of a test. Immutable. */
+    public static final class TestResult {
+        private final RunOutcome outcome;
+
+        TestResult(RunOutcome outcome) {
+            this.outcome = outcome;
+        }
+
+        /** Returns the run directory, which has the history, the node logs and {@code report.html}. */
+        public Path directory() {
+            return outcome.directory();
+        }
+
+        /** Returns the verdict that decides the test. A known bug of an application's Raft library does not count. */
+        public Verdict verdict() {
+            return outcome.verdict().verdict();
+        }
+
+        /** Returns the combined result of the checkers, including the violations that the verdict accepts. */
         public CheckResult result() {
-            return verdict.result();
+            return outcome.result();
+        }
+
+        RunVerdict runVerdict() {
+            return outcome.verdict();
+        }
+
+        RunRecord record() {
+            return outcome.record();
         }
     }
 
@@ -272,8 +290,7 @@ public final class ClusterTest {
             throw new UsageException(
                     "workload (none) checks nothing by itself; choose another, or run your own code with start()");
         }
-        RunOutcome outcome = new TestRun(configuration, line -> {}).execute();
-        return new TestResult(outcome.directory(), outcome.verdict(), outcome.record());
+        return new TestResult(new TestRun(configuration, line -> {}).execute());
     }
 
     /**
@@ -320,13 +337,13 @@ public final class ClusterTest {
     }
 
     static void requireValid(TestResult outcome) {
-        if (outcome.verdict().verdict() != Verdict.VALID) {
+        if (outcome.verdict() != Verdict.VALID) {
             throw new AssertionError(explanation(outcome));
         }
         PassedTest.print(
                 outcome.record(),
-                outcome.verdict(),
-                outcome.verdict().accepted().stream().map(Decision::describe).toList(),
+                outcome.runVerdict(),
+                outcome.runVerdict().accepted().stream().map(Decision::describe).toList(),
                 outcome.directory());
     }
 
@@ -359,7 +376,7 @@ public final class ClusterTest {
     public static String explanation(TestResult outcome) {
         String summary = ConsoleSummary.ofFailure(
                 outcome.record(), outcome.directory().toAbsolutePath().toString());
-        RunVerdict verdict = outcome.verdict();
+        RunVerdict verdict = outcome.runVerdict();
         if (verdict.decisions().stream().allMatch(decision -> decision.status() == Status.NEW)) {
             return summary;
         }

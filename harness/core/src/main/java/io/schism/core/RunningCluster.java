@@ -7,7 +7,6 @@ import io.schism.checkers.UsageException;
 import io.schism.core.internal.request.AccompaniedRun;
 import io.schism.core.internal.request.ApplicationLog;
 import io.schism.core.spi.run.LiveCluster;
-import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.plan.PlannedFault;
@@ -279,8 +278,7 @@ public final class RunningCluster implements AutoCloseable {
     public ClusterTest.TestResult finish() {
         finished = true;
         closeInstances();
-        RunOutcome outcome = run.finish();
-        return new ClusterTest.TestResult(outcome.directory(), outcome.verdict(), outcome.record());
+        return new ClusterTest.TestResult(run.finish());
     }
 
     /**

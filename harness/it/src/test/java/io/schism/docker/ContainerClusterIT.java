@@ -10,6 +10,7 @@ import io.schism.api.cluster.ClusterClient;
 import io.schism.checkers.Verdict;
 import io.schism.core.ClusterTest;
 import io.schism.core.RunningCluster;
+import io.schism.core.TestRecords;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.docker.internal.DockerEngine;
 import io.schism.docker.internal.RequiresDocker;
@@ -65,7 +66,7 @@ class ContainerClusterIT {
         assertThat(outcome.result().verdict())
                 .as(ClusterTest.explanation(outcome))
                 .isNotEqualTo(Verdict.INVALID);
-        assertThat(outcome.record().faults()).anyMatch(fault -> fault.verified());
+        assertThat(TestRecords.of(outcome).faults()).anyMatch(fault -> fault.verified());
     }
 
     @Test
@@ -92,7 +93,7 @@ class ContainerClusterIT {
                 cluster.awaitReady();
             }
 
-            assertThat(cluster.finish().record().faults()).hasSize(6).allMatch(fault -> fault.verified());
+            assertThat(TestRecords.of(cluster.finish()).faults()).hasSize(6).allMatch(fault -> fault.verified());
             assertThat(cluster.directory().resolve("raft.jsonl.gz")).isNotEmptyFile();
             assertThat(members).allMatch(member -> member.getExposedPorts().equals(List.of(PORT)));
         }

@@ -116,11 +116,11 @@ final class ConsistencyExtension implements InvocationInterceptor, ParameterReso
     }
 
     private static void requireValid(ClusterTest.TestResult outcome, ExtensionContext context) {
-        if (outcome.verdict().verdict() == Verdict.UNKNOWN
+        if (outcome.verdict() == Verdict.UNKNOWN
                 && consistencyTest(context).filter(ConsistencyTest::skipUnknown).isPresent()) {
             throw new TestAbortedException(ClusterTest.explanation(outcome));
         }
-        if (outcome.verdict().verdict() != Verdict.VALID) {
+        if (outcome.verdict() != Verdict.VALID) {
             throw new AssertionError(ClusterTest.explanation(outcome));
         }
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.schism.core.ApplicationInstance;
 import io.schism.core.ClusterTest;
 import io.schism.core.RunningCluster;
+import io.schism.core.TestRecords;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.docker.ApplicationContainer;
 import io.schism.linux.Requires;
@@ -72,10 +73,10 @@ class ApplicationContainerIT {
             }
 
             assertThat(status(borrowed)).isEqualTo("running");
-            assertThat(ApplicationEvents.of(cluster.finish().record()).faults())
+            assertThat(ApplicationEvents.of(TestRecords.of(cluster.finish())).faults())
                     .extracting(fault -> fault.text() + " " + fault.instance())
                     .containsExactly("partition a", "kill a", "pause b");
-            assertThat(cluster.finish().record().faults())
+            assertThat(TestRecords.of(cluster.finish()).faults())
                     .as("faults that could excuse a node")
                     .isEmpty();
             assertThat(clean(cluster.directory())).isEmpty();

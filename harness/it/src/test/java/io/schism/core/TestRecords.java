@@ -1,0 +1,12 @@
+package io.schism.core;
+
+import io.schism.results.RunRecord;
+
+/** Gives the tests of other packages the recorded data of a test, which the API does not expose. */
+public final class TestRecords {
+    private TestRecords() {}
+
+    public static RunRecord of(ClusterTest.TestResult result) {
+        return result.record();
+    }
+}
