@@ -13,7 +13,7 @@ import java.util.Objects;
  */
 public record Budget(Duration time, long bytes, int threads, int evidence) {
     /** The default number of violations of each kind that are kept as evidence. */
-    static final int DEFAULT_EVIDENCE = 8;
+    private static final int DEFAULT_EVIDENCE = 8;
 
     public Budget {
         Objects.requireNonNull(time, "time");

@@ -4,6 +4,7 @@ import io.schism.checkers.Guarantee.Excused;
 import io.schism.checkers.Guarantee.Scope;
 import io.schism.checkers.history.Exemption;
 import io.schism.checkers.history.ExemptionRule;
+import io.schism.checkers.spi.check.ViolationCollector;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,7 +26,7 @@ import java.util.Set;
  * @see ViolationCollector#guarantee
  */
 public final class GuaranteeTally {
-    static final int SCOPES_PER_RULE = 5;
+    private static final int SCOPES_PER_RULE = 5;
 
     private final String id;
     private final Map<ExemptionRule, Cases> excused = new LinkedHashMap<>();

@@ -2,11 +2,11 @@ package io.schism.checkers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.checkers.history.FaultTimeline.Phase;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.check.CombinedChecker;
+import io.schism.checkers.spi.history.FaultTimeline.Phase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.schism.results;
 
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.history.OperationKind;
+import io.schism.checkers.spi.history.OperationKind;
 import java.util.List;
 
 /** The totals of a history that is held in memory. Immutable. */

@@ -3,7 +3,7 @@ package io.schism.results;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.history.OperationKind;
+import io.schism.checkers.spi.history.OperationKind;
 import io.schism.results.internal.text.OperationText;
 import java.util.ArrayList;
 import java.util.HashSet;

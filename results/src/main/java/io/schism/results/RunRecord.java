@@ -1,9 +1,9 @@
 package io.schism.results;
 
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.history.FaultPeriod;
-import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.history.History;
+import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultTimeline;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

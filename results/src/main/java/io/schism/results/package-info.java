@@ -1,6 +1,6 @@
 /**
  * Run results. A {@link io.schism.results.RunRecord} holds all data of one run: its {@link io.schism.results.RunInfo},
- * history, {@link io.schism.checkers.history.FaultPeriod}s and verdict. {@code store} persists runs, {@code report}
+ * history, {@link io.schism.checkers.spi.history.FaultPeriod}s and verdict. {@code store} persists runs, {@code report}
  * renders one run, and {@code web} serves them to a browser.
  */
 @NullMarked

@@ -2,7 +2,7 @@ package io.schism.results;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.checkers.history.FaultPeriod.Family;
+import io.schism.checkers.spi.history.FaultPeriod.Family;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

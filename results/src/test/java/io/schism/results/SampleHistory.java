@@ -1,9 +1,9 @@
 package io.schism.results;
 
-import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
+import io.schism.checkers.spi.history.FaultPeriod;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -9,7 +9,7 @@ import java.util.List;
  * @param nodes the nodes to which the rule applies, or whose fault triggered it; empty for the whole cluster
  * @param from the start of the interval, in nanoseconds on the history's clock
  * @param to the end of the interval, inclusive, or {@link #OPEN}
- * @see io.schism.checkers.history.FaultTimeline#exemption
+ * @see io.schism.checkers.spi.history.FaultTimeline#exemption
  */
 public record Exemption(ExemptionRule rule, List<String> nodes, long from, long to) {
     /** The end of an interval that had not ended when the exemption was applied. */

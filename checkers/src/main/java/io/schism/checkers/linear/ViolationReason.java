@@ -1,8 +1,6 @@
 package io.schism.checkers.linear;
 
-import io.schism.checkers.history.GeneratedCall;
 import io.schism.checkers.history.History;
-import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.internal.model.BagAction;
 import io.schism.checkers.internal.model.QueueAction;
@@ -14,6 +12,8 @@ import io.schism.checkers.model.Model;
 import io.schism.checkers.model.NotInModelException;
 import io.schism.checkers.model.NullRead;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.history.GeneratedCall;
+import io.schism.checkers.spi.history.Literal;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;

@@ -1,10 +1,10 @@
 package io.schism.checkers.store;
 
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.check.BudgetMeter;
+import io.schism.checkers.spi.check.ViolationCollector;
 import io.schism.checkers.store.StoreRequest.Append;
 import io.schism.checkers.store.StoreRequest.Changes;
 import io.schism.checkers.store.StoreRequest.Delete;

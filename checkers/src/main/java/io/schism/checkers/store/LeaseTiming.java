@@ -2,8 +2,8 @@ package io.schism.checkers.store;
 
 import io.schism.checkers.history.Exemption;
 import io.schism.checkers.history.ExemptionRule;
-import io.schism.checkers.history.FaultPeriod;
-import io.schism.checkers.history.FaultTimeline;
+import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultTimeline;
 import io.schism.checkers.store.LeaseCheck.Extension;
 import io.schism.checkers.store.StoreRequest.Grant;
 import java.time.Duration;

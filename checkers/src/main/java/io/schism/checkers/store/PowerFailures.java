@@ -1,9 +1,9 @@
 package io.schism.checkers.store;
 
-import io.schism.checkers.history.FaultPeriod;
-import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultTimeline;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

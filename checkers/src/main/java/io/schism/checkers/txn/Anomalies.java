@@ -5,6 +5,7 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
+import io.schism.checkers.spi.txn.IsolationDetails;
 import io.schism.checkers.txn.AnomalyEvidence.Explainer;
 import io.schism.checkers.txn.AnomalyEvidence.TransactionFormatter;
 import io.schism.checkers.txn.TransactionTable.UnusableHistoryException;

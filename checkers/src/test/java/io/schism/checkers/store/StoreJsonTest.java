@@ -3,7 +3,7 @@ package io.schism.checkers.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.history.OperationKind;
+import io.schism.checkers.spi.history.OperationKind;
 import io.schism.checkers.store.StoreRequest.Acquire;
 import io.schism.checkers.store.StoreRequest.Append;
 import io.schism.checkers.store.StoreRequest.Changes;

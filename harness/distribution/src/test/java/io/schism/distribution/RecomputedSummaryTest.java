@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryReader;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.availability.Availability;
 import io.schism.checkers.spi.availability.AvailabilityMetrics;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.stats.Statistics;
 import io.schism.core.internal.coverage.CoverageChecker;
 import io.schism.nightly.internal.report.CampaignMetrics;

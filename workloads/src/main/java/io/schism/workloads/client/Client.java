@@ -17,7 +17,7 @@ public interface Client extends AutoCloseable {
 
     /**
      * Returns whether the operation has no side effects, which makes any store error a definite failure. Statistics use
-     * only the history; see {@link io.schism.checkers.history.OperationKind#of}.
+     * only the history; see {@link io.schism.checkers.spi.history.OperationKind#of}.
      */
     boolean readOnly(Operation invocation);
 

@@ -1,6 +1,6 @@
 package io.schism.workloads.client;
 
-import io.schism.checkers.replica.Observation;
+import io.schism.checkers.spi.replica.Observation;
 import java.util.Optional;
 import java.util.Set;
 

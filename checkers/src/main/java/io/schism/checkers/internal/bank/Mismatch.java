@@ -1,7 +1,7 @@
 package io.schism.checkers.internal.bank;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.history.OperationPair;
+import io.schism.checkers.spi.history.OperationPair;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.schism.checkers.internal.model;
 
-import io.schism.checkers.history.Literal;
 import io.schism.checkers.model.Action;
 import io.schism.checkers.model.Call;
 import io.schism.checkers.model.Model;
 import io.schism.checkers.model.NotInModelException;
 import io.schism.checkers.model.NullRead;
+import io.schism.checkers.spi.history.Literal;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;

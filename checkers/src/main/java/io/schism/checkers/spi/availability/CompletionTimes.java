@@ -1,11 +1,11 @@
 package io.schism.checkers.spi.availability;
 
 import io.schism.checkers.history.ErrorKind;
-import io.schism.checkers.history.FaultPeriod;
-import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.history.OperationKind;
 import io.schism.checkers.history.PendingInvocations;
+import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultTimeline;
+import io.schism.checkers.spi.history.OperationKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

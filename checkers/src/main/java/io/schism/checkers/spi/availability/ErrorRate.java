@@ -1,6 +1,6 @@
 package io.schism.checkers.spi.availability;
 
-import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultPeriod;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.schism.checkers.spi.availability;
 
-import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.spi.availability.CompletionTimes.Interval;
+import io.schism.checkers.spi.history.FaultPeriod;
 import java.util.List;
 
 /**

@@ -1,9 +1,9 @@
 package io.schism.checkers.spi.availability;
 
-import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.history.OperationKind;
 import io.schism.checkers.spi.availability.CompletionTimes.Interval;
+import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.checkers.spi.history.OperationKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,5 @@
 package io.schism.checkers.spi.history;
 
-import io.schism.checkers.history.FaultPeriod;
-import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.history.History;
 import java.util.List;
 

@@ -1,7 +1,6 @@
 package io.schism.checkers.spi.history;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.history.OperationKind;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.schism.checkers.spi.liveness;
 
 import io.schism.checkers.history.ErrorKind;
-import io.schism.checkers.history.GeneratedCall;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.history.OperationKind;
+import io.schism.checkers.spi.history.GeneratedCall;
+import io.schism.checkers.spi.history.OperationKind;
 import io.schism.checkers.spi.stats.UnexpectedErrors;
 import java.util.List;
 import java.util.Set;

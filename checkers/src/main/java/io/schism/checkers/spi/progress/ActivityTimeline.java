@@ -1,8 +1,8 @@
 package io.schism.checkers.spi.progress;
 
-import io.schism.checkers.history.FaultPeriod;
-import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultTimeline;
 import io.schism.checkers.spi.liveness.Attempt;
 import java.time.Duration;
 import java.util.ArrayList;

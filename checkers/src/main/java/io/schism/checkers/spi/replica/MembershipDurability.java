@@ -2,9 +2,9 @@ package io.schism.checkers.spi.replica;
 
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.ViolationCollector;
-import io.schism.checkers.replica.Observation.MemberList;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.check.ViolationCollector;
+import io.schism.checkers.spi.replica.Observation.MemberList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,11 @@
 package io.schism.checkers.spi.replica;
 
-import io.schism.checkers.replica.Observation;
-import io.schism.checkers.replica.Observation.AppliedRevision;
-import io.schism.checkers.replica.Observation.MemberList;
-import io.schism.checkers.replica.Observation.NoResponse;
-import io.schism.checkers.replica.Observation.StateHash;
-import io.schism.checkers.replica.Observation.Status;
 import io.schism.checkers.spi.history.Restores;
+import io.schism.checkers.spi.replica.Observation.AppliedRevision;
+import io.schism.checkers.spi.replica.Observation.MemberList;
+import io.schism.checkers.spi.replica.Observation.NoResponse;
+import io.schism.checkers.spi.replica.Observation.StateHash;
+import io.schism.checkers.spi.replica.Observation.Status;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.schism.checkers.spi.replica;
 
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.ViolationCollector;
-import io.schism.checkers.replica.Observation.AppliedRevision;
-import io.schism.checkers.replica.Observation.StateHash;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.check.ViolationCollector;
+import io.schism.checkers.spi.replica.Observation.AppliedRevision;
+import io.schism.checkers.spi.replica.Observation.StateHash;
 import io.schism.checkers.spi.replica.ReplicaStates.Reported;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,7 +2,7 @@ package io.schism.api.workload;
 
 import io.schism.api.application.Choices;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.history.GeneratedCall;
+import io.schism.checkers.spi.history.GeneratedCall;
 import io.schism.workloads.generate.Task;
 import java.util.Objects;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package io.schism.distribution.bugs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.SystemFailure;
-import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.nemesis.Verification;
 import io.schism.results.Incident;
 import io.schism.results.NodeEvent;

@@ -2,7 +2,7 @@ package io.schism.distribution.bugs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.checkers.replica.Observation;
+import io.schism.checkers.spi.replica.Observation;
 import io.schism.checkers.spi.replica.ReplicaConsistency;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;

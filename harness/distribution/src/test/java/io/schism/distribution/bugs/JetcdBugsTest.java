@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
-import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import java.time.Instant;

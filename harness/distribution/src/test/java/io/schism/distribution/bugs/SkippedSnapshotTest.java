@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.replica.ReplicaStates;
 import io.schism.checkers.spi.replica.ReplicaStates.Reported;
 import io.schism.checkers.store.StoreChecker;

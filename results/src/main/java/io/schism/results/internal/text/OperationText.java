@@ -1,8 +1,8 @@
 package io.schism.results.internal.text;
 
-import io.schism.checkers.history.GeneratedCall;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.history.GeneratedCall;
 import io.schism.checkers.store.StoreText;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.schism.results.internal.timeline;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunInfo;
 import io.schism.results.internal.text.OperationText;

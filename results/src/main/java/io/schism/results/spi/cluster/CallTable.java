@@ -1,8 +1,8 @@
 package io.schism.results.spi.cluster;
 
-import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.RecordedCall;
 import io.schism.results.RecordedCall.Ending;
 import io.schism.results.RunRecord;

@@ -1,8 +1,8 @@
 package io.schism.results.spi.cluster;
 
 import io.schism.checkers.Evidence;
-import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.Cause;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunRecord;

@@ -1,8 +1,8 @@
 package io.schism.results.spi.cluster;
 
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.Cause;
 import io.schism.results.NodeEvent;
 import io.schism.results.RoleChange;

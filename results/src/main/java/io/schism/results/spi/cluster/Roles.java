@@ -1,7 +1,7 @@
 package io.schism.results.spi.cluster;
 
-import io.schism.checkers.history.FaultPeriod;
-import io.schism.checkers.history.FaultPeriod.Family;
+import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultPeriod.Family;
 import io.schism.checkers.spi.history.Restores;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;

@@ -2,7 +2,7 @@ package io.schism.results.spi.metrics;
 
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.history.OperationKind;
+import io.schism.checkers.spi.history.OperationKind;
 import io.schism.checkers.spi.stats.UnexpectedErrors;
 import io.schism.results.Activity;
 import io.schism.results.RecordedCall;

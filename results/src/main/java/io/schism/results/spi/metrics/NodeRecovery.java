@@ -1,7 +1,7 @@
 package io.schism.results.spi.metrics;
 
-import io.schism.checkers.history.FaultPeriod;
-import io.schism.checkers.history.OperationKind;
+import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.checkers.spi.history.OperationKind;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;

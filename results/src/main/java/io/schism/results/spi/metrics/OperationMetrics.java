@@ -1,7 +1,7 @@
 package io.schism.results.spi.metrics;
 
 import io.schism.checkers.history.ErrorKind;
-import io.schism.checkers.history.OperationKind;
+import io.schism.checkers.spi.history.OperationKind;
 import io.schism.results.RecordedCall;
 import java.util.EnumMap;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.schism.results.spi.report;
 
-import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.RecordedCall.Ending;
 import io.schism.results.spi.metrics.TimeSeries;
 import io.schism.results.spi.metrics.TimeSeries.NodeCounts;

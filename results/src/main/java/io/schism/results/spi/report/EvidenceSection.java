@@ -2,10 +2,10 @@ package io.schism.results.spi.report;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
-import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.linear.Linearizable;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunInfo;
 import io.schism.results.internal.text.OperationText;

@@ -1,9 +1,9 @@
 package io.schism.results.spi.report;
 
 import io.schism.checkers.Verdict;
-import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.availability.AvailabilityMetrics;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.RunVerdict;

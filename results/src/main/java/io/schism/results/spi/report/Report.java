@@ -2,11 +2,11 @@ package io.schism.results.spi.report;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.Records;
 import io.schism.checkers.spi.availability.AvailabilityMetrics;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.nemesis.spi.crash.CrashPointEntry;
 import io.schism.nemesis.spi.crash.CrashPointTable;
 import io.schism.results.BugLabel;

@@ -1,10 +1,10 @@
 package io.schism.results.spi.report;
 
 import io.schism.checkers.history.ErrorKind;
-import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.availability.AvailabilityMetrics;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.RecordedCall;
 import io.schism.results.internal.text.OperationText;
 import io.schism.results.spi.metrics.ErrorMetrics;

@@ -1,7 +1,7 @@
 package io.schism.results.spi.report;
 
-import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.raft.RaftEvent;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.raft.RaftChecker;
 import io.schism.checkers.spi.raft.RaftTraceReader;
 import io.schism.results.RoleChange;

@@ -1,7 +1,7 @@
 package io.schism.results.spi.store;
 
-import io.schism.checkers.history.FaultPeriod;
-import io.schism.checkers.replica.Observation;
+import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.checkers.spi.replica.Observation;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.event.FaultEvent;
 import io.schism.results.Resources;

@@ -2,7 +2,7 @@ package io.schism.results.spi.store;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.schism.checkers.history.MalformedHistoryException;
-import io.schism.checkers.replica.Observation;
+import io.schism.checkers.spi.replica.Observation;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;

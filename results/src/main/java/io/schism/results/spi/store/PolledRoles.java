@@ -1,6 +1,6 @@
 package io.schism.results.spi.store;
 
-import io.schism.checkers.replica.Observation;
+import io.schism.checkers.spi.replica.Observation;
 import io.schism.results.RoleChange;
 import java.util.ArrayList;
 import java.util.Comparator;

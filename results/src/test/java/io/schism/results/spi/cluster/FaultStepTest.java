@@ -2,7 +2,7 @@ package io.schism.results.spi.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.nemesis.control.Link;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;

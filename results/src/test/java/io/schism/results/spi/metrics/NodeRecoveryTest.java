@@ -2,10 +2,10 @@ package io.schism.results.spi.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.RecordedCall;
 import io.schism.results.RunRecord;
 import io.schism.results.SampleRuns;

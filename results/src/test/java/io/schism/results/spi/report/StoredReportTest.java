@@ -3,9 +3,9 @@ package io.schism.results.spi.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.check.ViolationCollector;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.results.BugLabel;
 import io.schism.results.Failure;

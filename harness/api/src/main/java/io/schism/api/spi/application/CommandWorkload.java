@@ -5,7 +5,7 @@ import io.schism.checkers.Checker;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.history.OperationKind;
+import io.schism.checkers.spi.history.OperationKind;
 import io.schism.statemachine.Route;
 import io.schism.workloads.FinalPhase;
 import io.schism.workloads.SessionWorkload;

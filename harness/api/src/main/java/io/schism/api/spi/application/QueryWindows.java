@@ -5,7 +5,7 @@ import io.schism.api.spi.application.ApplicationAnomaly.AtIndex;
 import io.schism.api.spi.application.ApplicationHistory.ServedCall;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.GuaranteeTally;
-import io.schism.checkers.ViolationCollector;
+import io.schism.checkers.spi.check.ViolationCollector;
 import io.schism.statemachine.Route;
 import java.util.ArrayList;
 import java.util.Comparator;

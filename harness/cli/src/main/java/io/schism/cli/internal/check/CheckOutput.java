@@ -9,7 +9,7 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.spi.Formats;
-import io.schism.checkers.txn.IsolationDetails;
+import io.schism.checkers.spi.txn.IsolationDetails;
 import io.schism.results.BugLabel;
 import io.schism.results.Decision;
 import io.schism.results.RunVerdict;

@@ -1,9 +1,9 @@
 package io.schism.core.internal.cause;
 
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.history.FaultPeriod;
-import io.schism.checkers.history.FaultPeriod.Family;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultPeriod.Family;
 import io.schism.results.Cause;
 import io.schism.results.RecordedCall;
 import io.schism.results.spi.cluster.CauseContext;

@@ -1,7 +1,7 @@
 package io.schism.core.internal.cause;
 
-import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.Cause;
 import io.schism.results.RecordedCall;
 import io.schism.results.RoleChange.Role;

@@ -2,8 +2,8 @@ package io.schism.core.internal.coverage;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.IncrementalChecker;
-import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.HistoryArchive;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.nemesis.spi.Coverage;
 import io.schism.results.RoleChange;
 import io.schism.results.RunInfo;

@@ -1,8 +1,8 @@
 package io.schism.core.internal.coverage;
 
-import io.schism.checkers.history.FaultPeriod;
-import io.schism.checkers.history.FaultPeriod.Family;
-import io.schism.checkers.history.OperationKind;
+import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultPeriod.Family;
+import io.schism.checkers.spi.history.OperationKind;
 import io.schism.checkers.spi.history.Restores;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.spi.Coverage;

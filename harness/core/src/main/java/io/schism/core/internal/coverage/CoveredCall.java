@@ -2,7 +2,7 @@ package io.schism.core.internal.coverage;
 
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.history.OperationKind;
+import io.schism.checkers.spi.history.OperationKind;
 import io.schism.results.RecordedCall;
 import io.schism.results.RecordedCall.Ending;
 import java.util.List;

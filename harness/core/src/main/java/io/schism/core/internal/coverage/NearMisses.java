@@ -1,7 +1,7 @@
 package io.schism.core.internal.coverage;
 
-import io.schism.checkers.history.FaultPeriod;
-import io.schism.checkers.history.FaultPeriod.Family;
+import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultPeriod.Family;
 import io.schism.results.RunInfo;
 import java.util.Collection;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.schism.core.internal.coverage;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.history.OperationKind;
+import io.schism.checkers.spi.history.OperationKind;
 import io.schism.nemesis.spi.Coverage;
 import io.schism.results.RunInfo;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.schism.core.internal.faults;
 import io.schism.api.event.EventStream;
 import io.schism.api.event.RunEvent.OperationRecorded;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.history.OperationKind;
+import io.schism.checkers.spi.history.OperationKind;
 import io.schism.core.internal.coverage.CoverageCheck;
 import io.schism.core.spi.engine.Engine;
 import io.schism.core.spi.recording.NodeFiles;

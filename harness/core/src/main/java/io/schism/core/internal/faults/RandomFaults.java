@@ -2,7 +2,7 @@ package io.schism.core.internal.faults;
 
 import io.schism.api.system.TestDefaults;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.history.FaultPeriod.Family;
+import io.schism.checkers.spi.history.FaultPeriod.Family;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.family.Controls;

@@ -2,8 +2,8 @@ package io.schism.core.internal.faults;
 
 import io.schism.api.event.EventStream;
 import io.schism.api.event.RunEvent.OperationRecorded;
-import io.schism.checkers.history.GeneratedCall;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.history.GeneratedCall;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreRequest.Compact;
 import io.schism.nemesis.control.Node;

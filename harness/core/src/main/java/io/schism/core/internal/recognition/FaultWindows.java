@@ -1,7 +1,7 @@
 package io.schism.core.internal.recognition;
 
 import io.schism.checkers.Evidence;
-import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.replica.ReplicaStates;
 import io.schism.checkers.spi.replica.ReplicaStates.Reported;
 import io.schism.nemesis.plan.FaultLabel;

@@ -3,7 +3,7 @@ package io.schism.core.internal.recognition;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.history.OperationKind;
+import io.schism.checkers.spi.history.OperationKind;
 import io.schism.results.RecordedCall;
 import java.util.ArrayList;
 import java.util.Comparator;

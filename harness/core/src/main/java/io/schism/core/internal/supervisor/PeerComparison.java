@@ -1,7 +1,7 @@
 package io.schism.core.internal.supervisor;
 
-import io.schism.checkers.replica.Observation;
-import io.schism.checkers.replica.Observation.Status;
+import io.schism.checkers.spi.replica.Observation;
+import io.schism.checkers.spi.replica.Observation.Status;
 import io.schism.nemesis.control.Node;
 import java.time.Duration;
 import java.util.List;

@@ -3,11 +3,11 @@ package io.schism.core.spi.recording;
 import io.schism.api.event.EventStream;
 import io.schism.api.event.RunEvent.FaultChanged;
 import io.schism.api.event.RunEvent.ReplicaObserved;
-import io.schism.checkers.history.FaultPeriod;
-import io.schism.checkers.history.FaultPeriod.Family;
-import io.schism.checkers.history.FaultTimeline.Phase;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.Records;
+import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultPeriod.Family;
+import io.schism.checkers.spi.history.FaultTimeline.Phase;
 import io.schism.core.spi.engine.Recorder;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
@@ -125,7 +125,7 @@ public final class FaultRecorder implements AutoCloseable {
 
     private record Subject(String family, long id, String name, List<String> targets) {}
 
-    /** The value of a nemesis operation, in the format that {@link io.schism.checkers.history.FaultTimeline} reads. */
+    /** The value of a nemesis operation, in the format that {@link io.schism.checkers.spi.history.FaultTimeline} reads. */
     private record Value(long id, String phase, String name, List<String> targets) {}
 
     private record Injection(String variant, long since, List<String> down, List<List<String>> cut) {}

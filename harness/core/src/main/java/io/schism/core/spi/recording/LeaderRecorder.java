@@ -1,8 +1,8 @@
 package io.schism.core.spi.recording;
 
-import io.schism.checkers.history.FaultTimeline.Phase;
-import io.schism.checkers.replica.Observation;
 import io.schism.checkers.spi.Records;
+import io.schism.checkers.spi.history.FaultTimeline.Phase;
+import io.schism.checkers.spi.replica.Observation;
 import io.schism.core.spi.engine.Recorder;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -10,7 +10,7 @@ import java.time.Duration;
  * Detects stalls of this process with the method of jHiccup: a thread reads the clock at short intervals and reports
  * long gaps between readings. Thread-safe.
  *
- * @see io.schism.checkers.history.FaultPeriod#stallsHarness
+ * @see io.schism.checkers.spi.history.FaultPeriod#stallsHarness
  */
 public final class StallDetector implements AutoCloseable {
     /**

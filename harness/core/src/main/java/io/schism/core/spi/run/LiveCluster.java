@@ -5,7 +5,7 @@ import io.schism.api.environment.Environment;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.core.internal.cause.Causes;
 import io.schism.core.spi.protocol.MessageGate;
 import io.schism.core.spi.recording.InterimVerdict;

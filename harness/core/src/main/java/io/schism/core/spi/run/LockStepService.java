@@ -3,7 +3,7 @@ package io.schism.core.spi.run;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.RecordedCall;

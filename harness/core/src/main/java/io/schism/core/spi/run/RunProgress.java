@@ -3,7 +3,7 @@ package io.schism.core.spi.run;
 import io.schism.api.event.EventStream;
 import io.schism.api.event.RunEvent.FaultChanged;
 import io.schism.api.event.RunEvent.ReplicaObserved;
-import io.schism.checkers.replica.Observation;
+import io.schism.checkers.spi.replica.Observation;
 import io.schism.core.spi.engine.Engine;
 import io.schism.core.spi.engine.OperationCounts;
 import io.schism.core.spi.recording.InterimVerdict;

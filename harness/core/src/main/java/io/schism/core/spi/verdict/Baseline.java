@@ -1,7 +1,7 @@
 package io.schism.core.spi.verdict;
 
-import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.results.Decision;
 import io.schism.results.Failure;

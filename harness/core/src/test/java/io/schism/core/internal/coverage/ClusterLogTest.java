@@ -3,7 +3,7 @@ package io.schism.core.internal.coverage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.event.RunEvent;
-import io.schism.checkers.replica.Observation;
+import io.schism.checkers.spi.replica.Observation;
 import io.schism.core.internal.event.EventBus;
 import io.schism.nemesis.control.Node;
 import io.schism.results.spi.store.ClusterLog;

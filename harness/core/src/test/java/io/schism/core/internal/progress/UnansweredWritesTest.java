@@ -6,7 +6,7 @@ import io.schism.api.event.RunEvent;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replica.Observation;
+import io.schism.checkers.spi.replica.Observation;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

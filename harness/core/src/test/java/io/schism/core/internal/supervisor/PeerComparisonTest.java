@@ -2,7 +2,7 @@ package io.schism.core.internal.supervisor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.checkers.replica.Observation;
+import io.schism.checkers.spi.replica.Observation;
 import io.schism.nemesis.control.Node;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.schism.core.internal.supervisor;
 
-import io.schism.checkers.replica.Observation;
+import io.schism.checkers.spi.replica.Observation;
 import io.schism.nemesis.control.Node;
 import java.util.List;
 import java.util.Optional;

@@ -3,9 +3,9 @@ package io.schism.core.spi.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Verdict;
-import io.schism.checkers.history.FaultPeriod;
-import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.history.History;
+import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultTimeline;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.event.FaultEvent;
 import io.schism.nemesis.plan.PlannedFault;

@@ -3,11 +3,11 @@ package io.schism.core.spi.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.event.RunEvent.ReplicaObserved;
-import io.schism.checkers.history.FaultPeriod;
-import io.schism.checkers.history.FaultTimeline;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replica.Observation;
+import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultTimeline;
+import io.schism.checkers.spi.replica.Observation;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.Verification;
 import io.schism.nemesis.control.Node;

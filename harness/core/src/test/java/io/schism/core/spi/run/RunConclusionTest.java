@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.event.RunEvent.ReplicaObserved;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.replica.Observation;
+import io.schism.checkers.spi.replica.Observation;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;

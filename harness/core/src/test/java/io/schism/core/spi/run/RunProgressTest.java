@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.event.RunEvent.FaultChanged;
 import io.schism.api.event.RunEvent.ReplicaObserved;
-import io.schism.checkers.replica.Observation;
-import io.schism.checkers.replica.Observation.NoResponse;
-import io.schism.checkers.replica.Observation.Query;
-import io.schism.checkers.replica.Observation.Status;
-import io.schism.checkers.replica.Observation.Timing;
+import io.schism.checkers.spi.replica.Observation;
+import io.schism.checkers.spi.replica.Observation.NoResponse;
+import io.schism.checkers.spi.replica.Observation.Query;
+import io.schism.checkers.spi.replica.Observation.Status;
+import io.schism.checkers.spi.replica.Observation.Timing;
 import io.schism.core.internal.event.EventBus;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.event.FaultEvent;

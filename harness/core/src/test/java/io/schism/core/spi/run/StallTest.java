@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.schism.checkers.Verdict;
-import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation.Type;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.core.internal.event.EventBus;
 import io.schism.core.spi.recording.StallDetector;
 import io.schism.core.spi.verdict.RunOutcome;

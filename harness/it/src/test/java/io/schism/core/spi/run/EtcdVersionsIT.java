@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.api.environment.DoctorCheck;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.core.spi.doctor.Doctor;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.plugin.Plugins;

@@ -3,7 +3,7 @@ package io.schism.core.spi.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Verdict;
-import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.verdict.RunOutcome;

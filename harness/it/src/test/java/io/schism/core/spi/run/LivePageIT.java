@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.api.Await;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.cli.CommandRun;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.RunOutcome;

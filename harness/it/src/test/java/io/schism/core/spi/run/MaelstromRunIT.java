@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.verdict.RunOutcome;

@@ -3,8 +3,8 @@ package io.schism.core.spi.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Verdict;
-import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;

@@ -4,7 +4,7 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SettingSpace;
 import io.schism.api.system.TestDefaults;
 import io.schism.api.system.VariedSettings;
-import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.run.LockStepService;
 import io.schism.core.spi.run.LockStepService.Clues;

@@ -2,8 +2,8 @@ package io.schism.etcd.internal.bugs;
 
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
-import io.schism.checkers.history.FaultPeriod;
-import io.schism.checkers.history.FaultPeriod.Family;
+import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultPeriod.Family;
 import io.schism.results.Cause;
 import io.schism.results.Cause.Rule;
 import io.schism.results.NodeEvent;

@@ -1,9 +1,9 @@
 package io.schism.etcd.internal.bugs;
 
 import io.schism.api.bugs.Violation;
-import io.schism.checkers.history.FaultPeriod;
-import io.schism.checkers.history.FaultPeriod.Family;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultPeriod.Family;
 import io.schism.etcd.spi.settings.EtcdSettings;
 import io.schism.results.RecordedCall;
 import io.schism.results.RoleChange;

@@ -1,8 +1,8 @@
 package io.schism.maelstrom.internal.checker;
 
-import io.schism.checkers.ViolationCollector;
-import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.check.ViolationCollector;
+import io.schism.checkers.spi.history.Literal;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

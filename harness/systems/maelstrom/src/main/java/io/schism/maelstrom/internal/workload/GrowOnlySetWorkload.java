@@ -4,7 +4,7 @@ import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.set.SetFull;
+import io.schism.checkers.spi.set.SetFull;
 import io.schism.maelstrom.internal.bus.NodeClient;
 import io.schism.maelstrom.internal.bus.ResponseSchema;
 import io.schism.maelstrom.internal.bus.ResponseSchema.FieldType;

@@ -4,8 +4,8 @@ import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.history.History;
-import io.schism.checkers.set.SetFull;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.set.SetFull;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.schism.learn.internal.lessons;
 
 import io.schism.checkers.Verdict;
-import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.learn.internal.lessons.Experiment.ClusterRun;
 import io.schism.learn.internal.lessons.Experiment.ExperimentOutcome;

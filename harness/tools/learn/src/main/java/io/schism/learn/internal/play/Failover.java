@@ -1,7 +1,7 @@
 package io.schism.learn.internal.play;
 
-import io.schism.checkers.history.FaultPeriod;
-import io.schism.checkers.history.FaultPeriod.Family;
+import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultPeriod.Family;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.schism.learn.internal.play;
 
-import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.learn.internal.play.ClusterSampler.Reading;
 import io.schism.learn.internal.play.ClusterSampler.Sample;
 import io.schism.nemesis.control.Link;

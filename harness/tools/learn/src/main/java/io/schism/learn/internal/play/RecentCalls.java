@@ -1,8 +1,8 @@
 package io.schism.learn.internal.play;
 
-import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.RecordedCall;
 import io.schism.results.RoleChange;
 import io.schism.results.RunInfo;

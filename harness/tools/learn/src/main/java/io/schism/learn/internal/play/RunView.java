@@ -2,9 +2,9 @@ package io.schism.learn.internal.play;
 
 import io.schism.api.event.RunEvent.FaultChanged;
 import io.schism.api.event.RunEvent.OperationRecorded;
-import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.core.spi.engine.OperationCounts;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.protocol.MessageGate.HeldMessage;

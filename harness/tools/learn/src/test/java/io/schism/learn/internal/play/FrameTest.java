@@ -3,7 +3,7 @@ package io.schism.learn.internal.play;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.learn.internal.play.ClusterSampler.Sample;
 import io.schism.learn.internal.play.Frame.LinkState;
 import io.schism.learn.internal.play.Frame.NodeState;

@@ -1,12 +1,12 @@
 package io.schism.maelstromcli.internal.lab;
 
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.maelstrom.spi.raft.RaftNetwork;
 import io.schism.maelstromcli.internal.lab.LabNetwork.Copy;
 import io.schism.maelstromcli.internal.lab.LabNetwork.Fate;

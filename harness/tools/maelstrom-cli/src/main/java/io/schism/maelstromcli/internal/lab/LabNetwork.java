@@ -2,9 +2,9 @@ package io.schism.maelstromcli.internal.lab;
 
 import static io.schism.maelstromcli.internal.lab.LabMessages.isRequest;
 
-import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.maelstrom.spi.raft.RaftNetwork.InTransit;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.history.Restores;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.results.RunInfo;

@@ -5,7 +5,7 @@ import io.schism.api.spi.file.ScratchFiles;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.run.Replayer.Finding;
 import io.schism.core.spi.run.Replayer.Options;

@@ -1,8 +1,8 @@
-package io.schism.checkers;
+package io.schism.checkers.spi.check;
 
-import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.history.Literal;
 
 /** Names an operation in a violation message. Thread-safe. */
 public final class OperationLabel {

@@ -1,4 +1,4 @@
-package io.schism.checkers.txn;
+package io.schism.checkers.spi.txn;
 
 import java.util.List;
 import java.util.Optional;

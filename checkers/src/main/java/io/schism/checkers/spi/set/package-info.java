@@ -1,5 +1,5 @@
 /** Checks the final read of a set against the elements that were added. */
 @NullMarked
-package io.schism.checkers.internal.set;
+package io.schism.checkers.spi.set;
 
 import org.jspecify.annotations.NullMarked;

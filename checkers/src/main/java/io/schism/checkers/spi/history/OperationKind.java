@@ -1,5 +1,6 @@
-package io.schism.checkers.history;
+package io.schism.checkers.spi.history;
 
+import io.schism.checkers.history.Operation;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -1,19 +1,19 @@
-package io.schism.checkers.set;
+package io.schism.checkers.spi.set;
 
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.IncrementalChecker;
-import io.schism.checkers.OperationLabel;
-import io.schism.checkers.PairedCheck;
-import io.schism.checkers.ViolationCollector;
 import io.schism.checkers.history.HistoryArchive;
-import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.history.OperationPair;
-import io.schism.checkers.set.ElementTracker.Element;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.check.OperationLabel;
+import io.schism.checkers.spi.check.PairedCheck;
+import io.schism.checkers.spi.check.ViolationCollector;
+import io.schism.checkers.spi.history.Literal;
+import io.schism.checkers.spi.history.OperationPair;
+import io.schism.checkers.spi.set.ElementTracker.Element;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -1,4 +1,4 @@
-package io.schism.checkers.set;
+package io.schism.checkers.spi.set;
 
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Records;

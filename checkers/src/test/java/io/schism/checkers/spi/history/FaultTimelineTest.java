@@ -1,7 +1,10 @@
-package io.schism.checkers.history;
+package io.schism.checkers.spi.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.history.Exemption;
+import io.schism.checkers.history.ExemptionRule;
+import io.schism.checkers.history.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,9 @@
-package io.schism.checkers.history;
+package io.schism.checkers.spi.history;
 
+import io.schism.checkers.history.Exemption;
+import io.schism.checkers.history.ExemptionRule;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,4 +1,4 @@
-package io.schism.checkers.replica;
+package io.schism.checkers.spi.replica;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;

@@ -1,7 +1,8 @@
-package io.schism.checkers.history;
+package io.schism.checkers.spi.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.history.Operation;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

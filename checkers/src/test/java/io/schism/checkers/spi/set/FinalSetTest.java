@@ -1,4 +1,4 @@
-package io.schism.checkers.internal.set;
+package io.schism.checkers.spi.set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,5 +1,6 @@
-package io.schism.checkers.history;
+package io.schism.checkers.spi.history;
 
+import io.schism.checkers.history.Operation;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;

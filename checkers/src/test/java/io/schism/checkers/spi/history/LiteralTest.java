@@ -1,4 +1,4 @@
-package io.schism.checkers.history;
+package io.schism.checkers.spi.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +8,7 @@ import io.schism.checkers.Lines;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.catalog.CheckerOptions;
+import io.schism.checkers.history.History;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
-package io.schism.checkers.set;
+package io.schism.checkers.spi.set;
 
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.OperationLabel;
-import io.schism.checkers.ViolationCollector;
-import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.history.OperationPair;
+import io.schism.checkers.spi.check.OperationLabel;
+import io.schism.checkers.spi.check.ViolationCollector;
+import io.schism.checkers.spi.history.Literal;
+import io.schism.checkers.spi.history.OperationPair;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

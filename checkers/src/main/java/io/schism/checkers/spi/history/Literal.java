@@ -1,4 +1,4 @@
-package io.schism.checkers.history;
+package io.schism.checkers.spi.history;
 
 import java.util.List;
 import java.util.Map;

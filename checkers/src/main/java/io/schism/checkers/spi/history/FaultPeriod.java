@@ -1,6 +1,8 @@
-package io.schism.checkers.history;
+package io.schism.checkers.spi.history;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.schism.checkers.history.Exemption;
+import io.schism.checkers.history.ExemptionRule;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -1,11 +1,18 @@
-package io.schism.checkers;
+package io.schism.checkers.spi.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.Budget;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Checker;
+import io.schism.checkers.Guarantee;
+import io.schism.checkers.Lines;
+import io.schism.checkers.Verdict;
 import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.internal.counter.CounterBounds;
-import io.schism.checkers.set.SetFull;
+import io.schism.checkers.spi.set.SetFull;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -80,7 +87,7 @@ class ViolationCollectorTest {
                 .get(0);
 
         assertThat(twice.describe()).isEqualTo("expiry: 0 checked, 200 excused by skew");
-        assertThat(twice.excused().get(0).scopes()).hasSize(GuaranteeTally.SCOPES_PER_RULE);
+        assertThat(twice.excused().get(0).scopes()).hasSize(5);
     }
 
     private void add(String anomaly, long time) {

@@ -1,8 +1,11 @@
-package io.schism.checkers;
+package io.schism.checkers.spi.check;
 
-import io.schism.checkers.history.FaultTimeline;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.IncrementalCheck;
+import io.schism.checkers.Unchecked;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.history.OperationPair;
+import io.schism.checkers.spi.history.FaultTimeline;
+import io.schism.checkers.spi.history.OperationPair;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;

@@ -1,9 +1,15 @@
-package io.schism.checkers;
+package io.schism.checkers.spi.check;
 
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.Budget;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Evidence;
+import io.schism.checkers.GuaranteeTally;
+import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.history.OperationPair;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.Records;
+import io.schism.checkers.spi.history.OperationPair;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -51,7 +57,7 @@ public final class ViolationCollector {
      */
     public ViolationCollector(String checker) {
         this.checker = checker;
-        this.evidencePerAnomaly = Budget.DEFAULT_EVIDENCE;
+        this.evidencePerAnomaly = Budget.ofDefaults().evidence();
     }
 
     /** Creates an empty collector that keeps as much evidence as the budget allows. */
