@@ -10,7 +10,7 @@ import io.schism.core.spi.doctor.Doctor;
 import io.schism.core.spi.jvm.Heap;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.LockStepService;
-import io.schism.nemesis.plan.Durations;
+import io.schism.nemesis.spi.input.Durations;
 import io.schism.results.spi.store.RunStoreException;
 import java.io.OutputStream;
 import java.io.OutputStreamWriter;

@@ -8,7 +8,7 @@ import io.schism.api.workload.ModelWorkload;
 import io.schism.checkers.Verdict;
 import io.schism.core.ClusterTest;
 import io.schism.core.RunningCluster;
-import io.schism.nemesis.plan.Durations;
+import io.schism.nemesis.spi.input.Durations;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;

@@ -1,5 +1,7 @@
 package io.schism.nemesis.control;
 
+import io.schism.nemesis.spi.membership.Learners;
+import io.schism.nemesis.spi.membership.MemberReplacement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

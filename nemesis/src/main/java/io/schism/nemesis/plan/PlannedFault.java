@@ -3,6 +3,7 @@ package io.schism.nemesis.plan;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.schism.checkers.UsageException;
+import io.schism.nemesis.spi.plan.Plan;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;

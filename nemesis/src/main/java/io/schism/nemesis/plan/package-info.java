@@ -1,4 +1,4 @@
-/** A {@link io.schism.nemesis.plan.Plan} lists faults with their times, targets and parameters. */
+/** A {@link io.schism.nemesis.spi.plan.Plan} lists faults with their times, targets and parameters. */
 @NullMarked
 package io.schism.nemesis.plan;
 

@@ -2,13 +2,13 @@ package io.schism.nemesis.simulated;
 
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.AdminControl;
-import io.schism.nemesis.control.Learners;
-import io.schism.nemesis.control.MemberReplacement;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl.State;
 import io.schism.nemesis.control.SnapshotControl;
 import io.schism.nemesis.control.SnapshotControl.SavedSnapshot;
 import io.schism.nemesis.control.UpgradeControl;
+import io.schism.nemesis.spi.membership.Learners;
+import io.schism.nemesis.spi.membership.MemberReplacement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.schism.results.spec;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.schism.checkers.UsageException;
-import io.schism.nemesis.input.InputValue;
+import io.schism.nemesis.spi.input.InputValue;
 import java.lang.module.ModuleDescriptor.Version;
 import java.time.LocalDate;
 import java.time.format.DateTimeParseException;

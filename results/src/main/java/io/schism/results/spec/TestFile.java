@@ -1,7 +1,7 @@
 package io.schism.results.spec;
 
 import io.schism.checkers.UsageException;
-import io.schism.nemesis.input.InputValue;
+import io.schism.nemesis.spi.input.InputValue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;

@@ -2,7 +2,7 @@ package io.schism.results.spec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.nemesis.input.InputValue;
+import io.schism.nemesis.spi.input.InputValue;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;

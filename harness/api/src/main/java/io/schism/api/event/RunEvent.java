@@ -3,7 +3,7 @@ package io.schism.api.event;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.replica.Observation;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.event.FaultEvent;
+import io.schism.nemesis.spi.lifecycle.FaultEvent;
 import io.schism.results.Resources;
 import io.schism.results.RoleChange.Role;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.schism.api.system;
 
 import io.schism.checkers.UsageException;
-import io.schism.nemesis.input.Spelling;
 import io.schism.nemesis.plan.Parameter;
+import io.schism.nemesis.spi.input.Spelling;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.schism.api.system;
 
 import io.schism.checkers.UsageException;
 import io.schism.checkers.catalog.CheckerOptions;
-import io.schism.nemesis.input.Spelling;
+import io.schism.nemesis.spi.input.Spelling;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.TransactionShape;
 import io.schism.workloads.catalog.Workloads;

@@ -10,7 +10,7 @@ import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.core.internal.recognition.Recognition;
-import io.schism.nemesis.input.InputValue;
+import io.schism.nemesis.spi.input.InputValue;
 import io.schism.results.Failure;
 import io.schism.results.NodeEvent;
 import io.schism.results.RecordedCall;

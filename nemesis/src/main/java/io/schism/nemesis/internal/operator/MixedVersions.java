@@ -9,9 +9,9 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.UpgradeControl;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
-import io.schism.nemesis.family.PerNode;
 import io.schism.nemesis.plan.Intensity;
 import io.schism.nemesis.plan.Target;
+import io.schism.nemesis.spi.family.PerNode;
 import java.util.List;
 
 /**

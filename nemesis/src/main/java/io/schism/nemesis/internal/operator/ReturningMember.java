@@ -5,8 +5,8 @@ import io.schism.nemesis.Verification;
 import io.schism.nemesis.control.MembershipControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
-import io.schism.nemesis.family.Recovery;
 import io.schism.nemesis.family.SharedProcesses.Hold;
+import io.schism.nemesis.spi.family.Recovery;
 import java.util.function.Supplier;
 
 /**

@@ -9,11 +9,11 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl.State;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
-import io.schism.nemesis.family.PerNode;
 import io.schism.nemesis.family.SharedProcesses;
 import io.schism.nemesis.family.SharedProcesses.Hold;
 import io.schism.nemesis.internal.verification.Readings;
 import io.schism.nemesis.internal.verification.Readings.Reading;
+import io.schism.nemesis.spi.family.PerNode;
 import java.util.List;
 
 /**

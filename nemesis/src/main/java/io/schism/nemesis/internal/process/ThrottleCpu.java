@@ -9,12 +9,12 @@ import io.schism.nemesis.control.CpuControl.CpuLimit;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
-import io.schism.nemesis.family.PerNode;
 import io.schism.nemesis.family.SharedProcesses;
 import io.schism.nemesis.internal.text.Plurals;
 import io.schism.nemesis.internal.verification.Readings;
 import io.schism.nemesis.internal.verification.Readings.Reading;
 import io.schism.nemesis.plan.Parameter;
+import io.schism.nemesis.spi.family.PerNode;
 import java.util.List;
 import java.util.Locale;
 

@@ -1,6 +1,5 @@
 package io.schism.nemesis.spi.plan;
 
-import io.schism.nemesis.plan.Plan;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.plan.Target;
 import java.time.Duration;

@@ -1,14 +1,14 @@
 package io.schism.nemesis.spi.run;
 
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.event.FaultEvent;
-import io.schism.nemesis.event.FaultEvent.Begun;
-import io.schism.nemesis.event.FaultEvent.Details;
-import io.schism.nemesis.event.FaultEvent.Healed;
-import io.schism.nemesis.event.FaultEvent.Planned;
-import io.schism.nemesis.event.FaultEvent.Skipped;
-import io.schism.nemesis.event.Problem;
 import io.schism.nemesis.plan.PlannedFault;
+import io.schism.nemesis.spi.lifecycle.FaultEvent;
+import io.schism.nemesis.spi.lifecycle.FaultEvent.Begun;
+import io.schism.nemesis.spi.lifecycle.FaultEvent.Details;
+import io.schism.nemesis.spi.lifecycle.FaultEvent.Healed;
+import io.schism.nemesis.spi.lifecycle.FaultEvent.Planned;
+import io.schism.nemesis.spi.lifecycle.FaultEvent.Skipped;
+import io.schism.nemesis.spi.lifecycle.Problem;
 import io.schism.nemesis.spi.run.NemesisSummary.Missed;
 import java.time.Duration;
 import java.util.ArrayList;

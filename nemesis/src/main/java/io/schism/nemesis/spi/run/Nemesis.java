@@ -2,14 +2,14 @@ package io.schism.nemesis.spi.run;
 
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.event.FaultEvent;
-import io.schism.nemesis.event.FaultEvent.Planned;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
-import io.schism.nemesis.plan.Plan;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.plan.PlannedFault.Trigger;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
+import io.schism.nemesis.spi.lifecycle.FaultEvent;
+import io.schism.nemesis.spi.lifecycle.FaultEvent.Planned;
+import io.schism.nemesis.spi.plan.Plan;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.schism.nemesis.spi.run;
 
-import io.schism.nemesis.event.Problem;
 import io.schism.nemesis.internal.text.Plurals;
 import io.schism.nemesis.plan.PlannedFault;
+import io.schism.nemesis.spi.lifecycle.Problem;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;

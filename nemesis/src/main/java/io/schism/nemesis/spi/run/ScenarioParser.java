@@ -1,15 +1,15 @@
 package io.schism.nemesis.spi.run;
 
 import io.schism.checkers.UsageException;
-import io.schism.nemesis.input.InputValue;
-import io.schism.nemesis.plan.Durations;
 import io.schism.nemesis.plan.Parameter;
-import io.schism.nemesis.plan.Plan;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.plan.PlannedFault.Trigger;
 import io.schism.nemesis.spi.Coverage;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
+import io.schism.nemesis.spi.input.Durations;
+import io.schism.nemesis.spi.input.InputValue;
 import io.schism.nemesis.spi.plan.FaultNotation;
+import io.schism.nemesis.spi.plan.Plan;
 import io.schism.nemesis.spi.run.FaultScenario.Step;
 import io.schism.nemesis.spi.run.FaultScenario.Template;
 import java.time.Duration;

@@ -2,9 +2,9 @@ package io.schism.nemesis.spi.run;
 
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.control.Control;
-import io.schism.nemesis.plan.Plan;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
+import io.schism.nemesis.spi.plan.Plan;
 import io.schism.nemesis.spi.run.FaultScenario.Step;
 import java.io.IOException;
 import java.io.InputStream;

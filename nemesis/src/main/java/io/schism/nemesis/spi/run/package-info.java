@@ -1,6 +1,6 @@
 /**
  * Plan execution. {@link io.schism.nemesis.spi.run.Nemesis} injects, verifies, holds and heals faults alongside the
- * workload, and reports {@link io.schism.nemesis.event.FaultEvent}s and a
+ * workload, and reports {@link io.schism.nemesis.spi.lifecycle.FaultEvent}s and a
  * {@link io.schism.nemesis.spi.run.NemesisSummary}.
  */
 @NullMarked

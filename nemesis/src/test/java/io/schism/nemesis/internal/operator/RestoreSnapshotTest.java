@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.FaultSkippedException;
-import io.schism.nemesis.PartialInjectionException;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl.State;
 import io.schism.nemesis.control.SnapshotControl;
 import io.schism.nemesis.simulated.SimulatedCluster;
+import io.schism.nemesis.spi.PartialInjectionException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;

@@ -3,8 +3,6 @@ package io.schism.nemesis.spi.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.nemesis.plan.Intensity;
-import io.schism.nemesis.plan.Plan;
-import io.schism.nemesis.plan.PlanTest;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.plan.Target;
 import java.time.Duration;

@@ -3,13 +3,13 @@ package io.schism.nemesis.spi.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.nemesis.Polling;
-import io.schism.nemesis.event.FaultEvent;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.plan.Intensity;
-import io.schism.nemesis.plan.Plan;
 import io.schism.nemesis.simulated.SimulatedCluster;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
+import io.schism.nemesis.spi.lifecycle.FaultEvent;
 import io.schism.nemesis.spi.plan.FaultDistribution;
+import io.schism.nemesis.spi.plan.Plan;
 import io.schism.nemesis.spi.plan.PlanGenerator;
 import java.time.Duration;
 import java.util.List;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.schism.nemesis.family.Controls;
-import io.schism.nemesis.plan.Plan;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.simulated.SimulatedCluster;
 import io.schism.nemesis.spi.Coverage;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
+import io.schism.nemesis.spi.plan.Plan;
 import io.schism.nemesis.spi.run.ScenarioChooser.Attempt;
 import io.schism.nemesis.spi.run.ScenarioChooser.Timing;
 import java.io.IOException;

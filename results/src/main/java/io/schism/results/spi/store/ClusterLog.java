@@ -3,7 +3,7 @@ package io.schism.results.spi.store;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.replica.Observation;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.event.FaultEvent;
+import io.schism.nemesis.spi.lifecycle.FaultEvent;
 import io.schism.results.Resources;
 import io.schism.results.RoleChange;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.schism.results.spi.store;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.schism.checkers.spi.history.FaultPeriod;
-import io.schism.nemesis.event.FaultEvent;
+import io.schism.nemesis.spi.lifecycle.FaultEvent;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -7,7 +7,7 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.replica.Observation;
-import io.schism.nemesis.plan.Plan;
+import io.schism.nemesis.spi.plan.Plan;
 import io.schism.results.Activity;
 import io.schism.results.BugLabel;
 import io.schism.results.Failure;

@@ -2,8 +2,8 @@ package io.schism.api.spi.admin;
 
 import io.schism.api.environment.NodeConfig;
 import io.schism.nemesis.FaultException;
-import io.schism.nemesis.control.MemberReplacement;
 import io.schism.nemesis.control.Node;
+import io.schism.nemesis.spi.membership.MemberReplacement;
 import io.schism.nemesis.spi.thread.Uninterrupted;
 import java.time.Duration;
 import java.util.List;

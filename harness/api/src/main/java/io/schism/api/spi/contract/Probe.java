@@ -6,7 +6,7 @@ import io.schism.api.system.ClientContext;
 import io.schism.api.system.Lifecycle;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.plan.Durations;
+import io.schism.nemesis.spi.input.Durations;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.StoreException;

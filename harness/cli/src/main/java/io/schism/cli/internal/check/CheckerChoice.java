@@ -13,7 +13,7 @@ import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.HistoryStream.NotStreamableException;
 import io.schism.checkers.spi.check.CombinedChecker;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.nemesis.input.Spelling;
+import io.schism.nemesis.spi.input.Spelling;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.Workload;
 import io.schism.workloads.catalog.Workloads;

@@ -1,7 +1,7 @@
 package io.schism.core.spi.plugin;
 
 import io.schism.checkers.UsageException;
-import io.schism.nemesis.input.InputValue;
+import io.schism.nemesis.spi.input.InputValue;
 import io.schism.results.spi.file.DirectoryTree;
 import java.io.File;
 import java.io.IOException;

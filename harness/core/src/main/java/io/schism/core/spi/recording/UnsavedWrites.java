@@ -12,7 +12,7 @@ import io.schism.core.internal.recognition.Excerpt;
 import io.schism.core.spi.engine.Recorder;
 import io.schism.nemesis.Verification;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.event.FaultEvent;
+import io.schism.nemesis.spi.lifecycle.FaultEvent;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -6,7 +6,7 @@ import io.schism.core.internal.faults.PlanFile;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.StatusRule;
-import io.schism.nemesis.input.InputValue;
+import io.schism.nemesis.spi.input.InputValue;
 import io.schism.results.ReferenceEvidence;
 import io.schism.results.Status;
 import io.schism.results.spec.TestFile;

@@ -29,7 +29,7 @@ import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.recording.RunRecording;
 import io.schism.core.spi.recording.UnsavedWrites;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.event.Problem;
+import io.schism.nemesis.spi.lifecycle.Problem;
 import io.schism.nemesis.spi.run.NemesisSummary;
 import io.schism.results.spec.TestKey;
 import java.io.IOException;

@@ -16,7 +16,7 @@ import io.schism.core.spi.recording.RunRecording;
 import io.schism.core.spi.recording.StallDetector;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.RunOutcome;
-import io.schism.nemesis.event.FaultEvent;
+import io.schism.nemesis.spi.lifecycle.FaultEvent;
 import io.schism.results.RunInfo;
 import io.schism.results.spi.store.RunDirectory;
 import java.time.Duration;

@@ -9,7 +9,7 @@ import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.etcd.internal.NeedsEtcd;
-import io.schism.nemesis.event.FaultEvent;
+import io.schism.nemesis.spi.lifecycle.FaultEvent;
 import io.schism.results.Failure;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;

@@ -61,7 +61,7 @@ import io.schism.nemesis.control.SettingsControl;
 import io.schism.nemesis.control.SnapshotControl;
 import io.schism.nemesis.control.UpgradeControl;
 import io.schism.nemesis.family.Controls;
-import io.schism.nemesis.plan.Durations;
+import io.schism.nemesis.spi.input.Durations;
 import io.schism.results.RoleChange.Role;
 import io.schism.workloads.client.RevisionedStore.Feature;
 import io.schism.workloads.client.Session;

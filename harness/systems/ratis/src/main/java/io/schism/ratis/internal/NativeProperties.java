@@ -1,8 +1,8 @@
 package io.schism.ratis.internal;
 
 import io.schism.checkers.UsageException;
-import io.schism.nemesis.input.Spelling;
 import io.schism.nemesis.plan.Parameter;
+import io.schism.nemesis.spi.input.Spelling;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

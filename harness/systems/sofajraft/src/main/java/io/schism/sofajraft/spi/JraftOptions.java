@@ -4,7 +4,7 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import io.schism.api.application.Application;
 import io.schism.checkers.UsageException;
-import io.schism.nemesis.input.Spelling;
+import io.schism.nemesis.spi.input.Spelling;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.util.Arrays;

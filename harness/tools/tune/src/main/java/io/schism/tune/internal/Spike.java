@@ -1,7 +1,7 @@
 package io.schism.tune.internal;
 
 import io.schism.checkers.UsageException;
-import io.schism.nemesis.plan.Durations;
+import io.schism.nemesis.spi.input.Durations;
 import io.schism.simulation.StallTimeline;
 import java.time.Duration;
 import java.util.regex.Matcher;

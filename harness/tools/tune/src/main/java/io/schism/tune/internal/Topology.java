@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.UsageException;
-import io.schism.nemesis.plan.Durations;
+import io.schism.nemesis.spi.input.Durations;
 import io.schism.simulation.ClusterModel;
 import io.schism.simulation.Delay;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.schism.lockstep.spi.schedule;
 
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.UsageException;
-import io.schism.nemesis.input.InputValue;
+import io.schism.nemesis.spi.input.InputValue;
 import io.schism.results.spec.TestFile;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;

@@ -20,7 +20,7 @@ import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.TimedFailovers;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ScheduleFile;
-import io.schism.nemesis.input.InputValue;
+import io.schism.nemesis.spi.input.InputValue;
 import io.schism.results.Assessment;
 import io.schism.results.Failure;
 import io.schism.results.RunVerdict;

@@ -3,7 +3,7 @@ package io.schism.nightly.internal.campaign;
 import io.schism.core.spi.options.TestNames;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
-import io.schism.nemesis.input.InputValue;
+import io.schism.nemesis.spi.input.InputValue;
 import io.schism.results.RunInfo;
 import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestFile;

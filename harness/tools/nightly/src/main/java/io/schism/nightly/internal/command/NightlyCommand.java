@@ -8,7 +8,7 @@ import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.verdict.Baseline;
-import io.schism.nemesis.input.Sizes;
+import io.schism.nemesis.spi.input.Sizes;
 import io.schism.nightly.internal.campaign.Campaign;
 import io.schism.nightly.internal.campaign.LocalBuilds;
 import io.schism.nightly.internal.campaign.MachineCapacity;

@@ -3,7 +3,7 @@ package io.schism.tune.internal.command;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.TimeoutModel.MetricNames;
 import io.schism.checkers.UsageException;
-import io.schism.nemesis.plan.Durations;
+import io.schism.nemesis.spi.input.Durations;
 import io.schism.tune.internal.input.PrometheusClient;
 import io.schism.tune.internal.observation.ClusterLogs;
 import io.schism.tune.internal.observation.ClusterMetrics;

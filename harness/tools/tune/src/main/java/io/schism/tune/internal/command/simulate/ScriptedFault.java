@@ -2,7 +2,7 @@ package io.schism.tune.internal.command.simulate;
 
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.control.Link;
-import io.schism.nemesis.plan.Durations;
+import io.schism.nemesis.spi.input.Durations;
 import io.schism.simulation.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,4 +1,7 @@
-package io.schism.nemesis.control;
+package io.schism.nemesis.spi.membership;
+
+import io.schism.nemesis.control.MembershipControl;
+import io.schism.nemesis.control.Node;
 
 /**
  * A {@link MembershipControl} that supports learners: members that replicate data and respond to requests, but do not

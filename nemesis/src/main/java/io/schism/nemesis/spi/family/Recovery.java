@@ -1,9 +1,10 @@
-package io.schism.nemesis.family;
+package io.schism.nemesis.spi.family;
 
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl.State;
+import io.schism.nemesis.family.Controls;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 

@@ -1,4 +1,4 @@
-package io.schism.nemesis.input;
+package io.schism.nemesis.spi.input;
 
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,4 +1,6 @@
-package io.schism.nemesis;
+package io.schism.nemesis.spi;
+
+import io.schism.nemesis.FaultException;
 
 /**
  * Signals that an injection failed with an effect that cannot be undone: it began destroying data that the system

@@ -1,4 +1,4 @@
-package io.schism.nemesis.input;
+package io.schism.nemesis.spi.input;
 
 import io.schism.checkers.UsageException;
 import java.io.StringReader;

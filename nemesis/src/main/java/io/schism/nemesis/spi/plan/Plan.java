@@ -1,6 +1,7 @@
-package io.schism.nemesis.plan;
+package io.schism.nemesis.spi.plan;
 
 import io.schism.checkers.UsageException;
+import io.schism.nemesis.plan.PlannedFault;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -1,7 +1,6 @@
-package io.schism.nemesis.plan;
+package io.schism.nemesis.spi.input;
 
 import io.schism.checkers.UsageException;
-import io.schism.nemesis.input.InputValue;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Optional;

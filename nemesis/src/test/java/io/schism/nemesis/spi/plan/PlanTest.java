@@ -1,8 +1,9 @@
-package io.schism.nemesis.plan;
+package io.schism.nemesis.spi.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.nemesis.plan.PlannedFault;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

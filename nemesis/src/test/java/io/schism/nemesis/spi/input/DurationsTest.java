@@ -1,4 +1,4 @@
-package io.schism.nemesis.plan;
+package io.schism.nemesis.spi.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

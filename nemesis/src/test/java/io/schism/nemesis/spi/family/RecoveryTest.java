@@ -1,4 +1,4 @@
-package io.schism.nemesis.family;
+package io.schism.nemesis.spi.family;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

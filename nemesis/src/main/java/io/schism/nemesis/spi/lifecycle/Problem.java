@@ -1,4 +1,4 @@
-package io.schism.nemesis.event;
+package io.schism.nemesis.spi.lifecycle;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;

@@ -1,4 +1,7 @@
-package io.schism.nemesis.control;
+package io.schism.nemesis.spi.membership;
+
+import io.schism.nemesis.control.MembershipControl;
+import io.schism.nemesis.control.Node;
 
 /**
  * A {@link MembershipControl} that replaces a member in one step, as joint consensus does. Used only if

@@ -1,5 +1,5 @@
 /** The steps in the life of a fault, as the nemesis reports them. */
 @NullMarked
-package io.schism.nemesis.event;
+package io.schism.nemesis.spi.lifecycle;
 
 import org.jspecify.annotations.NullMarked;

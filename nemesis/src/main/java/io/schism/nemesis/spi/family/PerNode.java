@@ -1,4 +1,4 @@
-package io.schism.nemesis.family;
+package io.schism.nemesis.spi.family;
 
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Node;
