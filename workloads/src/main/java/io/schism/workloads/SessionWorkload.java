@@ -9,7 +9,7 @@ import io.schism.workloads.client.SessionFactory;
 import java.util.List;
 
 /**
- * A workload in which each client uses one {@link Session}. {@link io.schism.workloads.catalog.Workloads} lists all
+ * A workload in which each client uses one {@link Session}. {@link io.schism.workloads.spi.catalog.Workloads} lists all
  * such workloads.
  */
 public interface SessionWorkload extends Workload {

@@ -10,6 +10,8 @@ import io.schism.workloads.client.Client;
 import io.schism.workloads.client.SessionFactory;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
+import io.schism.workloads.spi.StatefulWorkload;
+import io.schism.workloads.spi.check.ConditionalChecker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +22,7 @@ import java.util.Set;
 /**
  * Bundles a generator, a client and checkers. Implementations other than a {@link StatefulWorkload} are stateless;
  * all configuration comes from the options. Each workload has its own package with one public class, and is listed in
- * {@link io.schism.workloads.catalog.Workloads}.
+ * {@link io.schism.workloads.spi.catalog.Workloads}.
  */
 public interface Workload {
     /** The condition that a generator's context lacks while a fault waits for a compaction at the latest revision. */

@@ -11,6 +11,8 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.workloads.spi.FinalReads;
+import io.schism.workloads.spi.check.ConditionalChecker;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -18,7 +18,7 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
 import io.schism.nemesis.control.ProcessControl.State;
 import io.schism.nemesis.spi.membership.MemberReplacement;
-import io.schism.workloads.client.Replica;
+import io.schism.workloads.spi.client.Replica;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;

@@ -6,6 +6,7 @@ import io.schism.checkers.store.StoreRequest.Get;
 import io.schism.checkers.store.StoreResponse;
 import io.schism.checkers.store.StoreResponse.GetResult;
 import io.schism.checkers.store.WatchOptions;
+import io.schism.workloads.spi.client.FilteredWatchStore;
 
 /**
  * A key-value store that reports a revision, such as a Raft log index, in every response. Revisions start at 1 and

@@ -1,6 +1,5 @@
 package io.schism.workloads.memory;
 
-import io.schism.workloads.client.FilteredWatchStore;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.Leases;
 import io.schism.workloads.client.Locks;
@@ -14,6 +13,7 @@ import io.schism.workloads.client.SessionFactory;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.Transactions;
 import io.schism.workloads.client.WatchableStore;
+import io.schism.workloads.spi.client.FilteredWatchStore;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.schism.api.process;
 
 import io.schism.api.spi.client.UserCalls;
 import io.schism.nemesis.control.Node;
-import io.schism.workloads.client.Replica;
+import io.schism.workloads.spi.client.Replica;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -82,7 +82,7 @@ public interface Database extends Launcher {
     /**
      * Returns the interfaces that every {@linkplain #connect session} offers, such as
      * {@link io.schism.workloads.client.KeyValue}. They determine the supported workloads. If they include
-     * {@link io.schism.workloads.client.Replica}, the replicas are compared during and after the run. Called before
+     * {@link io.schism.workloads.spi.client.Replica}, the replicas are compared during and after the run. Called before
      * any node starts.
      */
     Set<Class<?>> capabilities();

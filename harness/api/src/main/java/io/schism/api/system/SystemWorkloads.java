@@ -5,7 +5,7 @@ import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.nemesis.spi.input.Spelling;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.TransactionShape;
-import io.schism.workloads.catalog.Workloads;
+import io.schism.workloads.spi.catalog.Workloads;
 import java.util.List;
 import java.util.Map;
 

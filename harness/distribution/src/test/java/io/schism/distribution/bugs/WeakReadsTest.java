@@ -3,7 +3,7 @@ package io.schism.distribution.bugs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.catalog.CheckerOptions;
-import io.schism.workloads.catalog.Workloads;
+import io.schism.workloads.spi.catalog.Workloads;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;

@@ -14,7 +14,7 @@ import io.schism.nightly.internal.campaign.BugCatalog;
 import io.schism.results.spec.KnownBug;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spec.TestSpec;
-import io.schism.workloads.catalog.Workloads;
+import io.schism.workloads.spi.catalog.Workloads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,6 @@ import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.Operation;
-import io.schism.workloads.ConditionalChecker;
 import io.schism.workloads.FinalPhase;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;
@@ -15,6 +14,7 @@ import io.schism.workloads.client.Session;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
 import io.schism.workloads.generate.Task;
+import io.schism.workloads.spi.check.ConditionalChecker;
 import java.util.List;
 
 /** Uses the revisions of writes as unique IDs. */

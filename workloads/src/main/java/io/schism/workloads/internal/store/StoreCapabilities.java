@@ -1,13 +1,13 @@
 package io.schism.workloads.internal.store;
 
 import io.schism.workloads.WorkloadOptions;
-import io.schism.workloads.client.FilteredWatchStore;
 import io.schism.workloads.client.RevisionedStore.LeaseStore;
 import io.schism.workloads.client.RevisionedStore.LockStore;
 import io.schism.workloads.client.RevisionedStore.MultiVersionStore;
 import io.schism.workloads.client.RevisionedStore.RangeStore;
 import io.schism.workloads.client.RevisionedStore.TransactionalStore;
 import io.schism.workloads.client.WatchableStore;
+import io.schism.workloads.spi.client.FilteredWatchStore;
 import java.util.ArrayList;
 import java.util.List;
 

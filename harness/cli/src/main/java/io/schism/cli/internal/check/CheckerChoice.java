@@ -16,7 +16,7 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.spi.input.Spelling;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.Workload;
-import io.schism.workloads.catalog.Workloads;
+import io.schism.workloads.spi.catalog.Workloads;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;

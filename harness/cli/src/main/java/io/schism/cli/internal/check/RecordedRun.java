@@ -30,7 +30,7 @@ import io.schism.results.spi.store.RunStoreException;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.Workload;
 import io.schism.workloads.WorkloadOptions;
-import io.schism.workloads.catalog.Workloads;
+import io.schism.workloads.spi.catalog.Workloads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -13,7 +13,7 @@ import io.schism.results.RunVerdict;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunStore;
 import io.schism.workloads.Workload;
-import io.schism.workloads.catalog.Workloads;
+import io.schism.workloads.spi.catalog.Workloads;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

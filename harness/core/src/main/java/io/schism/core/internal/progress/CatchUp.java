@@ -1,7 +1,7 @@
 package io.schism.core.internal.progress;
 
 import io.schism.nemesis.control.Node;
-import io.schism.workloads.client.Replica.NodeStatus;
+import io.schism.workloads.spi.client.Replica.NodeStatus;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

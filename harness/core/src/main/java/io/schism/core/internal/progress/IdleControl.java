@@ -12,7 +12,7 @@ import io.schism.checkers.spi.check.ViolationCollector;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.Node;
-import io.schism.workloads.client.Replica;
+import io.schism.workloads.spi.client.Replica;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -19,7 +19,7 @@ import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.family.SharedProcesses;
 import io.schism.nemesis.spi.family.PerNode;
 import io.schism.nemesis.spi.thread.DaemonThread;
-import io.schism.workloads.client.Replica.NodeStatus;
+import io.schism.workloads.spi.client.Replica.NodeStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -16,7 +16,7 @@ import io.schism.nemesis.catalog.FaultProvider;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
 import io.schism.nemesis.spi.input.Spelling;
 import io.schism.workloads.SessionWorkload;
-import io.schism.workloads.catalog.Workloads;
+import io.schism.workloads.spi.catalog.Workloads;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashSet;

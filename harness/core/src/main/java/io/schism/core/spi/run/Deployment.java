@@ -38,7 +38,7 @@ import io.schism.nemesis.spi.input.Durations;
 import io.schism.results.spec.TestKey;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
-import io.schism.workloads.client.Replica;
+import io.schism.workloads.spi.client.Replica;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -3,7 +3,7 @@ package io.schism.core.internal.progress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.nemesis.control.Node;
-import io.schism.workloads.client.Replica.NodeStatus;
+import io.schism.workloads.spi.client.Replica.NodeStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package io.schism.core.internal.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.nemesis.control.Node;
-import io.schism.workloads.client.Replica.NodeStatus;
+import io.schism.workloads.spi.client.Replica.NodeStatus;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -15,7 +15,7 @@ import io.schism.grpc.spi.PinnedChannel;
 import io.schism.local.SharedCluster;
 import io.schism.local.internal.LocalNodes;
 import io.schism.nemesis.Polling;
-import io.schism.workloads.client.Replica.Digest;
+import io.schism.workloads.spi.client.Replica.Digest;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;

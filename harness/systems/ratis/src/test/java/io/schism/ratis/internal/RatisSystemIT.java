@@ -13,12 +13,12 @@ import io.schism.local.SystemContract;
 import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.KeyValue.Versioned;
-import io.schism.workloads.client.Replica;
-import io.schism.workloads.client.Replica.Digest;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
 import io.schism.workloads.client.Transactions;
+import io.schism.workloads.spi.client.Replica;
+import io.schism.workloads.spi.client.Replica.Digest;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -1,7 +1,6 @@
 package io.schism.tune.internal;
 
 import io.schism.checkers.history.Operation;
-import io.schism.workloads.DerivedWorkload;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Client;
@@ -12,6 +11,7 @@ import io.schism.workloads.generate.Context;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
 import io.schism.workloads.generate.Task;
+import io.schism.workloads.spi.DerivedWorkload;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

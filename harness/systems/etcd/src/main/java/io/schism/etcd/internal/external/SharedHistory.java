@@ -8,7 +8,7 @@ import io.schism.checkers.store.StoreRequest.Part;
 import io.schism.checkers.store.StoreResponse;
 import io.schism.checkers.store.StoreResponse.WatchResponse;
 import io.schism.checkers.store.WatchOptions;
-import io.schism.workloads.client.FilteredWatchStore;
+import io.schism.workloads.spi.client.FilteredWatchStore;
 import java.util.List;
 
 /**

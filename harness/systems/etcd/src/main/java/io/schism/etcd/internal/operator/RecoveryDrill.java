@@ -29,7 +29,7 @@ import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.family.SharedProcesses.Hold;
 import io.schism.nemesis.plan.Target;
 import io.schism.nemesis.spi.thread.Uninterrupted;
-import io.schism.workloads.client.Replica.Digest;
+import io.schism.workloads.spi.client.Replica.Digest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -5,7 +5,7 @@ import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchResponse;
 import io.schism.grpc.spi.PinnedChannel;
-import io.schism.workloads.client.WrongResponseException;
+import io.schism.workloads.spi.client.WrongResponseException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -12,7 +12,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
-import io.schism.workloads.client.WrongResponseException;
+import io.schism.workloads.spi.client.WrongResponseException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -17,7 +17,7 @@ import io.schism.etcd.internal.operator.OperatorEvent.ViewUnread;
 import io.schism.etcd.internal.operator.OperatorEvent.Views;
 import io.schism.etcd.internal.operator.RecoveryDrill.Contents;
 import io.schism.nemesis.control.Node;
-import io.schism.workloads.client.Replica.Digest;
+import io.schism.workloads.spi.client.Replica.Digest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

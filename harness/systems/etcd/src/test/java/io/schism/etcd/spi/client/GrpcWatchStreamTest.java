@@ -16,7 +16,7 @@ import io.schism.checkers.Guarantee;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.StoreException;
-import io.schism.workloads.client.WrongResponseException;
+import io.schism.workloads.spi.client.WrongResponseException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;

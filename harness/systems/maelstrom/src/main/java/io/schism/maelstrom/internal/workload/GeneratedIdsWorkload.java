@@ -7,12 +7,12 @@ import io.schism.checkers.history.Operation;
 import io.schism.maelstrom.internal.bus.NodeClient;
 import io.schism.maelstrom.internal.bus.ResponseSchema;
 import io.schism.workloads.FinalPhase;
-import io.schism.workloads.FinalReads;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
 import io.schism.workloads.generate.Task;
+import io.schism.workloads.spi.FinalReads;
 import java.util.List;
 import java.util.Map;
 

@@ -6,7 +6,7 @@ import io.schism.learn.internal.play.ClusterSampler.Sample;
 import io.schism.nemesis.control.Link;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
-import io.schism.workloads.client.Replica.NodeStatus;
+import io.schism.workloads.spi.client.Replica.NodeStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

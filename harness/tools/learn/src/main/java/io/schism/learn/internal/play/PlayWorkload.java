@@ -5,7 +5,6 @@ import io.schism.api.system.SystemWorkloads;
 import io.schism.checkers.Checker;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.catalog.CheckerOptions;
-import io.schism.workloads.DerivedWorkload;
 import io.schism.workloads.FinalPhase;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;
@@ -14,6 +13,7 @@ import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
+import io.schism.workloads.spi.DerivedWorkload;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,5 +1,6 @@
-package io.schism.workloads;
+package io.schism.workloads.spi;
 
+import io.schism.workloads.Workload;
 import java.util.Optional;
 
 /** A workload whose generators and clients share state, so that each run needs an instance of its own. */

@@ -1,4 +1,4 @@
-package io.schism.workloads;
+package io.schism.workloads.spi;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
@@ -12,6 +12,8 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.liveness.Attempt;
+import io.schism.workloads.FinalPhase;
+import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
 import io.schism.workloads.generate.Task;

@@ -1,6 +1,7 @@
-package io.schism.workloads.client;
+package io.schism.workloads.spi.client;
 
 import io.schism.checkers.store.WatchOptions;
+import io.schism.workloads.client.WatchableStore;
 
 /** A store that can watch a key or a range, with prev_kv and with other watches on the same connection. */
 public interface FilteredWatchStore extends WatchableStore {

@@ -1,4 +1,4 @@
-package io.schism.workloads;
+package io.schism.workloads.spi.check;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;

@@ -1,4 +1,4 @@
-package io.schism.workloads.catalog;
+package io.schism.workloads.spi.catalog;
 
 import io.schism.checkers.UsageException;
 import io.schism.workloads.SessionWorkload;

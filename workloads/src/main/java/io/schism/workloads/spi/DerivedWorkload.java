@@ -1,7 +1,10 @@
-package io.schism.workloads;
+package io.schism.workloads.spi;
 
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
+import io.schism.workloads.FinalPhase;
+import io.schism.workloads.SessionWorkload;
+import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.generate.Generator;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,7 @@
-package io.schism.workloads.client;
+package io.schism.workloads.spi.client;
 
 import io.schism.checkers.spi.replica.Observation;
+import io.schism.workloads.client.StoreException;
 import java.util.Optional;
 import java.util.Set;
 

@@ -1,4 +1,6 @@
-package io.schism.workloads.client;
+package io.schism.workloads.spi.client;
+
+import io.schism.workloads.client.WatchableStore;
 
 /**
  * Signals that a {@link WatchableStore.WatchStream} received a response that its protocol forbids and that a history
