@@ -56,12 +56,12 @@
             <artifactId>pitest-maven</artifactId>
             <configuration>
               <targetClasses>
-                <param>io.schism.results.Assessment*</param>
-                <param>io.schism.results.RunVerdict</param>
+                <param>io.schism.results.spi.verdict.Assessment*</param>
+                <param>io.schism.results.spi.verdict.RunVerdict</param>
               </targetClasses>
               <targetTests>
-                <param>io.schism.results.AssessmentTest</param>
-                <param>io.schism.results.RunVerdictTest</param>
+                <param>io.schism.results.spi.verdict.AssessmentTest</param>
+                <param>io.schism.results.spi.verdict.RunVerdictTest</param>
               </targetTests>
             </configuration>
           </plugin>

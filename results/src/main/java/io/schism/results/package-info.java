@@ -1,5 +1,5 @@
 /**
- * Run results. A {@link io.schism.results.RunRecord} holds all data of one run: its {@link io.schism.results.RunInfo},
+ * Run results. A {@link io.schism.results.spi.run.RunRecord} holds all data of one run: its {@link io.schism.results.spi.run.RunInfo},
  * history, {@link io.schism.checkers.spi.history.FaultPeriod}s and verdict. {@code store} persists runs, {@code report}
  * renders one run, and {@code web} serves them to a browser.
  */

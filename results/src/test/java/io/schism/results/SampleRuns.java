@@ -12,6 +12,8 @@ import io.schism.checkers.linear.Linearizable;
 import io.schism.checkers.spi.availability.Availability;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.stats.Statistics;
+import io.schism.results.spi.run.RunInfo;
+import io.schism.results.spi.run.RunRecord;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

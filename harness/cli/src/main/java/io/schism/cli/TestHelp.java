@@ -1,6 +1,6 @@
 package io.schism.cli;
 
-import io.schism.results.spec.TestKey;
+import io.schism.results.spi.spec.TestKey;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.core.spi.plugin.ClusterEnvironment;
 import io.schism.nemesis.control.Node;
-import io.schism.results.RecordedCall;
+import io.schism.results.spi.run.RecordedCall;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;

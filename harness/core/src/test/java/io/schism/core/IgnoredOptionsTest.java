@@ -17,7 +17,7 @@ import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.plugin.ClusterProvider;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.TestRun;
-import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.spec.TestSpec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.schism.core;
 
-import io.schism.results.RunRecord;
+import io.schism.results.spi.run.RunRecord;
 
 /** Gives the tests of other packages the recorded data of a test, which the API does not expose. */
 public final class TestRecords {

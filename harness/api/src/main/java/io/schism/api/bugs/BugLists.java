@@ -2,8 +2,8 @@ package io.schism.api.bugs;
 
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.UsageException;
-import io.schism.results.spec.KnownBug;
-import io.schism.results.spec.TestFile;
+import io.schism.results.spi.spec.KnownBug;
+import io.schism.results.spi.spec.TestFile;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

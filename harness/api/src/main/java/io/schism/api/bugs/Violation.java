@@ -2,9 +2,9 @@ package io.schism.api.bugs;
 
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
-import io.schism.results.Cause;
-import io.schism.results.RecordedCall;
-import io.schism.results.RunRecord;
+import io.schism.results.spi.run.Cause;
+import io.schism.results.spi.run.RecordedCall;
+import io.schism.results.spi.run.RunRecord;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -4,8 +4,8 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.replica.Observation;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.spi.lifecycle.FaultEvent;
-import io.schism.results.Resources;
 import io.schism.results.RoleChange.Role;
+import io.schism.results.spi.run.Resources;
 import org.jspecify.annotations.Nullable;
 
 /**

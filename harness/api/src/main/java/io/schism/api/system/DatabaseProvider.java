@@ -26,7 +26,7 @@ import java.util.Optional;
  * {@code --env}</td></tr>
  * <tr><td>{@link Attachable}</td><td>how to test a running cluster with {@code --endpoints}</td></tr>
  * <tr><td>{@link Documented}</td><td>the text of the reference page</td></tr>
- * <tr><td>{@link io.schism.results.logs.LogFormat}</td><td>how reports parse the node logs</td></tr>
+ * <tr><td>{@link io.schism.results.spi.logtext.LogFormat}</td><td>how reports parse the node logs</td></tr>
  * </table>
  *
  * <p>Implementations must be thread-safe.

@@ -2,8 +2,8 @@ package io.schism.distribution.bugs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.results.Failure;
 import io.schism.results.RoleChange.Role;
+import io.schism.results.spi.verdict.Failure;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

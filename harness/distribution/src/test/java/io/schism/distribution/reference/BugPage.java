@@ -2,7 +2,7 @@ package io.schism.distribution.reference;
 
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.campaign.BugCatalog;
-import io.schism.results.spec.KnownBug;
+import io.schism.results.spi.spec.KnownBug;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;

@@ -5,7 +5,7 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.txn.IsolationDetails;
 import io.schism.checkers.store.StoreRequest;
-import io.schism.results.RecordedCall;
+import io.schism.results.spi.run.RecordedCall;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

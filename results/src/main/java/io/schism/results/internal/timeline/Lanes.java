@@ -1,8 +1,8 @@
 package io.schism.results.internal.timeline;
 
 import io.schism.checkers.history.Operation;
-import io.schism.results.RecordedCall;
-import io.schism.results.RunInfo;
+import io.schism.results.spi.run.RecordedCall;
+import io.schism.results.spi.run.RunInfo;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

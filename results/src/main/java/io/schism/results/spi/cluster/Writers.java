@@ -2,9 +2,9 @@ package io.schism.results.spi.cluster;
 
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;
-import io.schism.results.RecordedCall;
-import io.schism.results.RecordedCall.Ending;
 import io.schism.results.internal.text.OperationText;
+import io.schism.results.spi.run.RecordedCall;
+import io.schism.results.spi.run.RecordedCall.Ending;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

@@ -1,7 +1,7 @@
 package io.schism.results.spi.comparison;
 
-import io.schism.results.RunVerdict;
-import io.schism.results.Trials;
+import io.schism.results.spi.verdict.RunVerdict;
+import io.schism.results.spi.verdict.Trials;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

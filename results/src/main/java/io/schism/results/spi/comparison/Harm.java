@@ -2,7 +2,7 @@ package io.schism.results.spi.comparison;
 
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.spi.raft.RaftRule;
-import io.schism.results.Failure;
+import io.schism.results.spi.verdict.Failure;
 import java.util.stream.Stream;
 
 /** How much a failure hurts the users of a system. The constants are ordered from most to least harmful. */

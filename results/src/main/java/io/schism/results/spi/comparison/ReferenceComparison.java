@@ -1,7 +1,7 @@
 package io.schism.results.spi.comparison;
 
 import io.schism.checkers.Anomaly;
-import io.schism.results.ReferenceEvidence;
+import io.schism.results.spi.verdict.ReferenceEvidence;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

@@ -1,6 +1,6 @@
 package io.schism.results.spi.logs;
 
-import io.schism.results.logs.LogLine.Level;
+import io.schism.results.spi.logtext.LogLine.Level;
 import java.util.regex.Pattern;
 
 /**

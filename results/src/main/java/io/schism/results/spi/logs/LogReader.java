@@ -1,9 +1,9 @@
 package io.schism.results.spi.logs;
 
-import io.schism.results.logs.LogFormat;
-import io.schism.results.logs.LogLine;
 import io.schism.results.spi.logs.LogTimes.Growth;
 import io.schism.results.spi.logtext.LogFile;
+import io.schism.results.spi.logtext.LogFormat;
+import io.schism.results.spi.logtext.LogLine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;

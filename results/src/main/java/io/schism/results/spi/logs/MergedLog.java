@@ -1,8 +1,8 @@
 package io.schism.results.spi.logs;
 
 import io.schism.checkers.spi.Formats;
-import io.schism.results.logs.LogFormat;
 import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.logtext.LogFormat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.schism.results.spi.logs;
 
-import io.schism.results.NodeEvent;
-import io.schism.results.logs.LogFormat;
 import io.schism.results.spi.logs.LogTimes.Growth;
+import io.schism.results.spi.logtext.LogFormat;
+import io.schism.results.spi.run.NodeEvent;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

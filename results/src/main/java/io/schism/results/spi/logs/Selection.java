@@ -1,7 +1,7 @@
 package io.schism.results.spi.logs;
 
-import io.schism.results.logs.LogLine.Level;
 import io.schism.results.spi.logs.MergedLog.Moment;
+import io.schism.results.spi.logtext.LogLine.Level;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

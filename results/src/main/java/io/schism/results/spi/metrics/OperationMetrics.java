@@ -2,7 +2,7 @@ package io.schism.results.spi.metrics;
 
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.spi.history.OperationKind;
-import io.schism.results.RecordedCall;
+import io.schism.results.spi.run.RecordedCall;
 import java.util.EnumMap;
 import java.util.Map;
 import org.HdrHistogram.Histogram;

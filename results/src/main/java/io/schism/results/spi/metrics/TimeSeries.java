@@ -1,9 +1,9 @@
 package io.schism.results.spi.metrics;
 
 import io.schism.checkers.history.Operation;
-import io.schism.results.RecordedCall;
-import io.schism.results.RecordedCall.Ending;
-import io.schism.results.RunInfo;
+import io.schism.results.spi.run.RecordedCall;
+import io.schism.results.spi.run.RecordedCall.Ending;
+import io.schism.results.spi.run.RunInfo;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;

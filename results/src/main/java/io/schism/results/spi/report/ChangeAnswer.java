@@ -1,13 +1,13 @@
 package io.schism.results.spi.report;
 
 import io.schism.checkers.spi.Formats;
-import io.schism.results.Failure;
-import io.schism.results.ReferenceEvidence;
-import io.schism.results.RunVerdict;
-import io.schism.results.Status;
 import io.schism.results.spi.comparison.ChangeCoverage;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.ReferenceComparison;
+import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.ReferenceEvidence;
+import io.schism.results.spi.verdict.RunVerdict;
+import io.schism.results.spi.verdict.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,13 +1,13 @@
 package io.schism.results.spi.report;
 
 import io.schism.checkers.spi.Formats;
-import io.schism.results.RunInfo;
-import io.schism.results.RunVerdict;
-import io.schism.results.spec.TestKey;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.comparison.SideBySide;
+import io.schism.results.spi.run.RunInfo;
+import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.store.Json;
+import io.schism.results.spi.verdict.RunVerdict;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

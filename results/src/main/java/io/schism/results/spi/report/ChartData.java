@@ -2,10 +2,10 @@ package io.schism.results.spi.report;
 
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.history.FaultPeriod;
-import io.schism.results.RecordedCall.Ending;
 import io.schism.results.spi.metrics.TimeSeries;
 import io.schism.results.spi.metrics.TimeSeries.NodeCounts;
 import io.schism.results.spi.metrics.TimeSeries.Point;
+import io.schism.results.spi.run.RecordedCall.Ending;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -1,8 +1,8 @@
 package io.schism.results.spi.report;
 
-import io.schism.results.RunInfo;
-import io.schism.results.spec.TestKey;
-import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.run.RunInfo;
+import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.schism.results.spi.report;
 
 import io.schism.checkers.spi.Formats;
-import io.schism.results.RunInfo;
-import io.schism.results.RunVerdict;
-import io.schism.results.Status;
 import io.schism.results.spi.comparison.ReferenceComparison;
+import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.verdict.RunVerdict;
+import io.schism.results.spi.verdict.Status;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,12 +1,12 @@
 package io.schism.results.spi.report;
 
 import io.schism.checkers.spi.Formats;
-import io.schism.results.BugLabel;
-import io.schism.results.RunInfo;
-import io.schism.results.RunRecord;
-import io.schism.results.spec.TestFile;
 import io.schism.results.spi.cluster.RunDiagram;
 import io.schism.results.spi.logs.MergedLog;
+import io.schism.results.spi.run.RunInfo;
+import io.schism.results.spi.run.RunRecord;
+import io.schism.results.spi.spec.TestFile;
+import io.schism.results.spi.verdict.BugLabel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

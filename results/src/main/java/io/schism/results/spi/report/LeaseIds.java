@@ -1,7 +1,7 @@
 package io.schism.results.spi.report;
 
-import io.schism.results.RunRecord;
-import io.schism.results.logs.LogFormat;
+import io.schism.results.spi.logtext.LogFormat;
+import io.schism.results.spi.run.RunRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;

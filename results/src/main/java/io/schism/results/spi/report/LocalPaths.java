@@ -1,6 +1,6 @@
 package io.schism.results.spi.report;
 
-import io.schism.results.RunInfo;
+import io.schism.results.spi.run.RunInfo;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;

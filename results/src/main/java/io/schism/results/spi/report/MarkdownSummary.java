@@ -3,11 +3,11 @@ package io.schism.results.spi.report;
 import static io.schism.results.spi.report.MarkdownText.escape;
 
 import io.schism.checkers.spi.Formats;
-import io.schism.results.RunInfo;
-import io.schism.results.RunRecord;
-import io.schism.results.RunVerdict;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.report.ChangeSummary.ChangeExample;
+import io.schism.results.spi.run.RunInfo;
+import io.schism.results.spi.run.RunRecord;
+import io.schism.results.spi.verdict.RunVerdict;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.schism.results.spi.report;
 
-import io.schism.results.Resources;
-import io.schism.results.Resources.Metric;
-import io.schism.results.Resources.Point;
+import io.schism.results.spi.run.Resources;
+import io.schism.results.spi.run.Resources.Metric;
+import io.schism.results.spi.run.Resources.Point;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -2,9 +2,9 @@ package io.schism.results.spi.report;
 
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.availability.AvailabilityMetrics;
-import io.schism.results.RunRecord;
-import io.schism.results.RunVerdict;
 import io.schism.results.spi.metrics.RunMetrics;
+import io.schism.results.spi.run.RunRecord;
+import io.schism.results.spi.verdict.RunVerdict;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

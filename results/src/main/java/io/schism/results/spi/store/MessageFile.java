@@ -2,8 +2,8 @@ package io.schism.results.spi.store;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.Operation;
-import io.schism.results.Traffic;
-import io.schism.results.Traffic.Message;
+import io.schism.results.spi.run.Traffic;
+import io.schism.results.spi.run.Traffic.Message;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.schism.results.spi.web;
 
-import io.schism.results.Failure;
 import io.schism.results.spi.file.DirectoryTree;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunStoreException;
+import io.schism.results.spi.verdict.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.schism.results.spi.web;
 
 import io.schism.checkers.Verdict;
-import io.schism.results.RunInfo;
 import io.schism.results.spi.page.Page;
+import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.store.RunSummary;
 import java.io.IOException;
 import java.net.URLEncoder;

@@ -3,8 +3,8 @@ package io.schism.results.spi.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.CheckResult;
-import io.schism.results.RunRecord;
 import io.schism.results.SampleRuns;
+import io.schism.results.spi.run.RunRecord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

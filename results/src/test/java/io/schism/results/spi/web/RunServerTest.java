@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.checkers.CheckResult;
-import io.schism.results.RunRecord;
-import io.schism.results.RunVerdict;
 import io.schism.results.SampleRuns;
 import io.schism.results.spi.report.Report;
+import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
+import io.schism.results.spi.verdict.RunVerdict;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -1,7 +1,7 @@
 package io.schism.api.spi.admin;
 
 import io.schism.api.system.timeouts.LogEvent.Symptom.Kind;
-import io.schism.results.logs.LogLine.Level;
+import io.schism.results.spi.logtext.LogLine.Level;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -16,7 +16,7 @@ import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.history.RecordedHistory;
 import io.schism.checkers.history.Unmodeled;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.results.RunVerdict;
+import io.schism.results.spi.verdict.RunVerdict;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

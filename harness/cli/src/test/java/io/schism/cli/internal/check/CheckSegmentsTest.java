@@ -3,7 +3,7 @@ package io.schism.cli.internal.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.cli.CommandRun;
-import io.schism.results.RunInfo;
+import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.HistoryFiles;
 import io.schism.results.spi.store.RunDirectory;

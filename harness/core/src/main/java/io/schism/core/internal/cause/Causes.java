@@ -3,10 +3,10 @@ package io.schism.core.internal.cause;
 import io.schism.api.bugs.KnownBugs;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
-import io.schism.results.Cause;
-import io.schism.results.RunRecord;
 import io.schism.results.spi.cluster.CauseContext;
 import io.schism.results.spi.cluster.ViolationCalls;
+import io.schism.results.spi.run.Cause;
+import io.schism.results.spi.run.RunRecord;
 import java.util.Optional;
 import java.util.Set;
 

@@ -2,9 +2,9 @@ package io.schism.core.internal.cause;
 
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.history.Operation;
-import io.schism.results.Cause;
-import io.schism.results.RecordedCall;
 import io.schism.results.spi.cluster.CauseContext;
+import io.schism.results.spi.run.Cause;
+import io.schism.results.spi.run.RecordedCall;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

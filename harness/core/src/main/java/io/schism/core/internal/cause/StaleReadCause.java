@@ -2,12 +2,12 @@ package io.schism.core.internal.cause;
 
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.FaultPeriod;
-import io.schism.results.Cause;
-import io.schism.results.RecordedCall;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.spi.cluster.CauseContext;
 import io.schism.results.spi.cluster.Diagram.Span;
 import io.schism.results.spi.cluster.Roles.LeaderInterval;
+import io.schism.results.spi.run.Cause;
+import io.schism.results.spi.run.RecordedCall;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

@@ -6,8 +6,8 @@ import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.nemesis.spi.Coverage;
 import io.schism.results.RoleChange;
-import io.schism.results.RunInfo;
 import io.schism.results.spi.CoverageSummary;
+import io.schism.results.spi.run.RunInfo;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

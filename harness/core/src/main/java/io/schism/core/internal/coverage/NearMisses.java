@@ -2,7 +2,7 @@ package io.schism.core.internal.coverage;
 
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.history.FaultPeriod.Family;
-import io.schism.results.RunInfo;
+import io.schism.results.spi.run.RunInfo;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

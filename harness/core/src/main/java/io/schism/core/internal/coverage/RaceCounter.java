@@ -3,7 +3,7 @@ package io.schism.core.internal.coverage;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.OperationKind;
 import io.schism.nemesis.spi.Coverage;
-import io.schism.results.RunInfo;
+import io.schism.results.spi.run.RunInfo;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;

@@ -3,7 +3,7 @@ package io.schism.core.internal.coverage;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.WrittenKeys;
 import io.schism.nemesis.spi.Coverage;
-import io.schism.results.RecordedCall;
+import io.schism.results.spi.run.RecordedCall;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.schism.core.internal.recognition;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.linear.Linearizable;
-import io.schism.results.Failure;
+import io.schism.results.spi.verdict.Failure;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;

@@ -4,7 +4,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.OperationKind;
-import io.schism.results.RecordedCall;
+import io.schism.results.spi.run.RecordedCall;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -4,7 +4,7 @@ import io.schism.api.spi.process.CrashReport;
 import io.schism.api.spi.process.CrashReport.Severity;
 import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.control.ProcessExit;
-import io.schism.results.Incident.LoggedError;
+import io.schism.results.spi.run.Incident.LoggedError;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -18,7 +18,7 @@ import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.MembershipControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
-import io.schism.results.Incident;
+import io.schism.results.spi.run.Incident;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

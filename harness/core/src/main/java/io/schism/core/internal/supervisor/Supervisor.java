@@ -25,7 +25,7 @@ import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.spi.StartRefusedException;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.nemesis.spi.thread.Uninterrupted;
-import io.schism.results.Incident;
+import io.schism.results.spi.run.Incident;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;

@@ -7,7 +7,7 @@ import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;
 import io.schism.checkers.UsageException;
-import io.schism.results.spec.TestKey;
+import io.schism.results.spi.spec.TestKey;
 import java.util.stream.Collectors;
 
 /** The defaults and restrictions of a run against a cluster that has other users ({@code --endpoints}). */

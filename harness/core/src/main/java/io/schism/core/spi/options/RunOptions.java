@@ -11,9 +11,9 @@ import io.schism.api.system.TestDefaults;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.results.spec.FaultPlan;
-import io.schism.results.spec.TestKey;
-import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.spec.FaultPlan;
+import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
 import io.schism.workloads.SessionWorkload;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -270,7 +270,7 @@ public final class RunOptions {
         return this;
     }
 
-    /** Sets the {@linkplain io.schism.results.RunInfo#testName name of the test}. */
+    /** Sets the {@linkplain io.schism.results.spi.run.RunInfo#testName name of the test}. */
     public RunOptions testName(String name) {
         this.testName = Optional.of(name);
         return this;

@@ -4,7 +4,7 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.TestDefaults;
 import io.schism.api.system.VariedSettings;
 import io.schism.core.internal.supervisor.MachineLoad;
-import io.schism.results.RunInfo;
+import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.store.RunStore;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -16,7 +16,7 @@ import io.schism.nemesis.spi.lifecycle.FaultEvent.Aborted;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Begun;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Healed;
 import io.schism.nemesis.spi.lifecycle.Problem;
-import io.schism.results.RunInfo;
+import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.store.JsonLines;
 import java.nio.file.Path;
 import java.util.List;

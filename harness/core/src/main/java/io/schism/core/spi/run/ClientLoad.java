@@ -19,7 +19,7 @@ import io.schism.core.spi.options.RunFacts;
 import io.schism.core.spi.recording.OnlineChecking;
 import io.schism.core.spi.recording.RunRecording;
 import io.schism.core.spi.run.RunProgress.Phase;
-import io.schism.results.spec.TestKey;
+import io.schism.results.spi.spec.TestKey;
 import io.schism.workloads.FinalPhase;
 import io.schism.workloads.Workload;
 import io.schism.workloads.WorkloadOptions;

@@ -35,7 +35,7 @@ import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.spi.input.Durations;
-import io.schism.results.spec.TestKey;
+import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import io.schism.workloads.spi.client.Replica;

@@ -16,7 +16,7 @@ import io.schism.core.spi.run.RunProgress.Phase;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.spi.lifecycle.Problem;
 import io.schism.nemesis.spi.run.NemesisSummary;
-import io.schism.results.Assessment;
+import io.schism.results.spi.verdict.Assessment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -31,7 +31,7 @@ import io.schism.core.spi.recording.UnsavedWrites;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.spi.lifecycle.Problem;
 import io.schism.nemesis.spi.run.NemesisSummary;
-import io.schism.results.spec.TestKey;
+import io.schism.results.spi.spec.TestKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.schism.core.spi.run;
 
 import io.schism.core.spi.run.Replayer.Finding;
-import io.schism.results.Trials;
+import io.schism.results.spi.verdict.Trials;
 
 /**
  * The findings of the trials of one test on one build. Immutable.

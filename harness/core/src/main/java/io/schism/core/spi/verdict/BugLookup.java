@@ -4,8 +4,8 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.core.internal.recognition.ApplicableBugs;
-import io.schism.results.RunRecord;
-import io.schism.results.spec.KnownBug;
+import io.schism.results.spi.run.RunRecord;
+import io.schism.results.spi.spec.KnownBug;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package io.schism.core.spi.verdict;
 
-import io.schism.results.RunRecord;
-import io.schism.results.RunVerdict;
+import io.schism.results.spi.run.RunRecord;
+import io.schism.results.spi.verdict.RunVerdict;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

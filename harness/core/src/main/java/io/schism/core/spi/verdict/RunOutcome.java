@@ -1,10 +1,10 @@
 package io.schism.core.spi.verdict;
 
 import io.schism.checkers.CheckResult;
-import io.schism.results.Failure;
-import io.schism.results.RunRecord;
-import io.schism.results.RunVerdict;
+import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.store.RunStore;
+import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.RunVerdict;
 import java.nio.file.Path;
 import java.util.List;
 

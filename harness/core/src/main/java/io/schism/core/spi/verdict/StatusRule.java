@@ -1,8 +1,8 @@
 package io.schism.core.spi.verdict;
 
-import io.schism.results.ReferenceEvidence;
-import io.schism.results.Status;
-import io.schism.results.Trials;
+import io.schism.results.spi.verdict.ReferenceEvidence;
+import io.schism.results.spi.verdict.Status;
+import io.schism.results.spi.verdict.Trials;
 import org.apache.commons.statistics.distribution.HypergeometricDistribution;
 
 /**

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.results.spec.TestFile;
+import io.schism.results.spi.spec.TestFile;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;

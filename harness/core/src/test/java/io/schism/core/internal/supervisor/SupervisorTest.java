@@ -14,7 +14,7 @@ import io.schism.nemesis.Hazard;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
 import io.schism.nemesis.family.Hazards;
-import io.schism.results.Assessment;
+import io.schism.results.spi.verdict.Assessment;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -21,7 +21,7 @@ import io.schism.nemesis.spi.lifecycle.FaultEvent.Planned;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Skipped;
 import io.schism.nemesis.spi.lifecycle.Problem;
 import io.schism.nemesis.spi.plan.Plan;
-import io.schism.results.RunRecord;
+import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;

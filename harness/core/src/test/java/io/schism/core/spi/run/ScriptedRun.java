@@ -17,7 +17,7 @@ import io.schism.core.spi.recording.StallDetector;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.nemesis.spi.lifecycle.FaultEvent;
-import io.schism.results.RunInfo;
+import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.store.RunDirectory;
 import java.time.Duration;
 import java.time.Instant;

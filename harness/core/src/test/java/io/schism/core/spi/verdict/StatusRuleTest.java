@@ -3,9 +3,9 @@ package io.schism.core.spi.verdict;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.schism.results.ReferenceEvidence;
-import io.schism.results.Status;
-import io.schism.results.Trials;
+import io.schism.results.spi.verdict.ReferenceEvidence;
+import io.schism.results.spi.verdict.Status;
+import io.schism.results.spi.verdict.Trials;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

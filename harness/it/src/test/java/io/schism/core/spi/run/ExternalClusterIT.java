@@ -20,7 +20,7 @@ import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.etcd.internal.security.CertificateAuthority;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.results.RoleChange.Role;
-import io.schism.results.spec.TestKey;
+import io.schism.results.spi.spec.TestKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ServerSocket;

@@ -8,7 +8,7 @@ import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.linux.Requires;
-import io.schism.results.Assessment;
+import io.schism.results.spi.verdict.Assessment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

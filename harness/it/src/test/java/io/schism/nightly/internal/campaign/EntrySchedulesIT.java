@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
-import io.schism.results.spec.KnownBug;
-import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.spec.KnownBug;
+import io.schism.results.spi.spec.TestSpec;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

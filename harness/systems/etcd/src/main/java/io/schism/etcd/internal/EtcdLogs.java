@@ -1,8 +1,8 @@
 package io.schism.etcd.internal;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.schism.results.NodeEvent;
-import io.schism.results.logs.LogLine;
+import io.schism.results.spi.logtext.LogLine;
+import io.schism.results.spi.run.NodeEvent;
 import io.schism.results.spi.store.Json;
 import java.util.Map;
 import java.util.Optional;

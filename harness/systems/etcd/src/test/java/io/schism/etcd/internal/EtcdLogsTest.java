@@ -2,10 +2,10 @@ package io.schism.etcd.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.results.logs.LogFormat;
-import io.schism.results.logs.LogLine;
-import io.schism.results.logs.LogLine.Level;
 import io.schism.results.spi.logs.NodeEvents;
+import io.schism.results.spi.logtext.LogFormat;
+import io.schism.results.spi.logtext.LogLine;
+import io.schism.results.spi.logtext.LogLine.Level;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

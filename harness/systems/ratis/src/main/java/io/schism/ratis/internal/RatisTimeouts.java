@@ -8,7 +8,7 @@ import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.LogEvent;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
-import io.schism.results.logs.LogLine;
+import io.schism.results.spi.logtext.LogLine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -17,7 +17,7 @@ import io.schism.lockstep.spi.schedule.ScheduleFile;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.nemesis.control.Node;
-import io.schism.results.RecordedCall;
+import io.schism.results.spi.run.RecordedCall;
 import io.schism.statemachine.Route;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.StoreException;

@@ -5,7 +5,7 @@ import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.nemesis.control.Node;
-import io.schism.results.Incident;
+import io.schism.results.spi.run.Incident;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -12,7 +12,7 @@ import io.schism.checkers.spi.raft.RaftChecker;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.nemesis.control.Node;
-import io.schism.results.Incident;
+import io.schism.results.spi.run.Incident;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

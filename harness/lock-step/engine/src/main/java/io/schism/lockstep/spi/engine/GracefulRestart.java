@@ -9,7 +9,7 @@ import io.schism.lockstep.spi.process.ControlledProcess;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.lockstep.spi.step.SteppedProcess;
-import io.schism.results.Incident;
+import io.schism.results.spi.run.Incident;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

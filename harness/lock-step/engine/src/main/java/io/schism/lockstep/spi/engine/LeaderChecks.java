@@ -6,7 +6,7 @@ import io.schism.lockstep.spi.engine.SteppedClients.Invocation;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.nemesis.control.Node;
-import io.schism.results.Incident.StallKind;
+import io.schism.results.spi.run.Incident.StallKind;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

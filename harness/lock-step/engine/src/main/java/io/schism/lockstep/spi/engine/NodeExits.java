@@ -3,7 +3,7 @@ package io.schism.lockstep.spi.engine;
 import io.schism.api.spi.process.CrashReport;
 import io.schism.checkers.SystemFailure;
 import io.schism.lockstep.spi.process.ControlledProcess;
-import io.schism.results.Incident;
+import io.schism.results.spi.run.Incident;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.util.List;

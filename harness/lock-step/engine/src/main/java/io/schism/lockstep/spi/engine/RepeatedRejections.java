@@ -3,7 +3,7 @@ package io.schism.lockstep.spi.engine;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
 import io.schism.nemesis.control.Node;
-import io.schism.results.RecordedCall;
+import io.schism.results.spi.run.RecordedCall;
 import io.schism.workloads.client.Outcome;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.schism.lockstep.spi.engine;
 
 import io.schism.api.spi.process.CrashReport;
-import io.schism.results.Incident.LoggedError;
+import io.schism.results.spi.run.Incident.LoggedError;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.history.Operation;
 import io.schism.nemesis.control.Node;
-import io.schism.results.RecordedCall;
+import io.schism.results.spi.run.RecordedCall;
 import io.schism.workloads.client.Outcome;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package io.schism.lockstep.spi.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.results.Incident.LoggedError;
+import io.schism.results.spi.run.Incident.LoggedError;
 import org.junit.jupiter.api.Test;
 
 class StallLogTest {

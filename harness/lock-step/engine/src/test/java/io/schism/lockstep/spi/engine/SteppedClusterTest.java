@@ -18,7 +18,7 @@ import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.lockstep.spi.step.BusyLoopException;
 import io.schism.lockstep.toy.ToyStore;
 import io.schism.nemesis.control.Node;
-import io.schism.results.Failure;
+import io.schism.results.spi.verdict.Failure;
 import io.schism.statemachine.KeyValueStateMachine;
 import java.io.IOException;
 import java.time.Duration;

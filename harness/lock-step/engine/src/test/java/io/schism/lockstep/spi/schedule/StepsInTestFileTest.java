@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.nemesis.spi.input.InputValue;
-import io.schism.results.spec.TestFile;
+import io.schism.results.spi.spec.TestFile;
 import org.junit.jupiter.api.Test;
 
 class StepsInTestFileTest {

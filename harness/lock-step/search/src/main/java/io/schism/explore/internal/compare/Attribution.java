@@ -6,7 +6,7 @@ import io.schism.checkers.SystemFailure;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.schedule.Occurrence;
-import io.schism.results.ReferenceEvidence;
+import io.schism.results.spi.verdict.ReferenceEvidence;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -10,7 +10,7 @@ import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Stepper;
 import io.schism.lockstep.spi.schedule.ClusterShape;
-import io.schism.results.Failure;
+import io.schism.results.spi.verdict.Failure;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

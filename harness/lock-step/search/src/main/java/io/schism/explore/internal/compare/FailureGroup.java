@@ -2,8 +2,8 @@ package io.schism.explore.internal.compare;
 
 import io.schism.checkers.Anomaly;
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.results.ReferenceEvidence;
 import io.schism.results.spi.comparison.Harm;
+import io.schism.results.spi.verdict.ReferenceEvidence;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -6,7 +6,7 @@ import io.schism.explore.internal.search.ScheduleShrinker;
 import io.schism.lockstep.spi.engine.Deadline;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.schedule.ScheduleFile;
-import io.schism.results.Trials;
+import io.schism.results.spi.verdict.Trials;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

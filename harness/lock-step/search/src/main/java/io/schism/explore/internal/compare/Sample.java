@@ -1,10 +1,10 @@
 package io.schism.explore.internal.compare;
 
 import io.schism.core.spi.verdict.StatusRule;
-import io.schism.results.ReferenceEvidence;
-import io.schism.results.ReferenceEvidence.Sampled;
-import io.schism.results.Status;
-import io.schism.results.Trials;
+import io.schism.results.spi.verdict.ReferenceEvidence;
+import io.schism.results.spi.verdict.ReferenceEvidence.Sampled;
+import io.schism.results.spi.verdict.Status;
+import io.schism.results.spi.verdict.Trials;
 
 /**
  * Trials that both builds were given alike. Immutable.

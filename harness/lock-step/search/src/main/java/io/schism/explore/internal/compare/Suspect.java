@@ -2,9 +2,9 @@ package io.schism.explore.internal.compare;
 
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.results.ReferenceEvidence;
-import io.schism.results.ReferenceEvidence.Sampled;
-import io.schism.results.Status;
+import io.schism.results.spi.verdict.ReferenceEvidence;
+import io.schism.results.spi.verdict.ReferenceEvidence.Sampled;
+import io.schism.results.spi.verdict.Status;
 import java.util.Optional;
 
 /**

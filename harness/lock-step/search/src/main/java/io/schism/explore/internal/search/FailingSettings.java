@@ -2,7 +2,7 @@ package io.schism.explore.internal.search;
 
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.schedule.ClusterShape;
-import io.schism.results.Trials;
+import io.schism.results.spi.verdict.Trials;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

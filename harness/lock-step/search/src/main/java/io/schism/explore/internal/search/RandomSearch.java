@@ -15,7 +15,7 @@ import io.schism.lockstep.spi.schedule.ExtraSteps;
 import io.schism.lockstep.spi.schedule.Occurrence;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.spi.schedule.StepKind;
-import io.schism.results.Failure;
+import io.schism.results.spi.verdict.Failure;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import io.schism.lockstep.spi.engine.Deadline;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Stepper;
-import io.schism.results.Trials;
+import io.schism.results.spi.verdict.Trials;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

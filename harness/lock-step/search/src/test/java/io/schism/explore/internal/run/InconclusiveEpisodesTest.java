@@ -13,7 +13,7 @@ import io.schism.lockstep.spi.engine.Stepper;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.toy.ToyStore;
-import io.schism.results.Status;
+import io.schism.results.spi.verdict.Status;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.schism.etcd.internal.bugs;
 
 import io.schism.api.bugs.Violation;
-import io.schism.results.Incident;
+import io.schism.results.spi.run.Incident;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -2,9 +2,9 @@ package io.schism.etcd.internal.bugs;
 
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.OperationKind;
-import io.schism.results.RecordedCall;
-import io.schism.results.RunInfo;
-import io.schism.results.RunRecord;
+import io.schism.results.spi.run.RecordedCall;
+import io.schism.results.spi.run.RunInfo;
+import io.schism.results.spi.run.RunRecord;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;

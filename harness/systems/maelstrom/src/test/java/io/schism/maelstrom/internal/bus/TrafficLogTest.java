@@ -3,8 +3,8 @@ package io.schism.maelstrom.internal.bus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.CheckResult;
-import io.schism.results.Traffic;
-import io.schism.results.Traffic.Message;
+import io.schism.results.spi.run.Traffic;
+import io.schism.results.spi.run.Traffic.Message;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -16,7 +16,7 @@ import io.schism.checkers.store.StoreResponse.GetResult;
 import io.schism.checkers.store.StoreResponse.TxnResult;
 import io.schism.checkers.store.StoreResponse.WatchResponse;
 import io.schism.core.spi.run.LockStepService.Call;
-import io.schism.results.RecordedCall.Ending;
+import io.schism.results.spi.run.RecordedCall.Ending;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -8,7 +8,7 @@ import io.schism.learn.internal.lessons.Experiment.ExperimentOutcome;
 import io.schism.learn.internal.lessons.Phrases.Phrase;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
-import io.schism.results.RunRecord;
+import io.schism.results.spi.run.RunRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

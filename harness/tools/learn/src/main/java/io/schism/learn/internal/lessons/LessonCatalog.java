@@ -1,8 +1,8 @@
 package io.schism.learn.internal.lessons;
 
 import io.schism.checkers.UsageException;
-import io.schism.results.spec.TestFile;
-import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.spec.TestFile;
+import io.schism.results.spi.spec.TestSpec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -10,7 +10,7 @@ import io.schism.core.spi.run.LockStepService.Call;
 import io.schism.core.spi.run.LockStepService.Moment;
 import io.schism.learn.internal.lessons.Mark.Kind;
 import io.schism.learn.internal.lessons.Recordings.Recorded;
-import io.schism.results.RecordedCall.Ending;
+import io.schism.results.spi.run.RecordedCall.Ending;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.viewer.ViewerRecording.Member;
 import io.schism.results.spi.viewer.ViewerRecording.Trace;

@@ -2,9 +2,9 @@ package io.schism.maelstromcli.internal.lab;
 
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.run.Replayer;
-import io.schism.results.spec.TestFile;
-import io.schism.results.spec.TestKey;
-import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.spec.TestFile;
+import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

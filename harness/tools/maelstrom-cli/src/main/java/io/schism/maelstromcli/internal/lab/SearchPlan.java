@@ -4,8 +4,8 @@ import static io.schism.maelstromcli.internal.lab.SearchStep.LEADER;
 
 import io.schism.checkers.UsageException;
 import io.schism.maelstromcli.internal.lab.SearchStep.Kind;
-import io.schism.results.spec.TestKey;
-import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Verdict;
 import io.schism.maelstromcli.internal.lab.SampleRaft.Bug;
-import io.schism.results.spec.TestFile;
+import io.schism.results.spi.spec.TestFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

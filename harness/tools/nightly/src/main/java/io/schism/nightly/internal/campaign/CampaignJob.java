@@ -4,7 +4,7 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Purpose;
-import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunStoreException;

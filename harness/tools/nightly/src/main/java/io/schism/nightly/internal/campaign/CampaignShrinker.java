@@ -7,7 +7,7 @@ import io.schism.core.spi.run.Replayer;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
-import io.schism.results.spec.TestKey;
+import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.store.RunStoreException;
 import java.time.Duration;
 import java.util.HashSet;

@@ -5,7 +5,7 @@ import io.schism.api.system.Binaries;
 import io.schism.api.system.BuildFiles;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.results.spec.TestKey;
+import io.schism.results.spi.spec.TestKey;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

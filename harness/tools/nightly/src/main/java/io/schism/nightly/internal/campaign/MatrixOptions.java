@@ -2,8 +2,8 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.results.spec.TestKey;
-import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -2,10 +2,10 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
-import io.schism.results.Failure;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
+import io.schism.results.spi.verdict.Failure;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,7 +2,7 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Purpose;
-import io.schism.results.spec.TestKey;
+import io.schism.results.spi.spec.TestKey;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

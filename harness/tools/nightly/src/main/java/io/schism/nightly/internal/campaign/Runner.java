@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.nightly.internal.campaign.RunProcess.ProcessOutcome;
-import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.spec.TestSpec;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

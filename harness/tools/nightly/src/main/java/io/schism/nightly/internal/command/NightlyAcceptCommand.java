@@ -9,7 +9,7 @@ import io.schism.nightly.internal.campaign.BaselineFile;
 import io.schism.nightly.internal.campaign.BugCatalog;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
-import io.schism.results.spec.KnownBug;
+import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.store.RunStoreException;
 import java.nio.file.Files;
 import java.nio.file.Path;

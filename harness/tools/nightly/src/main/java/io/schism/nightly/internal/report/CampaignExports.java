@@ -2,13 +2,13 @@ package io.schism.nightly.internal.report;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.schism.checkers.spi.Formats;
-import io.schism.results.Assessment;
-import io.schism.results.Failure;
 import io.schism.results.spi.comparison.SideBySide;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.report.ChangeAnswer;
 import io.schism.results.spi.report.MarkdownText;
 import io.schism.results.spi.store.Json;
+import io.schism.results.spi.verdict.Assessment;
+import io.schism.results.spi.verdict.Failure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

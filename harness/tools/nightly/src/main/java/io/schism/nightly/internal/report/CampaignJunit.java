@@ -2,12 +2,12 @@ package io.schism.nightly.internal.report;
 
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.verdict.Fingerprint;
-import io.schism.results.Decision;
-import io.schism.results.Failure;
-import io.schism.results.Status;
 import io.schism.results.spi.report.JunitXml;
 import io.schism.results.spi.report.JunitXml.Case;
 import io.schism.results.spi.report.JunitXml.CaseStatus;
+import io.schism.results.spi.verdict.Decision;
+import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,13 +2,13 @@ package io.schism.nightly.internal.report;
 
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
-import io.schism.results.Assessment;
-import io.schism.results.Assessment.Result;
-import io.schism.results.Failure;
-import io.schism.results.spec.KnownBug;
-import io.schism.results.spec.TestKey;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.report.CommandLine;
+import io.schism.results.spi.spec.KnownBug;
+import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.verdict.Assessment;
+import io.schism.results.spi.verdict.Assessment.Result;
+import io.schism.results.spi.verdict.Failure;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;

@@ -1,9 +1,9 @@
 package io.schism.nightly.internal.report;
 
 import io.schism.core.spi.verdict.Fingerprint;
-import io.schism.results.Decision;
-import io.schism.results.Failure;
 import io.schism.results.spi.store.RunStoreException;
+import io.schism.results.spi.verdict.Decision;
+import io.schism.results.spi.verdict.Failure;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

@@ -2,9 +2,9 @@ package io.schism.nightly.internal.report;
 
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline;
-import io.schism.results.Decision;
-import io.schism.results.Failure;
-import io.schism.results.RunVerdict;
+import io.schism.results.spi.verdict.Decision;
+import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.RunVerdict;
 import java.time.LocalDate;
 import java.util.List;
 

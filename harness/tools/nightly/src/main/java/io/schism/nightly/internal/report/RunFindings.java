@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.util.StdConverter;
 import io.schism.checkers.Verdict;
-import io.schism.results.Failure;
+import io.schism.results.spi.verdict.Failure;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;

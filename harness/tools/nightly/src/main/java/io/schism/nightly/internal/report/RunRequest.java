@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.report;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.spec.TestSpec;
 import java.util.List;
 import java.util.Objects;
 

@@ -2,8 +2,6 @@ package io.schism.nightly.internal.report;
 
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.spi.Formats;
-import io.schism.results.Decision;
-import io.schism.results.Status;
 import io.schism.results.spi.comparison.ChangeCoverage;
 import io.schism.results.spi.comparison.ChangeCoverage.SourceLines;
 import io.schism.results.spi.comparison.ChangeReport;
@@ -12,6 +10,8 @@ import io.schism.results.spi.comparison.ChangeReport.Fix;
 import io.schism.results.spi.report.ChangeAnswer;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunStoreException;
+import io.schism.results.spi.verdict.Decision;
+import io.schism.results.spi.verdict.Status;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;

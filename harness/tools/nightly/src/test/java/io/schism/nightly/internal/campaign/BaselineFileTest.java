@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.report.CampaignDirectory;
-import io.schism.results.spec.KnownBug;
-import io.schism.results.spec.TestFile;
+import io.schism.results.spi.spec.KnownBug;
+import io.schism.results.spi.spec.TestFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

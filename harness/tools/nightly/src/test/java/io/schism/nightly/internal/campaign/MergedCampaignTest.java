@@ -12,7 +12,7 @@ import io.schism.nightly.internal.report.Purposes;
 import io.schism.nightly.internal.report.RunExecution;
 import io.schism.nightly.internal.report.RunFindings;
 import io.schism.nightly.internal.report.RunRequest;
-import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.spec.TestSpec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

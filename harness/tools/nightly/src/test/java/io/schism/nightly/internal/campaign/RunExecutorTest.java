@@ -2,7 +2,7 @@ package io.schism.nightly.internal.campaign;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.results.Incident;
+import io.schism.results.spi.run.Incident;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.results.spec.TestFile;
-import io.schism.results.spec.TestKey;
+import io.schism.results.spi.spec.TestFile;
+import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
-import io.schism.results.Assessment.Result;
-import io.schism.results.Failure;
+import io.schism.results.spi.verdict.Assessment.Result;
+import io.schism.results.spi.verdict.Failure;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

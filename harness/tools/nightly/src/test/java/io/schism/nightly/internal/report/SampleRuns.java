@@ -2,8 +2,8 @@ package io.schism.nightly.internal.report;
 
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
-import io.schism.results.Failure;
-import io.schism.results.spec.TestSpec;
+import io.schism.results.spi.spec.TestSpec;
+import io.schism.results.spi.verdict.Failure;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

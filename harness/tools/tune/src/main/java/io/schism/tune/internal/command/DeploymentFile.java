@@ -3,7 +3,7 @@ package io.schism.tune.internal.command;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.spi.input.Durations;
 import io.schism.nemesis.spi.input.InputValue;
-import io.schism.results.spec.TestFile;
+import io.schism.results.spi.spec.TestFile;
 import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.tune.internal.SearchPreferences;
 import io.schism.tune.internal.Spike;

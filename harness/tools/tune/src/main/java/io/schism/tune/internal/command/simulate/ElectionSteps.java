@@ -2,7 +2,6 @@ package io.schism.tune.internal.command.simulate;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.schism.nemesis.control.Link;
-import io.schism.results.RecordedCall.Ending;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.spi.cluster.Diagram;
 import io.schism.results.spi.cluster.Diagram.Call;
@@ -11,6 +10,7 @@ import io.schism.results.spi.cluster.Diagram.Part;
 import io.schism.results.spi.cluster.Diagram.Partition;
 import io.schism.results.spi.cluster.Diagram.Span;
 import io.schism.results.spi.page.Page;
+import io.schism.results.spi.run.RecordedCall.Ending;
 import io.schism.results.spi.store.Json;
 import io.schism.simulation.ClusterModel;
 import io.schism.simulation.Simulation;

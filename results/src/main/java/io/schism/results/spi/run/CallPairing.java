@@ -1,0 +1,66 @@
+package io.schism.results.spi.run;
+
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Pairs selected operations of a history into calls; see {@link RecordedCall#of(List, History)}. */
+final class CallPairing {
+    private CallPairing() {}
+
+    static List<RecordedCall> pair(List<Operation> operations, History history) {
+        List<RecordedCall> calls = new ArrayList<>();
+        Map<Integer, Operation> open = new HashMap<>();
+        for (Operation operation : operations) {
+            if (!operation.ofClient()) {
+                continue;
+            }
+            if (operation.type() == Operation.Type.INVOKE) {
+                Operation before = open.put(operation.process(), operation);
+                if (before != null) {
+                    calls.add(complete(before, history));
+                }
+                continue;
+            }
+            Operation invocation = open.remove(operation.process());
+            calls.add(new RecordedCall(invocation == null ? counterpart(operation, history) : invocation, operation));
+        }
+        open.values().forEach(left -> calls.add(complete(left, history)));
+        calls.sort((a, b) -> Long.compare(a.invocation().index(), b.invocation().index()));
+        return calls;
+    }
+
+    private static RecordedCall complete(Operation invocation, History history) {
+        Operation completion = counterpart(invocation, history);
+        return new RecordedCall(invocation, completion.equals(invocation) ? null : completion);
+    }
+
+    /** Returns the matching invocation or completion, or the operation itself if the history lacks one. */
+    private static Operation counterpart(Operation operation, History history) {
+        int offset = offset(operation.index(), history);
+        if (offset < 0 || history.get(offset).process() != operation.process()) {
+            return operation;
+        }
+        int pair = history.pairOf(offset);
+        return pair == History.NONE ? operation : history.get(pair);
+    }
+
+    /** Returns the offset of the operation with this index, or -1. Relies on indices increasing along the history. */
+    private static int offset(long index, History history) {
+        int low = 0;
+        int high = history.size() - 1;
+        while (low <= high) {
+            int middle = (low + high) >>> 1;
+            long found = history.get(middle).index();
+            if (found == index) {
+                return middle;
+            }
+            low = found < index ? middle + 1 : low;
+            high = found < index ? high : middle - 1;
+        }
+        return -1;
+    }
+}

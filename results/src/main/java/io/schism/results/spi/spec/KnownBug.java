@@ -1,0 +1,344 @@
+package io.schism.results.spi.spec;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
+import io.schism.checkers.UsageException;
+import io.schism.nemesis.spi.input.InputValue;
+import java.lang.module.ModuleDescriptor.Version;
+import java.time.LocalDate;
+import java.time.format.DateTimeParseException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An entry of a baseline, or of the list of bugs that ships with a system. An entry with {@linkplain #matches matches}
+ * defines a bug. One without refers to a fingerprint or to a shipped bug. See {@code docs/reference/baseline.md}.
+ * Immutable.
+ *
+ * <pre>{@code
+ * - id: forgotten-vote
+ *   reason: The vote is not synced
+ *   system: my-store
+ *   versions: [1.4]
+ *   match:
+ *     - anomaly: one-vote-per-term
+ *       after: {fault: power, within: 10s}
+ *   reproducer: forgotten-vote.yaml
+ * }</pre>
+ */
+public final class KnownBug {
+    private static final Map<String, ValueType<?>> SCALARS = Map.ofEntries(
+            Map.entry(
+                    "id",
+                    ValueTypes.matching("[A-Za-z0-9][\\w.-]*", "must be a fingerprint such as 3fa9c2d1, or a name")),
+            Map.entry("reason", ValueTypes.matching("(?s).*\\S.*", "is blank; say why the failure is accepted")),
+            Map.entry("description", ValueTypes.TEXT),
+            Map.entry("issue", ValueTypes.matching("https?://\\S+", "must be an http or https URL")),
+            Map.entry("until", ValueTypes.TEXT),
+            Map.entry("faults", ValueTypes.NAMES),
+            Map.entry("max-violations", ValueTypes.matching("[1-9]\\d{0,17}", "must be a whole number above zero")),
+            Map.entry("system", ValueTypes.TEXT),
+            Map.entry("versions", ValueTypes.NAMES),
+            Map.entry("fixed", ValueTypes.NAMES),
+            Map.entry("documented", ValueTypes.SWITCH),
+            Map.entry("replaces-rule", ValueTypes.SWITCH),
+            Map.entry("corrupts", ValueTypes.SWITCH),
+            Map.entry("workaround", ValueTypes.TEXT),
+            Map.entry("standalone", ValueTypes.TEXT),
+            Map.entry("reproduced", ValueTypes.matching("\\d{1,6} of [1-9]\\d{0,5}", "must be a rate such as 4 of 5")),
+            Map.entry("canary", ValueTypes.SWITCH),
+            Map.entry("builtin", ValueTypes.SWITCH));
+    private static final List<String> KEYS = Stream.concat(
+                    SCALARS.keySet().stream(), Stream.of("settings", "match", "reproducer", "control"))
+            .sorted()
+            .toList();
+    private static final String RELEASE = "\\d+\\.\\d+\\.\\d+";
+
+    /** The accepted probability that all attempts of a reproducer miss the bug by chance. */
+    private static final double MISS_PROBABILITY = 0.01;
+
+    private static final int MAX_ATTEMPTS = 10;
+
+    private final InputValue input;
+    private final String id;
+    private final String reason;
+    private final ValuePattern settings;
+    private final List<BugMatch> matches;
+    private final Optional<TestSpec> reproducer;
+    private final Optional<TestSpec> control;
+
+    private KnownBug(InputValue input) {
+        input.requireKeysAmong(KEYS);
+        SCALARS.forEach((key, type) -> input.find(key).ifPresent(type::read));
+        input.find("until").ifPresent(KnownBug::requireDate);
+        this.input = input;
+        id = input.get("id").text();
+        reason = input.get("reason").text();
+        if (!names("fixed").stream().allMatch(version -> version.matches(RELEASE))) {
+            throw input.get("fixed").invalid("must list releases such as 3.5.13");
+        }
+        settings = ValuePattern.ofObject(input, "settings");
+        matches = input.find("match").stream()
+                .flatMap(list -> list.items().stream())
+                .map(BugMatch::read)
+                .toList();
+        reproducer = input.find("reproducer").filter(test -> !test.isScalar()).map(TestFile::read);
+        control = input.find("control").map(TestFile::read);
+    }
+
+    private static void requireDate(InputValue day) {
+        try {
+            var unused = LocalDate.parse(day.text());
+        } catch (DateTimeParseException e) {
+            throw day.invalid("must be a date such as 2027-01-31");
+        }
+    }
+
+    /**
+     * Parses a YAML list of entries, or several such documents.
+     *
+     * @throws UsageException if the text is malformed; the message names the line
+     */
+    public static List<KnownBug> parse(String text) {
+        Map<String, KnownBug> bugs = new LinkedHashMap<>();
+        for (InputValue document : InputValue.parseAll(text)) {
+            for (InputValue entry : document.items()) {
+                KnownBug bug = new KnownBug(entry);
+                if (bugs.put(bug.id, bug) != null) {
+                    throw entry.get("id").invalid("is listed twice; remove one entry");
+                }
+            }
+        }
+        return List.copyOf(bugs.values());
+    }
+
+    /** Returns an entry that accepts every violation with a fingerprint, or of a shipped bug. */
+    public static KnownBug of(String id, String reason) {
+        return fromMap(new TreeMap<>(Map.of("id", id, "reason", reason)));
+    }
+
+    /**
+     * The inverse of {@link #toMap}.
+     *
+     * @throws UsageException if a key or a value is invalid
+     */
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    public static KnownBug fromMap(Map<?, ?> json) {
+        return new KnownBug(InputValue.of("the entry", json));
+    }
+
+    /** Returns the keys and values as a file has them, in a new map. Scalars are strings. */
+    @JsonValue
+    public Map<String, Object> toMap() {
+        Map<String, Object> json = new LinkedHashMap<>();
+        input.members().forEach((key, value) -> json.put(key, value.toJson()));
+        return json;
+    }
+
+    /**
+     * Returns a copy in which a key has a JSON value. An empty string removes the key.
+     *
+     * @throws UsageException if the key or the value is invalid
+     */
+    public KnownBug with(String key, Object value) {
+        Map<String, Object> json = toMap();
+        json.put(key, value);
+        json.remove(key, "");
+        return fromMap(json);
+    }
+
+    /** Returns the name of the bug, or a fingerprint. */
+    public String id() {
+        return id;
+    }
+
+    /** Returns what goes wrong, or why it is accepted, in one line. */
+    public String reason() {
+        return reason;
+    }
+
+    /** Returns the details for readers; may be empty. */
+    public String description() {
+        return text("description");
+    }
+
+    /** Returns the HTTP or HTTPS URL of the bug report; may be empty. */
+    public String issue() {
+        return text("issue");
+    }
+
+    /** Returns the last day on which the entry applies, as {@code 2027-01-31}; empty if it never expires. */
+    public String until() {
+        return text("until");
+    }
+
+    /** Returns whether the entry no longer applies on a day. */
+    public boolean expired(LocalDate today) {
+        return !until().isEmpty() && today.isAfter(LocalDate.parse(until()));
+    }
+
+    /** Returns the fault families or variants of which a run must have had one; empty for any run. */
+    public List<String> faults() {
+        return names("faults");
+    }
+
+    /** Returns the most violations that the entry covers in one run. */
+    public long maxViolations() {
+        return input.find("max-violations").map(ValueTypes.LONG::read).orElse(Long.MAX_VALUE);
+    }
+
+    /** Returns the value of {@code --system}; empty if the entry defines no bug. */
+    public String system() {
+        return text("system");
+    }
+
+    /** Returns the ways in which the bug shows. A violation must meet one of them. */
+    public List<BugMatch> matches() {
+        return matches;
+    }
+
+    /** Returns whether this is no bug, but the documented effect of a setting or of a misuse. */
+    public boolean documented() {
+        return input.flag("documented");
+    }
+
+    /**
+     * Returns whether the setting keeps a guarantee by other means than the matched rule of Raft, as a leader lease
+     * does. The rule then does not apply, so breaking it needs no baseline.
+     */
+    public boolean replacesRule() {
+        return input.flag("replaces-rule");
+    }
+
+    /** Returns whether the bug does lasting damage that could hide another. A run with it is at best unknown. */
+    public boolean corrupts() {
+        return input.flag("corrupts");
+    }
+
+    /** Returns how to avoid the bug, as a clause such as {@code run with --set read=logged}; may be empty. */
+    public String workaround() {
+        return text("workaround");
+    }
+
+    /** Returns the path of a reproduction that does not need Schism; may be empty. */
+    public String standalone() {
+        return text("standalone");
+    }
+
+    /** Returns whether a campaign runs the reproducer first, to verify that it detects stale reads. */
+    public boolean canary() {
+        return input.flag("canary");
+    }
+
+    /** Returns whether the entry ships with its system. */
+    public boolean builtin() {
+        return input.flag("builtin");
+    }
+
+    /** Returns the test that shows the bug, if the entry contains one. */
+    public Optional<TestSpec> reproducer() {
+        return reproducer.map(test -> system().isEmpty()
+                ? test
+                : TestSpec.EMPTY.with(TestKey.SYSTEM, system()).overriddenBy(test));
+    }
+
+    /** Returns the file that has the reproducer, relative to the file of this entry. */
+    public Optional<String> reproducerFile() {
+        return input.find("reproducer").filter(InputValue::isScalar).map(InputValue::text);
+    }
+
+    /** Returns the overrides of the reproducer that remove only the cause of the bug. */
+    public Optional<TestSpec> control() {
+        return control;
+    }
+
+    /** Returns how many runs of the reproducer were seen to fail, such as {@code 4 of 5}; may be empty. */
+    public String reproduced() {
+        return text("reproduced");
+    }
+
+    /**
+     * Returns how many attempts make it unlikely that all miss the bug. By the rule of succession, the run after
+     * {@code f} failures in {@code n} runs misses with probability {@code (n - f + 1) / (n + 2)}. A bug that never
+     * showed gets one.
+     */
+    public int attempts() {
+        Expectation recorded =
+                reproducer.flatMap(test -> test.find(TestKey.EXPECT)).orElse(Expectation.of(""));
+        String[] rate = reproduced().split(" of ", -1);
+        int runs = rate.length == 2 ? Integer.parseInt(rate[1]) : recorded.runs();
+        int failed = Math.min(runs, rate.length == 2 ? Integer.parseInt(rate[0]) : recorded.failed());
+        double miss = (runs - failed + 1.0) / (runs + 2.0);
+        return runs > 0 && failed == 0
+                ? 1
+                : Math.min(MAX_ATTEMPTS, (int) Math.ceil(Math.log(MISS_PROBABILITY) / Math.log(miss)));
+    }
+
+    /** Describes the affected software, such as {@code etcd before 3.4.31, 3.5.13}. */
+    public String software() {
+        return (system() + " " + String.join(", ", names("versions"))).strip()
+                + (names("fixed").isEmpty() ? "" : " before " + String.join(", ", names("fixed")));
+    }
+
+    /** Returns whether the bug can occur with these settings, by their names in the {@code versions} of a run. */
+    public boolean appliesTo(Map<String, String> actual) {
+        return settings.matches(actual);
+    }
+
+    /** Returns whether a version is known to have the bug. */
+    public boolean affects(String version) {
+        List<String> releases = names("versions");
+        return (releases.isEmpty() || releases.stream().anyMatch(release -> includes(release, version)))
+                && (names("fixed").isEmpty() || beforeFix(version, names("fixed")));
+    }
+
+    /** A development build has the bugs of the releases before it, until a fix is recorded. */
+    private static boolean includes(String release, String version) {
+        return (version + ".").startsWith(release + ".")
+                || (version.matches(RELEASE + "-SNAPSHOT")
+                        && release.matches(RELEASE)
+                        && Version.parse(version.replace("-SNAPSHOT", "")).compareTo(Version.parse(release)) >= 0);
+    }
+
+    private static boolean beforeFix(String version, List<String> fixed) {
+        if (!version.matches(RELEASE + ".*")) {
+            return false;
+        }
+        String series = version.replaceFirst("^(\\d+\\.\\d+\\.).*", "$1");
+        String fix = fixed.stream()
+                .filter(release -> release.startsWith(series))
+                .findFirst()
+                // If no fix is listed for this release series, compare with the newest fix: newer series include it,
+                // and older ones never got it.
+                .orElse(fixed.get(fixed.size() - 1));
+        return Version.parse(version).compareTo(Version.parse(fix)) < 0;
+    }
+
+    private String text(String key) {
+        return input.find(key).map(ValueTypes.TEXT::read).orElse("");
+    }
+
+    private List<String> names(String key) {
+        return input.find(key).map(ValueTypes.NAMES::read).orElse(List.of());
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof KnownBug bug && toMap().equals(bug.toMap());
+    }
+
+    @Override
+    public int hashCode() {
+        return id.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return toMap().toString();
+    }
+}

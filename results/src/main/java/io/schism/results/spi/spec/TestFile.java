@@ -1,0 +1,130 @@
+package io.schism.results.spi.spec;
+
+import io.schism.checkers.UsageException;
+import io.schism.nemesis.spi.input.InputValue;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Function;
+import org.yaml.snakeyaml.DumperOptions;
+import org.yaml.snakeyaml.DumperOptions.FlowStyle;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.nodes.CollectionNode;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+
+/**
+ * Reads and writes a {@link TestSpec} as YAML. Reading constructs no objects from tags and runs nothing. Thread-safe.
+ *
+ * <pre>{@code
+ * system: ratis
+ * nodes: 3
+ * set: {read: stale}
+ * plan:
+ *   - {at: 1s, fault: partition@leader, hold: 5s}
+ * }</pre>
+ */
+public final class TestFile {
+
+    /** The name of the test file in a run directory. */
+    public static final String NAME = "test.yaml";
+
+    private static final int MAX_BYTES = InputValue.MAX_LENGTH;
+
+    private TestFile() {}
+
+    /** Returns whether a file has the extension of a test file. */
+    public static boolean hasExtension(Path file) {
+        return file.toString().endsWith(".yaml") || file.toString().endsWith(".yml");
+    }
+
+    /**
+     * Reads a file. Relative paths in it start in its directory.
+     *
+     * @throws UsageException if it is unreadable or malformed; the message names the file and the line
+     */
+    public static TestSpec read(Path file) {
+        return read(file, TestFile::read);
+    }
+
+    /**
+     * Like {@link #read(Path)}, with a function that converts the content and may check more than
+     * {@link #read(InputValue)}.
+     */
+    public static TestSpec read(Path file, Function<InputValue, TestSpec> reader) {
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] content = in.readNBytes(MAX_BYTES + 1);
+            if (content.length > MAX_BYTES) {
+                throw new UsageException("it is too large for a test file; check the path");
+            }
+            return reader.apply(InputValue.parse(new String(content, StandardCharsets.UTF_8)))
+                    .resolvedAgainst(file.toAbsolutePath().resolveSibling(""));
+        } catch (IOException e) {
+            throw new UsageException(file + " is not a readable test file; check the path", e);
+        } catch (UsageException e) {
+            throw new UsageException(file + ": " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Parses the text of a file, and leaves its paths as they are.
+     *
+     * @throws UsageException if it is malformed; the message names the line
+     */
+    public static TestSpec parse(String text) {
+        return read(InputValue.parse(text));
+    }
+
+    /**
+     * Reads a test that may be part of another file, and leaves its paths as they are.
+     *
+     * @throws UsageException if it is malformed; the message names the line
+     */
+    public static TestSpec read(InputValue input) {
+        if (input.isScalar()
+                || input.isList()
+                || (input.line() == 0 && input.members().isEmpty())) {
+            throw new UsageException("it is not a test file; write one option per line, such as system: ratis");
+        }
+        input.requireKeysAmong(TestKey.all().stream().map(TestKey::name).toList());
+        return TestSpec.read(input);
+    }
+
+    /** Returns the text of a file, with the keys in the order of the help and a line for each fault or step. */
+    public static String format(TestSpec test) {
+        Map<String, Object> ordered = new LinkedHashMap<>();
+        TestKey.all().stream()
+                .filter(test::has)
+                .forEach(key -> ordered.putAll(test.only(key::equals).toMap()));
+
+        DumperOptions options = new DumperOptions();
+        options.setDefaultFlowStyle(FlowStyle.BLOCK);
+        options.setNonPrintableStyle(DumperOptions.NonPrintableStyle.ESCAPE);
+        options.setDereferenceAliases(true);
+        options.setSplitLines(false);
+        options.setIndicatorIndent(2);
+        options.setIndentWithIndicator(true);
+        Yaml yaml = new Yaml(options);
+        MappingNode root = (MappingNode) yaml.represent(ordered);
+        for (NodeTuple entry : root.getValue()) {
+            if (entry.getValueNode() instanceof SequenceNode list
+                    && !((ScalarNode) entry.getKeyNode()).getValue().equals(TestKey.STEPS.name())) {
+                for (Node item : list.getValue()) {
+                    CollectionNode<?> oneLine = item instanceof MappingNode fault ? fault : list;
+                    oneLine.setFlowStyle(FlowStyle.FLOW);
+                }
+            }
+        }
+        StringWriter text = new StringWriter();
+        yaml.serialize(root, text);
+        return text.toString();
+    }
+}
