@@ -3,6 +3,7 @@ package io.schism.statemachine;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreRequest.Changes;
 import io.schism.checkers.store.StoreRequest.Get;
+import io.schism.statemachine.spi.StateMachineClient;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
 import java.io.BufferedInputStream;

@@ -1,5 +1,7 @@
 package io.schism.statemachine;
 
+import io.schism.statemachine.spi.StateMachineClient;
+
 /** The path that a request must take inside a node. {@link TcpServer} applies it; a custom server calls {@link #of}. */
 public enum Route {
     /** Append the request to the log, and respond with the result of {@link KeyValueStateMachine#apply}. */

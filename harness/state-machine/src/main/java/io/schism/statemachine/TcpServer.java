@@ -1,5 +1,7 @@
 package io.schism.statemachine;
 
+import io.schism.statemachine.internal.Frames;
+import io.schism.statemachine.spi.TcpTransport;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
 import java.io.BufferedInputStream;

@@ -13,6 +13,7 @@ import io.schism.checkers.store.StoreRequest.Part;
 import io.schism.checkers.store.StoreRequest.Put;
 import io.schism.checkers.store.StoreRequest.Txn;
 import io.schism.checkers.store.StoreResponse.GetResult;
+import io.schism.statemachine.spi.StateMachineClient;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.RevisionedStore;
 import io.schism.workloads.client.Session;

@@ -2,7 +2,7 @@ package io.schism.api.system;
 
 import io.schism.api.system.LockStep.Request;
 import io.schism.nemesis.control.Node;
-import io.schism.statemachine.StateMachineClient;
+import io.schism.statemachine.spi.StateMachineClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.schism.checkers.store.StoreResponse;
 import io.schism.lockstep.spi.process.VirtualProcess;
 import io.schism.nemesis.control.Node;
 import io.schism.statemachine.Route;
-import io.schism.statemachine.StateMachineClient;
+import io.schism.statemachine.spi.StateMachineClient;
 import io.schism.workloads.client.RevisionedStore;
 import java.util.Arrays;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.schism.lockstep.spi.engine;
 
 import io.schism.api.system.SteppedStore;
 import io.schism.checkers.store.StoreRequest.Changes;
-import io.schism.statemachine.StateMachineClient;
 import io.schism.statemachine.Transport;
+import io.schism.statemachine.spi.StateMachineClient;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.WatchableStore;
 import java.time.Duration;

@@ -14,7 +14,7 @@ import io.schism.checkers.store.StoreResponse.GetResult;
 import io.schism.ratis.Ratis;
 import io.schism.ratis.internal.node.NodeOptions.SnapshotFiles;
 import io.schism.statemachine.KeyValueStateMachine;
-import io.schism.statemachine.StateMachineClient;
+import io.schism.statemachine.spi.StateMachineClient;
 import io.schism.workloads.client.RevisionedStore;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

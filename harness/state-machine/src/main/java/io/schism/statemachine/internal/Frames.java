@@ -1,4 +1,4 @@
-package io.schism.statemachine;
+package io.schism.statemachine.internal;
 
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -8,27 +8,27 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * The framing of {@link TcpServer} and {@link TcpTransport}. The server greets each connection with one byte. After
+ * The framing of {@code TcpServer} and {@code TcpTransport}. The server greets each connection with one byte. After
  * that, each message is a four-byte length followed by its content, and each request gets one response.
  */
-final class Frames {
-    static final int GREETING = 'S';
+public final class Frames {
+    public static final int GREETING = 'S';
 
-    /** The first byte of an admin command. No {@link Route} starts with it. */
-    static final char ADMIN = '!';
+    /** The first byte of an admin command. No route starts with it. */
+    public static final char ADMIN = '!';
 
     private static final int MAX_LENGTH = 256 << 20;
 
     private Frames() {}
 
-    static void write(OutputStream out, byte[] message) throws IOException {
+    public static void write(OutputStream out, byte[] message) throws IOException {
         out.write(ByteBuffer.allocate(Integer.BYTES + message.length)
                 .putInt(message.length)
                 .put(message)
                 .array());
     }
 
-    static byte[] read(InputStream in) throws IOException {
+    public static byte[] read(InputStream in) throws IOException {
         int length = new DataInputStream(in).readInt();
         if (length < 0 || length > MAX_LENGTH) {
             throw new IOException("invalid message length " + length);
@@ -40,7 +40,7 @@ final class Frames {
         return message;
     }
 
-    static void close(AutoCloseable socket) {
+    public static void close(AutoCloseable socket) {
         try {
             socket.close();
         } catch (Exception ignored) {

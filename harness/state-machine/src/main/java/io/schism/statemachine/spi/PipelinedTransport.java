@@ -1,5 +1,7 @@
-package io.schism.statemachine;
+package io.schism.statemachine.spi;
 
+import io.schism.statemachine.Route;
+import io.schism.statemachine.Transport;
 import io.schism.workloads.client.Pipeline;
 import java.util.function.Supplier;
 

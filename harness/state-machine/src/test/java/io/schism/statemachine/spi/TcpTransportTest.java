@@ -1,9 +1,13 @@
-package io.schism.statemachine;
+package io.schism.statemachine.spi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.schism.statemachine.KeyValueStateMachine;
+import io.schism.statemachine.Replicator;
+import io.schism.statemachine.TcpServer;
+import io.schism.statemachine.WireFormat;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.StoreException;

@@ -1,4 +1,4 @@
-package io.schism.statemachine;
+package io.schism.statemachine.spi;
 
 import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreRequest.Append;
@@ -9,6 +9,10 @@ import io.schism.checkers.store.StoreRequest.Put;
 import io.schism.checkers.store.StoreRequest.Txn;
 import io.schism.checkers.store.StoreResponse;
 import io.schism.checkers.store.StoreResponse.WatchResponse;
+import io.schism.statemachine.KeyValueStateMachine;
+import io.schism.statemachine.Route;
+import io.schism.statemachine.Transport;
+import io.schism.statemachine.WireFormat;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.Locks;
 import io.schism.workloads.client.Pipeline;
