@@ -1,7 +1,7 @@
 package io.schism.cli;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.environment.provider.EnvironmentProvider;
+import io.schism.api.spi.environment.EnvironmentProvider;
 import io.schism.api.spi.file.ScratchFiles;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;

@@ -1,7 +1,7 @@
 package io.schism.cli;
 
 import io.schism.api.environment.DoctorCheck;
-import io.schism.api.environment.provider.EnvironmentProvider;
+import io.schism.api.spi.environment.EnvironmentProvider;
 import io.schism.api.spi.image.ImageStore;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.DatabaseProvider;

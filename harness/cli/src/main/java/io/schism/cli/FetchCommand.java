@@ -1,6 +1,6 @@
 package io.schism.cli;
 
-import io.schism.api.system.ReleaseFetcher;
+import io.schism.api.spi.system.ReleaseFetcher;
 import io.schism.checkers.UsageException;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;

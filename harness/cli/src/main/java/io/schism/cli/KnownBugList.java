@@ -1,6 +1,6 @@
 package io.schism.cli;
 
-import io.schism.api.bugs.KnownBugs;
+import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.plugin.Plugins;

@@ -1,7 +1,7 @@
 package io.schism.cli;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.system.ReportFormat;
+import io.schism.api.spi.system.ReportFormat;
 import io.schism.checkers.UsageException;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.SafeWriter;

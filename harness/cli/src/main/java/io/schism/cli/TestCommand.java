@@ -1,7 +1,7 @@
 package io.schism.cli;
 
 import io.schism.api.environment.provider.OwnEnvironment;
-import io.schism.api.environment.provider.Placement;
+import io.schism.api.spi.environment.Placement;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.UsageException;
 import io.schism.cli.spi.console.BaselineReader;

@@ -1,6 +1,6 @@
 package io.schism.cli;
 
-import io.schism.api.system.Warmup;
+import io.schism.api.spi.system.Warmup;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,13 @@
 package io.schism.api.system;
 
 import io.schism.api.environment.Launcher;
+import io.schism.api.spi.system.AdminRequests;
+import io.schism.api.spi.system.CapabilityProbe;
+import io.schism.api.spi.system.FaultControls;
+import io.schism.api.spi.system.RoleQuery;
+import io.schism.api.spi.system.Snapshots;
+import io.schism.api.spi.system.StoreFeatures;
+import io.schism.api.spi.system.Upgrades;
 import io.schism.workloads.client.Session;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,5 +1,8 @@
 package io.schism.api.system;
 
+import io.schism.api.spi.system.Attachable;
+import io.schism.api.spi.system.Documented;
+import io.schism.api.spi.system.Settings;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.Parameter;
 import java.util.List;

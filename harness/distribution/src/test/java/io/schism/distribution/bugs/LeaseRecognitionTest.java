@@ -2,7 +2,7 @@ package io.schism.distribution.bugs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.bugs.KnownBugs;
+import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Evidence;
 import io.schism.core.spi.verdict.BugLookup;

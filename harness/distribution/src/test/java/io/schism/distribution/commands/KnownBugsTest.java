@@ -3,7 +3,7 @@ package io.schism.distribution.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.schism.api.system.Settings;
+import io.schism.api.spi.system.Settings;
 import io.schism.cli.Main;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;

@@ -1,7 +1,7 @@
 package io.schism.distribution.reference;
 
+import io.schism.api.spi.system.Documented;
 import io.schism.api.system.DatabaseProvider;
-import io.schism.api.system.Documented;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.plan.Parameter;
 import java.util.List;

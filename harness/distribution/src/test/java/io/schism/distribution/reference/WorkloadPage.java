@@ -1,7 +1,7 @@
 package io.schism.distribution.reference;
 
+import io.schism.api.spi.system.Documented;
 import io.schism.api.system.DatabaseProvider;
-import io.schism.api.system.Documented;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.SessionWorkload.Description;

@@ -4,4 +4,5 @@
 @NullMarked
 package io.schism.api.environment.provider;
 
+import io.schism.api.spi.environment.EnvironmentProvider;
 import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,7 @@
 package io.schism.api.spi.admin;
 
-import io.schism.api.event.EventChecker;
-import io.schism.api.event.RunEvent;
+import io.schism.api.spi.event.EventChecker;
+import io.schism.api.spi.event.RunEvent;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.GuaranteeTally;

@@ -2,8 +2,8 @@ package io.schism.api.spi.admin;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.NodeConfig;
-import io.schism.api.event.EventStream;
 import io.schism.api.spi.admin.AdminAttempts.AdminAttempted;
+import io.schism.api.spi.event.EventStream;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.IndeterminateException;
 import io.schism.nemesis.Polling;

@@ -1,7 +1,7 @@
 package io.schism.api.spi.application;
 
 import io.schism.api.application.Application;
-import io.schism.api.bugs.KnownBugs;
+import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.workloads.SessionWorkload;

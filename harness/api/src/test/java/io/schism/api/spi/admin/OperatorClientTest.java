@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.schism.api.environment.Environment;
-import io.schism.api.event.EventStream;
 import io.schism.api.spi.admin.AdminAttempts.AdminAttempted;
+import io.schism.api.spi.event.EventStream;
 import io.schism.checkers.Guarantee;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.IndeterminateException;

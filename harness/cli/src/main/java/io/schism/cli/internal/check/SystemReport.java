@@ -1,6 +1,6 @@
 package io.schism.cli.internal.check;
 
-import io.schism.api.system.ReportFormat;
+import io.schism.api.spi.system.ReportFormat;
 import io.schism.checkers.Checker;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.catalog.CheckerOptions;

@@ -1,6 +1,6 @@
 package io.schism.cli.spi.console;
 
-import io.schism.api.environment.provider.EnvironmentProvider;
+import io.schism.api.spi.environment.EnvironmentProvider;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;

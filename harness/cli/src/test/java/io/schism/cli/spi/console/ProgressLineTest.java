@@ -2,7 +2,7 @@ package io.schism.cli.spi.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.event.EventStream;
+import io.schism.api.spi.event.EventStream;
 import io.schism.core.spi.run.RunProgress;
 import java.io.PrintWriter;
 import java.io.StringWriter;

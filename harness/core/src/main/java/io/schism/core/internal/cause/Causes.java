@@ -1,6 +1,6 @@
 package io.schism.core.internal.cause;
 
-import io.schism.api.bugs.KnownBugs;
+import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
 import io.schism.results.spi.cluster.CauseContext;

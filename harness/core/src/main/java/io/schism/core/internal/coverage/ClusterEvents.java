@@ -1,7 +1,7 @@
 package io.schism.core.internal.coverage;
 
-import io.schism.api.event.EventStream;
-import io.schism.api.event.RunEvent;
+import io.schism.api.spi.event.EventStream;
+import io.schism.api.spi.event.RunEvent;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.RoleChange;
 import io.schism.results.spi.store.ClusterLog;

@@ -1,8 +1,8 @@
 package io.schism.core.internal.event;
 
-import io.schism.api.event.EventChecker;
-import io.schism.api.event.EventStream;
-import io.schism.api.event.RunEvent;
+import io.schism.api.spi.event.EventChecker;
+import io.schism.api.spi.event.EventStream;
+import io.schism.api.spi.event.RunEvent;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.engine.Clock;

@@ -1,7 +1,7 @@
 package io.schism.core.internal.event;
 
-import io.schism.api.event.EventChecker;
-import io.schism.api.event.RunEvent;
+import io.schism.api.spi.event.EventChecker;
+import io.schism.api.spi.event.RunEvent;
 import io.schism.checkers.CheckResult;
 import java.util.List;
 import java.util.Objects;

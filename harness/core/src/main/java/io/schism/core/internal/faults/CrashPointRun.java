@@ -1,9 +1,9 @@
 package io.schism.core.internal.faults;
 
-import io.schism.api.event.EventStream;
-import io.schism.api.event.RunEvent.FaultChanged;
-import io.schism.api.event.RunEvent.LineLogged;
-import io.schism.api.event.RunEvent.RestartFailed;
+import io.schism.api.spi.event.EventStream;
+import io.schism.api.spi.event.RunEvent.FaultChanged;
+import io.schism.api.spi.event.RunEvent.LineLogged;
+import io.schism.api.spi.event.RunEvent.RestartFailed;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.spi.crash.CrashPointEntry;

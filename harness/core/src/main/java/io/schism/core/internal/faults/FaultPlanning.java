@@ -1,20 +1,20 @@
 package io.schism.core.internal.faults;
 
 import io.schism.api.environment.Environment;
-import io.schism.api.environment.provider.Placement;
-import io.schism.api.event.EventStream;
-import io.schism.api.event.RunEvent.FaultChanged;
+import io.schism.api.spi.environment.Placement;
+import io.schism.api.spi.event.EventStream;
+import io.schism.api.spi.event.RunEvent.FaultChanged;
+import io.schism.api.spi.system.FaultControls;
+import io.schism.api.spi.system.Snapshots;
+import io.schism.api.spi.system.Upgrades;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.api.system.Administration;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.DataLayout;
 import io.schism.api.system.Database;
 import io.schism.api.system.ElectionTimeout;
-import io.schism.api.system.FaultControls;
 import io.schism.api.system.Leadership;
 import io.schism.api.system.Membership;
-import io.schism.api.system.Snapshots;
-import io.schism.api.system.Upgrades;
 import io.schism.checkers.UsageException;
 import io.schism.core.internal.progress.IdleControl;
 import io.schism.core.spi.options.RunConfiguration;

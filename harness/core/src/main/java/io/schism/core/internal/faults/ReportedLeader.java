@@ -1,9 +1,9 @@
 package io.schism.core.internal.faults;
 
-import io.schism.api.event.EventStream;
-import io.schism.api.event.RunEvent.ProcessExited;
-import io.schism.api.event.RunEvent.ProcessStarting;
-import io.schism.api.event.RunEvent.RoleChanged;
+import io.schism.api.spi.event.EventStream;
+import io.schism.api.spi.event.RunEvent.ProcessExited;
+import io.schism.api.spi.event.RunEvent.ProcessStarting;
+import io.schism.api.spi.event.RunEvent.RoleChanged;
 import io.schism.nemesis.control.Node;
 import io.schism.results.RoleChange.Role;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.schism.core.internal.faults;
 
-import io.schism.api.event.EventStream;
-import io.schism.api.event.RunEvent.OperationRecorded;
+import io.schism.api.spi.event.EventStream;
+import io.schism.api.spi.event.RunEvent.OperationRecorded;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.GeneratedCall;
 import io.schism.checkers.store.StoreRequest;

@@ -1,7 +1,7 @@
 package io.schism.core.internal.progress;
 
 import io.schism.api.environment.Environment;
-import io.schism.api.event.EventStream;
+import io.schism.api.spi.event.EventStream;
 import io.schism.api.system.Database;
 import io.schism.api.system.Lifecycle;
 import io.schism.checkers.Anomaly;

@@ -1,8 +1,8 @@
 package io.schism.core.internal.progress;
 
 import io.schism.api.spi.admin.NodePoll;
-import io.schism.api.system.AdminRequests;
-import io.schism.api.system.AdminRequests.Sequence;
+import io.schism.api.spi.system.AdminRequests;
+import io.schism.api.spi.system.AdminRequests.Sequence;
 import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;

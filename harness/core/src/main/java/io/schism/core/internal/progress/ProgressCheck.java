@@ -1,9 +1,9 @@
 package io.schism.core.internal.progress;
 
 import io.schism.api.environment.Environment;
-import io.schism.api.event.EventStream;
-import io.schism.api.event.RunEvent.OperationRecorded;
 import io.schism.api.spi.admin.NodePoll;
+import io.schism.api.spi.event.EventStream;
+import io.schism.api.spi.event.RunEvent.OperationRecorded;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.Database;
 import io.schism.checkers.Guarantee;

@@ -1,8 +1,8 @@
 package io.schism.core.internal.progress;
 
-import io.schism.api.event.RunEvent;
-import io.schism.api.event.RunEvent.OperationRecorded;
-import io.schism.api.event.RunEvent.ReplicaObserved;
+import io.schism.api.spi.event.RunEvent;
+import io.schism.api.spi.event.RunEvent.OperationRecorded;
+import io.schism.api.spi.event.RunEvent.ReplicaObserved;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Guarantee;

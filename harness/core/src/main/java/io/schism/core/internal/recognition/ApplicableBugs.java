@@ -1,8 +1,8 @@
 package io.schism.core.internal.recognition;
 
-import io.schism.api.bugs.KnownBugs;
-import io.schism.api.bugs.Violation;
 import io.schism.api.spi.application.ApplicationChecker;
+import io.schism.api.spi.bugs.KnownBugs;
+import io.schism.api.spi.bugs.Violation;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;

@@ -1,6 +1,6 @@
 package io.schism.core.internal.recognition;
 
-import io.schism.api.bugs.Violation;
+import io.schism.api.spi.bugs.Violation;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;

@@ -1,7 +1,7 @@
 package io.schism.core.internal.recognition;
 
-import io.schism.api.bugs.KnownBugs;
-import io.schism.api.bugs.Violation;
+import io.schism.api.spi.bugs.KnownBugs;
+import io.schism.api.spi.bugs.Violation;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.HistoryArchive;

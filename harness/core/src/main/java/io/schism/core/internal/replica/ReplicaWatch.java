@@ -1,10 +1,10 @@
 package io.schism.core.internal.replica;
 
 import io.schism.api.environment.Environment;
-import io.schism.api.event.EventStream;
-import io.schism.api.event.RunEvent.ProcessStarting;
-import io.schism.api.event.RunEvent.ReplicaObserved;
 import io.schism.api.spi.admin.NodePoll;
+import io.schism.api.spi.event.EventStream;
+import io.schism.api.spi.event.RunEvent.ProcessStarting;
+import io.schism.api.spi.event.RunEvent.ReplicaObserved;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.Database;
 import io.schism.checkers.spi.replica.Observation;

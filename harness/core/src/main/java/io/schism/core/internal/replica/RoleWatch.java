@@ -1,15 +1,15 @@
 package io.schism.core.internal.replica;
 
 import io.schism.api.environment.Environment;
-import io.schism.api.event.EventStream;
-import io.schism.api.event.RunEvent;
-import io.schism.api.event.RunEvent.LineLogged;
-import io.schism.api.event.RunEvent.RoleChanged;
+import io.schism.api.spi.event.EventStream;
+import io.schism.api.spi.event.RunEvent;
+import io.schism.api.spi.event.RunEvent.LineLogged;
+import io.schism.api.spi.event.RunEvent.RoleChanged;
+import io.schism.api.spi.system.RoleQuery;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.Database;
 import io.schism.api.system.LogPatterns;
 import io.schism.api.system.LogPatterns.RoleChange;
-import io.schism.api.system.RoleQuery;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.results.spi.logtext.LogFile;

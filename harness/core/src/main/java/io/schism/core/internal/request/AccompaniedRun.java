@@ -1,7 +1,7 @@
 package io.schism.core.internal.request;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.event.RunEvent;
+import io.schism.api.spi.event.RunEvent;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;

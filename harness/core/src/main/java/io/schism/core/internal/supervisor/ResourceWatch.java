@@ -2,8 +2,8 @@ package io.schism.core.internal.supervisor;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.NodeUsage;
-import io.schism.api.event.EventStream;
-import io.schism.api.event.RunEvent.ResourcesSampled;
+import io.schism.api.spi.event.EventStream;
+import io.schism.api.spi.event.RunEvent.ResourcesSampled;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.results.spi.run.Resources;

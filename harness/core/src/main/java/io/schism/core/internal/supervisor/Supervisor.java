@@ -2,10 +2,10 @@ package io.schism.core.internal.supervisor;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.InternalFailure;
-import io.schism.api.event.EventStream;
-import io.schism.api.event.RunEvent.ProcessExited;
-import io.schism.api.event.RunEvent.RestartFailed;
 import io.schism.api.spi.admin.NodePoll;
+import io.schism.api.spi.event.EventStream;
+import io.schism.api.spi.event.RunEvent.ProcessExited;
+import io.schism.api.spi.event.RunEvent.RestartFailed;
 import io.schism.api.spi.process.CrashReport;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.Database;

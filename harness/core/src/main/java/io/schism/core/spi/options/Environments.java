@@ -4,7 +4,7 @@ import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.provider.EnvironmentRequest;
 import io.schism.api.environment.provider.OwnEnvironment;
-import io.schism.api.environment.provider.Placement;
+import io.schism.api.spi.environment.Placement;
 import io.schism.api.system.Database;
 import java.nio.file.Path;
 import java.util.function.Consumer;

@@ -1,8 +1,8 @@
 package io.schism.core.spi.options;
 
-import io.schism.api.environment.provider.Placement;
 import io.schism.api.spi.client.ClientProgramProvider;
-import io.schism.api.system.Attachable;
+import io.schism.api.spi.environment.Placement;
+import io.schism.api.spi.system.Attachable;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;

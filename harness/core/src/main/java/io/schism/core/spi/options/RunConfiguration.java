@@ -2,10 +2,10 @@ package io.schism.core.spi.options;
 
 import io.schism.api.environment.ContainerImages;
 import io.schism.api.environment.Endpoint;
-import io.schism.api.environment.provider.EnvironmentProvider;
 import io.schism.api.environment.provider.EnvironmentRequest.Compose;
 import io.schism.api.environment.provider.EnvironmentRequest.Containers;
-import io.schism.api.environment.provider.Placement;
+import io.schism.api.spi.environment.EnvironmentProvider;
+import io.schism.api.spi.environment.Placement;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;

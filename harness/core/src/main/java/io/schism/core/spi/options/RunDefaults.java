@@ -1,10 +1,10 @@
 package io.schism.core.spi.options;
 
-import io.schism.api.environment.provider.EnvironmentProvider;
 import io.schism.api.environment.provider.EnvironmentRequest.Compose;
 import io.schism.api.environment.provider.EnvironmentRequest.Containers;
-import io.schism.api.environment.provider.Placement;
 import io.schism.api.spi.client.ClientProgramProvider;
+import io.schism.api.spi.environment.EnvironmentProvider;
+import io.schism.api.spi.environment.Placement;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.TestDefaults;
 import io.schism.api.system.VariedSettings;

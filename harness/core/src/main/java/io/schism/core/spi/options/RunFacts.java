@@ -1,13 +1,13 @@
 package io.schism.core.spi.options;
 
 import io.schism.api.environment.provider.OwnEnvironment;
-import io.schism.api.environment.provider.Placement;
+import io.schism.api.spi.environment.Placement;
 import io.schism.api.spi.process.Sha256;
+import io.schism.api.spi.system.StoreFeatures;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.Packaged;
-import io.schism.api.system.StoreFeatures;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
 import io.schism.checkers.UsageException;

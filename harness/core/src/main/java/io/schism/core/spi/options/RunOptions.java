@@ -1,9 +1,9 @@
 package io.schism.core.spi.options;
 
-import io.schism.api.environment.provider.EnvironmentProvider;
 import io.schism.api.environment.provider.EnvironmentRequest.Compose;
 import io.schism.api.environment.provider.EnvironmentRequest.Containers;
 import io.schism.api.environment.provider.OwnEnvironment;
+import io.schism.api.spi.environment.EnvironmentProvider;
 import io.schism.api.spi.image.ImageStore;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemWorkloads;

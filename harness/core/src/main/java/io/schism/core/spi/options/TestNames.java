@@ -1,6 +1,6 @@
 package io.schism.core.spi.options;
 
-import io.schism.api.bugs.KnownBugs;
+import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;

@@ -1,9 +1,9 @@
 package io.schism.core.spi.plugin;
 
 import io.schism.api.spi.client.ClientWorkloads;
+import io.schism.api.spi.system.Settings;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
-import io.schism.api.system.Settings;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.workloads.SessionWorkload;

@@ -1,11 +1,11 @@
 package io.schism.core.spi.plugin;
 
 import io.schism.api.cluster.Cluster;
-import io.schism.api.environment.provider.EnvironmentProvider;
-import io.schism.api.environment.provider.Placement;
 import io.schism.api.spi.application.ApplicationProvider;
 import io.schism.api.spi.client.ClientProgramProvider;
 import io.schism.api.spi.client.ClientWorkloads;
+import io.schism.api.spi.environment.EnvironmentProvider;
+import io.schism.api.spi.environment.Placement;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemWorkloads;

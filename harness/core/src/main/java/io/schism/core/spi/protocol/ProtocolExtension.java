@@ -1,9 +1,9 @@
 package io.schism.core.spi.protocol;
 
 import io.schism.api.environment.Environment;
-import io.schism.api.event.EventChecker;
-import io.schism.api.event.RunEvent;
-import io.schism.api.event.RunExtension;
+import io.schism.api.spi.event.EventChecker;
+import io.schism.api.spi.event.RunEvent;
+import io.schism.api.spi.event.RunExtension;
 import io.schism.api.spi.tap.RaftEventSource;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.api.system.Database;

@@ -1,8 +1,8 @@
 package io.schism.core.spi.recording;
 
 import io.schism.api.environment.InternalFailure;
-import io.schism.api.event.EventStream;
-import io.schism.api.event.RunEvent;
+import io.schism.api.spi.event.EventStream;
+import io.schism.api.spi.event.RunEvent;
 
 /** The environment or a thread of the harness has failed, so that nothing after this time can be trusted. */
 public record HarnessFailed(long time, String message) implements RunEvent {

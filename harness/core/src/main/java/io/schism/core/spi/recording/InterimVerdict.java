@@ -1,6 +1,6 @@
 package io.schism.core.spi.recording;
 
-import io.schism.api.event.RunEvent;
+import io.schism.api.spi.event.RunEvent;
 import io.schism.checkers.Verdict;
 import java.util.List;
 

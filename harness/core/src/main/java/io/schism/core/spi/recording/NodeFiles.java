@@ -1,9 +1,9 @@
 package io.schism.core.spi.recording;
 
-import io.schism.api.event.EventStream;
-import io.schism.api.event.RunEvent.ReplicaObserved;
-import io.schism.api.event.RunEvent.ResourcesSampled;
-import io.schism.api.event.RunEvent.RoleChanged;
+import io.schism.api.spi.event.EventStream;
+import io.schism.api.spi.event.RunEvent.ReplicaObserved;
+import io.schism.api.spi.event.RunEvent.ResourcesSampled;
+import io.schism.api.spi.event.RunEvent.RoleChanged;
 import io.schism.core.internal.replica.RoleWatch;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RoleLog;

@@ -1,6 +1,6 @@
 package io.schism.core.spi.recording;
 
-import io.schism.api.event.RunEvent.OperationRecorded;
+import io.schism.api.spi.event.RunEvent.OperationRecorded;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;

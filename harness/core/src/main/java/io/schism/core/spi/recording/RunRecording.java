@@ -1,9 +1,9 @@
 package io.schism.core.spi.recording;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.event.RunEvent.FaultChanged;
-import io.schism.api.event.RunEvent.HistoryStarted;
-import io.schism.api.event.RunEvent.OperationRecorded;
+import io.schism.api.spi.event.RunEvent.FaultChanged;
+import io.schism.api.spi.event.RunEvent.HistoryStarted;
+import io.schism.api.spi.event.RunEvent.OperationRecorded;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;

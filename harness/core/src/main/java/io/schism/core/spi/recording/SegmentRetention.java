@@ -1,6 +1,6 @@
 package io.schism.core.spi.recording;
 
-import io.schism.api.event.EventStream;
+import io.schism.api.spi.event.EventStream;
 import io.schism.checkers.Unchecked;
 import io.schism.core.internal.recognition.Excerpt;
 import io.schism.core.spi.engine.Segments;

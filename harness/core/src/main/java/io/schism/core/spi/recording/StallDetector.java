@@ -1,7 +1,7 @@
 package io.schism.core.spi.recording;
 
-import io.schism.api.event.EventStream;
-import io.schism.api.event.RunEvent;
+import io.schism.api.spi.event.EventStream;
+import io.schism.api.spi.event.RunEvent;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.schism.core.spi.run;
 
 import io.schism.api.environment.Environment;
-import io.schism.api.event.RunEvent.OperationRecorded;
-import io.schism.api.system.CapabilityProbe;
+import io.schism.api.spi.event.RunEvent.OperationRecorded;
+import io.schism.api.spi.system.CapabilityProbe;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.checkers.Budget;

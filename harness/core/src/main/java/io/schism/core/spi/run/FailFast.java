@@ -1,7 +1,7 @@
 package io.schism.core.spi.run;
 
 import io.schism.api.environment.Environment;
-import io.schism.api.event.EventStream;
+import io.schism.api.spi.event.EventStream;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;

@@ -1,7 +1,7 @@
 package io.schism.core.spi.run;
 
-import io.schism.api.bugs.KnownBugs;
 import io.schism.api.environment.Environment;
+import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.UsageException;

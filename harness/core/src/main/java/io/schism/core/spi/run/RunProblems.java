@@ -1,9 +1,9 @@
 package io.schism.core.spi.run;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.event.EventStream;
-import io.schism.api.event.RunEvent.FaultChanged;
-import io.schism.api.event.RunEvent.Noted;
+import io.schism.api.spi.event.EventStream;
+import io.schism.api.spi.event.RunEvent.FaultChanged;
+import io.schism.api.spi.event.RunEvent.Noted;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.Verdict;

@@ -1,8 +1,8 @@
 package io.schism.core.spi.run;
 
-import io.schism.api.event.EventStream;
-import io.schism.api.event.RunEvent.FaultChanged;
-import io.schism.api.event.RunEvent.ReplicaObserved;
+import io.schism.api.spi.event.EventStream;
+import io.schism.api.spi.event.RunEvent.FaultChanged;
+import io.schism.api.spi.event.RunEvent.ReplicaObserved;
 import io.schism.checkers.spi.replica.Observation;
 import io.schism.core.spi.engine.Engine;
 import io.schism.core.spi.engine.OperationCounts;

@@ -1,7 +1,7 @@
 package io.schism.core.spi.run;
 
 import io.schism.api.environment.Environment;
-import io.schism.api.event.RunEvent;
+import io.schism.api.spi.event.RunEvent;
 import io.schism.api.system.Database;
 import io.schism.api.system.ElectionTimeout;
 import io.schism.checkers.CheckResult;

@@ -2,8 +2,8 @@ package io.schism.core.spi.run;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.event.EventStream;
 import io.schism.api.spi.application.ApplicationProvider;
+import io.schism.api.spi.event.EventStream;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;

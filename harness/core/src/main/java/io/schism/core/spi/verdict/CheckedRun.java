@@ -1,8 +1,8 @@
 package io.schism.core.spi.verdict;
 
-import io.schism.api.bugs.KnownBugs;
 import io.schism.api.spi.application.ApplicationChecker;
 import io.schism.api.spi.application.ApplicationProvider;
+import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;

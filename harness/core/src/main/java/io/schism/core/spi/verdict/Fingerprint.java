@@ -1,8 +1,8 @@
 package io.schism.core.spi.verdict;
 
 import io.schism.api.spi.process.Sha256;
+import io.schism.api.spi.system.Settings;
 import io.schism.api.system.DatabaseProvider;
-import io.schism.api.system.Settings;
 import io.schism.api.system.TestDefaults;
 import io.schism.checkers.Anomaly;
 import io.schism.nemesis.plan.Parameter;

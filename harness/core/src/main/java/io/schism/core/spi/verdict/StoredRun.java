@@ -1,6 +1,6 @@
 package io.schism.core.spi.verdict;
 
-import io.schism.api.bugs.KnownBugs;
+import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;

@@ -2,7 +2,7 @@ package io.schism.core.internal.coverage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.event.RunEvent;
+import io.schism.api.spi.event.RunEvent;
 import io.schism.checkers.spi.replica.Observation;
 import io.schism.core.internal.event.EventBus;
 import io.schism.nemesis.control.Node;

@@ -2,9 +2,9 @@ package io.schism.core.internal.event;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.event.EventChecker;
-import io.schism.api.event.RunEvent;
-import io.schism.api.event.RunEvent.Noted;
+import io.schism.api.spi.event.EventChecker;
+import io.schism.api.spi.event.RunEvent;
+import io.schism.api.spi.event.RunEvent.Noted;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.schism.core.internal.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.schism.api.event.RunEvent.FaultChanged;
+import io.schism.api.spi.event.RunEvent.FaultChanged;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.core.internal.event.EventBus;

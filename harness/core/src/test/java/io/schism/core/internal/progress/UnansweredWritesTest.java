@@ -2,7 +2,7 @@ package io.schism.core.internal.progress;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.event.RunEvent;
+import io.schism.api.spi.event.RunEvent;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;

@@ -3,7 +3,7 @@ package io.schism.core.internal.supervisor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.environment.Environment;
-import io.schism.api.system.AdminRequests;
+import io.schism.api.spi.system.AdminRequests;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.CompositeSession;
 import io.schism.checkers.CheckResult;

@@ -2,8 +2,8 @@ package io.schism.core.spi.recording;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.event.RunEvent.Noted;
-import io.schism.api.event.RunEvent.OperationRecorded;
+import io.schism.api.spi.event.RunEvent.Noted;
+import io.schism.api.spi.event.RunEvent.OperationRecorded;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;

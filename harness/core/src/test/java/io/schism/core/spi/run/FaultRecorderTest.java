@@ -2,7 +2,7 @@ package io.schism.core.spi.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.event.RunEvent.ReplicaObserved;
+import io.schism.api.spi.event.RunEvent.ReplicaObserved;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.FaultPeriod;

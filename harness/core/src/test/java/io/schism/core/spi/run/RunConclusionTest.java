@@ -2,7 +2,7 @@ package io.schism.core.spi.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.event.RunEvent.ReplicaObserved;
+import io.schism.api.spi.event.RunEvent.ReplicaObserved;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.spi.replica.Observation;
 import io.schism.results.spi.store.RunDirectory;

@@ -2,8 +2,8 @@ package io.schism.core.spi.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.event.RunEvent.FaultChanged;
-import io.schism.api.event.RunEvent.ReplicaObserved;
+import io.schism.api.spi.event.RunEvent.FaultChanged;
+import io.schism.api.spi.event.RunEvent.ReplicaObserved;
 import io.schism.checkers.spi.replica.Observation;
 import io.schism.checkers.spi.replica.Observation.NoResponse;
 import io.schism.checkers.spi.replica.Observation.Query;

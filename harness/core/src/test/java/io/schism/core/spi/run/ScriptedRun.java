@@ -1,9 +1,9 @@
 package io.schism.core.spi.run;
 
 import io.schism.api.cluster.ClusterClient;
-import io.schism.api.event.RunEvent.FaultChanged;
 import io.schism.api.process.ProcessCluster;
 import io.schism.api.process.ProcessNode;
+import io.schism.api.spi.event.RunEvent.FaultChanged;
 import io.schism.checkers.Budget;
 import io.schism.checkers.Checker;
 import io.schism.core.internal.event.EventBus;

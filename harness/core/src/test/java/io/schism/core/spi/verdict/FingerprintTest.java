@@ -2,7 +2,7 @@ package io.schism.core.spi.verdict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.system.Settings;
+import io.schism.api.spi.system.Settings;
 import io.schism.checkers.Anomaly;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.results.spi.run.Cause;

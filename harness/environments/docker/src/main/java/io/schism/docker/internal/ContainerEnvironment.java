@@ -4,7 +4,7 @@ import com.github.dockerjava.api.DockerClient;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.InternalFailure;
-import io.schism.api.event.RunExtension;
+import io.schism.api.spi.event.RunExtension;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.docker.internal.image.LocalImages;
 import io.schism.docker.internal.sidecar.PortForwarder;

@@ -1,7 +1,7 @@
 package io.schism.docker.internal;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.environment.provider.EnvironmentProvider;
+import io.schism.api.spi.environment.EnvironmentProvider;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.docker.internal.sidecar.Sidecar;
 import io.schism.nemesis.FaultException;

@@ -4,7 +4,7 @@ import io.schism.api.environment.Endpoint;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.Launcher;
 import io.schism.api.environment.NodeConfig;
-import io.schism.api.environment.UnsupportedNetwork;
+import io.schism.api.spi.environment.UnsupportedNetwork;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.ClockControl;
 import io.schism.nemesis.control.NetworkControl;

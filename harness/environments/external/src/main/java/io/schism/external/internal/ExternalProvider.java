@@ -2,9 +2,9 @@ package io.schism.external.internal;
 
 import io.schism.api.environment.DoctorCheck;
 import io.schism.api.environment.Environment;
-import io.schism.api.environment.provider.EnvironmentProvider;
 import io.schism.api.environment.provider.EnvironmentRequest;
-import io.schism.api.environment.provider.Placement;
+import io.schism.api.spi.environment.EnvironmentProvider;
+import io.schism.api.spi.environment.Placement;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -7,7 +7,7 @@ import io.schism.api.environment.Launcher;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.environment.NodeUsage;
 import io.schism.api.environment.Provisioning;
-import io.schism.api.environment.UnsupportedNetwork;
+import io.schism.api.spi.environment.UnsupportedNetwork;
 import io.schism.api.spi.process.Shell;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.api.system.DataLayout;

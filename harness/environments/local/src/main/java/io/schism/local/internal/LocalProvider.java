@@ -2,10 +2,10 @@ package io.schism.local.internal;
 
 import io.schism.api.environment.DoctorCheck;
 import io.schism.api.environment.Environment;
-import io.schism.api.environment.provider.EnvironmentProvider;
 import io.schism.api.environment.provider.EnvironmentRequest;
-import io.schism.api.environment.provider.Placement;
 import io.schism.api.spi.admin.ImpairmentProbe;
+import io.schism.api.spi.environment.EnvironmentProvider;
+import io.schism.api.spi.environment.Placement;
 import io.schism.api.spi.file.ScratchFiles;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.api.system.DataLayout;

@@ -1,8 +1,8 @@
 package io.schism.local.solo;
 
+import io.schism.api.spi.system.Settings;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
-import io.schism.api.system.Settings;
 import io.schism.api.system.SystemOptions;
 import io.schism.nemesis.plan.Parameter;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.schism.local.solo;
 
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.NodeConfig;
+import io.schism.api.spi.system.Settings;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.Database;
-import io.schism.api.system.Settings;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.StoreException;

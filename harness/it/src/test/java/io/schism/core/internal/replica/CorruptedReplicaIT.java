@@ -3,8 +3,8 @@ package io.schism.core.internal.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.Await;
-import io.schism.api.event.RunEvent.ReplicaObserved;
 import io.schism.api.spi.admin.Readiness;
+import io.schism.api.spi.event.RunEvent.ReplicaObserved;
 import io.schism.api.system.Administration;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.Database;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.NodeConfig;
-import io.schism.api.event.RunEvent.OperationRecorded;
+import io.schism.api.spi.event.RunEvent.OperationRecorded;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.CompositeSession;
 import io.schism.api.system.Database;

@@ -2,7 +2,7 @@ package io.schism.core.spi.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.event.RunEvent;
+import io.schism.api.spi.event.RunEvent;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.core.spi.options.RunConfiguration;

@@ -1,17 +1,17 @@
 package io.schism.etcd.internal;
 
-import io.schism.api.bugs.KnownBugs;
-import io.schism.api.bugs.Violation;
 import io.schism.api.environment.DoctorCheck;
 import io.schism.api.environment.Endpoint;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.bugs.KnownBugs;
+import io.schism.api.spi.bugs.Violation;
 import io.schism.api.spi.process.SearchPath;
-import io.schism.api.system.Attachable;
+import io.schism.api.spi.system.Attachable;
+import io.schism.api.spi.system.Documented;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.BuildFiles;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
-import io.schism.api.system.Documented;
 import io.schism.api.system.Packaging;
 import io.schism.api.system.SettingSpace;
 import io.schism.api.system.SystemOptions;

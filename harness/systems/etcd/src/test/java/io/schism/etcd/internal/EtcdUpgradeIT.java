@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.spi.admin.Readiness;
+import io.schism.api.spi.system.Upgrades;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.Database;
-import io.schism.api.system.Upgrades;
 import io.schism.linux.Requires;
 import io.schism.local.internal.LocalNodes;
 import io.schism.nemesis.control.Node;

@@ -1,11 +1,11 @@
 package io.schism.maelstrom.internal;
 
 import io.schism.api.environment.DoctorCheck;
+import io.schism.api.spi.system.Documented;
+import io.schism.api.spi.system.Settings;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
-import io.schism.api.system.Documented;
-import io.schism.api.system.Settings;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;

@@ -1,14 +1,14 @@
 package io.schism.ratis.internal;
 
+import io.schism.api.spi.system.Documented;
+import io.schism.api.spi.system.Settings;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.BuildFiles;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
-import io.schism.api.system.Documented;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.Packaging;
 import io.schism.api.system.SettingSpace;
-import io.schism.api.system.Settings;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.TestDefaults;
 import io.schism.api.system.VariedSettings;

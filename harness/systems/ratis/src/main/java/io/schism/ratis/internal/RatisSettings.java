@@ -1,6 +1,6 @@
 package io.schism.ratis.internal;
 
-import io.schism.api.system.Settings;
+import io.schism.api.spi.system.Settings;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.ratis.internal.node.LibraryUsage;

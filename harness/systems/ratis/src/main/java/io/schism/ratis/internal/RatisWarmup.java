@@ -1,6 +1,6 @@
 package io.schism.ratis.internal;
 
-import io.schism.api.system.Warmup;
+import io.schism.api.spi.system.Warmup;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.ratis.internal.node.NodeOptions;

@@ -1,12 +1,12 @@
 package io.schism.ratis.internal;
 
 import io.schism.api.environment.NodeConfig;
+import io.schism.api.spi.system.Settings;
 import io.schism.api.system.EmbeddedNode;
 import io.schism.api.system.EmbeddedServers;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.LockStep.Request;
 import io.schism.api.system.NodeIsolation;
-import io.schism.api.system.Settings;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.control.Node;
 import io.schism.ratis.internal.node.EmbeddedRatis;

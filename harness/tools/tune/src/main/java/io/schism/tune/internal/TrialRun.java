@@ -1,9 +1,9 @@
 package io.schism.tune.internal;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.event.RunEvent;
 import io.schism.api.spi.admin.NodePoll;
 import io.schism.api.spi.admin.Readiness;
+import io.schism.api.spi.event.RunEvent;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.Leadership;
 import io.schism.api.system.SystemWorkloads;

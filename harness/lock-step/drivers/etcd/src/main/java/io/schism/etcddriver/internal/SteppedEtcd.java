@@ -1,9 +1,9 @@
 package io.schism.etcddriver.internal;
 
 import io.schism.api.environment.LaunchSpec;
+import io.schism.api.spi.system.Settings;
 import io.schism.api.system.LockStep;
 import io.schism.api.system.SettingSpace;
-import io.schism.api.system.Settings;
 import io.schism.api.system.SteppedStore;
 import io.schism.api.system.SystemOptions;
 import io.schism.checkers.UsageException;

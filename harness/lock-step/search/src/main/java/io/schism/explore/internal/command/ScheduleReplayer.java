@@ -1,7 +1,7 @@
 package io.schism.explore.internal.command;
 
-import io.schism.api.bugs.KnownBugs;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.LockStep;
 import io.schism.checkers.CheckResult;

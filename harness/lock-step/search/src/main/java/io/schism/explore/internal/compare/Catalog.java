@@ -1,6 +1,6 @@
 package io.schism.explore.internal.compare;
 
-import io.schism.api.bugs.KnownBugs;
+import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.SystemFailure;

@@ -1,7 +1,7 @@
 package io.schism.explore.internal.run;
 
-import io.schism.api.bugs.KnownBugs;
 import io.schism.api.spi.application.ApplicationCall;
+import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.UsageException;

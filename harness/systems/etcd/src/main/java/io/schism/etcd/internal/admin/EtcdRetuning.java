@@ -1,6 +1,6 @@
 package io.schism.etcd.internal.admin;
 
-import io.schism.api.system.Settings;
+import io.schism.api.spi.system.Settings;
 import io.schism.checkers.UsageException;
 import io.schism.etcd.spi.server.EtcdVersion;
 import io.schism.etcd.spi.settings.EtcdFeature;

@@ -1,6 +1,6 @@
 package io.schism.etcd.internal.bugs;
 
-import io.schism.api.bugs.Violation;
+import io.schism.api.spi.bugs.Violation;
 import io.schism.results.spi.run.Incident;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.schism.etcd.internal.bugs;
 
-import io.schism.api.bugs.Violation;
+import io.schism.api.spi.bugs.Violation;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.history.FaultPeriod.Family;

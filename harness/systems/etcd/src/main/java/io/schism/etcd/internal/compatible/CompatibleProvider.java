@@ -1,10 +1,10 @@
 package io.schism.etcd.internal.compatible;
 
 import io.schism.api.environment.ContainerImages;
+import io.schism.api.spi.system.Documented;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
-import io.schism.api.system.Documented;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.TestDefaults;
 import io.schism.etcd.internal.EtcdProvider;

@@ -1,11 +1,11 @@
 package io.schism.etcd.internal.compatible;
 
-import io.schism.api.bugs.KnownBugs;
-import io.schism.api.bugs.Violation;
 import io.schism.api.environment.ContainerImages;
 import io.schism.api.environment.NodeConfig;
+import io.schism.api.spi.bugs.KnownBugs;
+import io.schism.api.spi.bugs.Violation;
+import io.schism.api.spi.system.Settings;
 import io.schism.api.system.Database;
-import io.schism.api.system.Settings;
 import io.schism.api.system.SystemOptions;
 import io.schism.checkers.UsageException;
 import io.schism.etcd.internal.bugs.EtcdMatchers;

@@ -8,16 +8,16 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.admin.NodePoll;
-import io.schism.api.system.CapabilityProbe;
+import io.schism.api.spi.system.CapabilityProbe;
+import io.schism.api.spi.system.RoleQuery;
+import io.schism.api.spi.system.Settings;
+import io.schism.api.spi.system.StoreFeatures;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.CompositeSession;
 import io.schism.api.system.Database;
 import io.schism.api.system.Leadership;
 import io.schism.api.system.Lifecycle;
 import io.schism.api.system.LogPatterns.RoleChange;
-import io.schism.api.system.RoleQuery;
-import io.schism.api.system.Settings;
-import io.schism.api.system.StoreFeatures;
 import io.schism.api.system.SystemOptions;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
@@ -89,7 +89,7 @@ public final class ExternalEtcd implements Database, Leadership, RoleQuery, Life
     private volatile Set<OptionalApi> missing = Set.of();
     private volatile boolean used;
 
-    /** Implements {@link io.schism.api.system.Attachable#attach}, given the environment variables. */
+    /** Implements {@link io.schism.api.spi.system.Attachable#attach}, given the environment variables. */
     public static ExternalEtcd attach(
             SystemOptions options, List<Endpoint> endpoints, double rate, Map<String, String> variables) {
         Settings settings = EtcdSettings.of(options.settings());

@@ -3,7 +3,7 @@ package io.schism.etcd.internal.jetcd;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.process.SearchPath;
 import io.schism.api.spi.process.Sha256;
-import io.schism.api.system.ReleaseFetcher;
+import io.schism.api.spi.system.ReleaseFetcher;
 import io.schism.checkers.UsageException;
 import io.schism.etcd.internal.release.Staging;
 import io.schism.etcd.spi.settings.EtcdSettings;

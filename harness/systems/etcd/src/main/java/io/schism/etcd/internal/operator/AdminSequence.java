@@ -25,7 +25,7 @@ import io.etcd.jetcd.api.Permission;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.grpc.MethodDescriptor;
-import io.schism.api.system.AdminRequests;
+import io.schism.api.spi.system.AdminRequests;
 import io.schism.etcd.internal.admin.EtcdMembership;
 import io.schism.etcd.internal.security.EtcdAuth;
 import io.schism.etcd.spi.client.Bytes;

@@ -1,8 +1,8 @@
 package io.schism.etcd.internal.operator;
 
-import io.schism.api.event.EventChecker;
-import io.schism.api.event.RunEvent;
-import io.schism.api.event.RunEvent.OperationRecorded;
+import io.schism.api.spi.event.EventChecker;
+import io.schism.api.spi.event.RunEvent;
+import io.schism.api.spi.event.RunEvent.OperationRecorded;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;

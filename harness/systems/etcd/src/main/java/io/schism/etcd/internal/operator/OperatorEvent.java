@@ -1,6 +1,6 @@
 package io.schism.etcd.internal.operator;
 
-import io.schism.api.event.RunEvent;
+import io.schism.api.spi.event.RunEvent;
 import io.schism.nemesis.control.Node;
 import java.util.Map;
 import java.util.Optional;

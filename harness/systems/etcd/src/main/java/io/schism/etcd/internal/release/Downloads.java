@@ -1,6 +1,6 @@
 package io.schism.etcd.internal.release;
 
-import io.schism.api.system.ReleaseFetcher;
+import io.schism.api.spi.system.ReleaseFetcher;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,7 +1,7 @@
 package io.schism.etcd.internal.release;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.system.ReleaseFetcher;
+import io.schism.api.spi.system.ReleaseFetcher;
 import io.schism.checkers.UsageException;
 import io.schism.etcd.spi.server.EtcdVersion;
 import java.io.IOException;

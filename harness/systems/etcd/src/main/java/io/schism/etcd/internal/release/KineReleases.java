@@ -3,7 +3,7 @@ package io.schism.etcd.internal.release;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.process.SearchPath;
 import io.schism.api.spi.process.Subprocess;
-import io.schism.api.system.ReleaseFetcher;
+import io.schism.api.spi.system.ReleaseFetcher;
 import io.schism.checkers.UsageException;
 import io.schism.results.spi.report.CommandLine;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.schism.etcd.internal.report;
 
-import io.schism.api.system.ReportFormat;
+import io.schism.api.spi.system.ReportFormat;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.history.BoundedGzipStream;
 import io.schism.checkers.history.MalformedHistoryException;

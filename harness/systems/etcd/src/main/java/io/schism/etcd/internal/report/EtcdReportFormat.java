@@ -1,6 +1,6 @@
 package io.schism.etcd.internal.report;
 
-import io.schism.api.system.ReportFormat;
+import io.schism.api.spi.system.ReportFormat;
 import io.schism.checkers.Checker;
 import io.schism.checkers.store.StoreChecker;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.schism.etcd.spi.client;
 
-import io.schism.api.event.EventChecker;
-import io.schism.api.event.EventStream;
-import io.schism.api.event.RunEvent;
+import io.schism.api.spi.event.EventChecker;
+import io.schism.api.spi.event.EventStream;
+import io.schism.api.spi.event.RunEvent;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.GuaranteeTally;

@@ -1,7 +1,7 @@
 package io.schism.etcd.spi.client;
 
 import io.etcd.jetcd.api.WatchCreateRequest;
-import io.schism.api.system.CapabilityProbe;
+import io.schism.api.spi.system.CapabilityProbe;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.store.KeyRange;
 import io.schism.checkers.store.StoreRequest.Get;

@@ -9,7 +9,7 @@ import java.util.Set;
  *
  * @param program the path of the binary, or its name on the PATH
  * @param description see {@link io.schism.api.system.Database#description}
- * @param storeFeatures see {@link io.schism.api.system.StoreFeatures}
+ * @param storeFeatures see {@link io.schism.api.spi.system.StoreFeatures}
  */
 public record EtcdBuild(
         String program, EtcdVersion version, Map<String, String> description, Set<Feature> storeFeatures) {}

@@ -1,8 +1,8 @@
 package io.schism.etcd.spi.settings;
 
 import io.schism.api.environment.NodeConfig;
+import io.schism.api.spi.system.Settings;
 import io.schism.api.system.SettingSpace;
-import io.schism.api.system.Settings;
 import io.schism.etcd.spi.server.EtcdVersion;
 import io.schism.etcd.spi.settings.EtcdSettings.Tls;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.schism.etcd.spi.settings;
 
-import io.schism.api.system.Settings;
+import io.schism.api.spi.system.Settings;
 import io.schism.api.system.SystemOptions;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.Parameter;

@@ -2,7 +2,7 @@ package io.schism.etcd.internal.bugs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.bugs.Violation;
+import io.schism.api.spi.bugs.Violation;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;

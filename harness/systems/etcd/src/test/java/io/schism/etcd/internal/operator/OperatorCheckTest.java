@@ -3,8 +3,8 @@ package io.schism.etcd.internal.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.etcd.jetcd.api.StatusResponse;
-import io.schism.api.event.RunEvent;
-import io.schism.api.event.RunEvent.OperationRecorded;
+import io.schism.api.spi.event.RunEvent;
+import io.schism.api.spi.event.RunEvent.OperationRecorded;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Guarantee;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.system.ReleaseFetcher;
+import io.schism.api.spi.system.ReleaseFetcher;
 import io.schism.etcd.spi.server.EtcdVersion;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.schism.learn.internal.play;
 
-import io.schism.api.event.RunEvent.FaultChanged;
-import io.schism.api.event.RunEvent.OperationRecorded;
+import io.schism.api.spi.event.RunEvent.FaultChanged;
+import io.schism.api.spi.event.RunEvent.OperationRecorded;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.FaultPeriod;

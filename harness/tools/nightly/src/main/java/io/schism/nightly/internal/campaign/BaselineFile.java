@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.api.bugs.KnownBugs;
+import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;

@@ -1,8 +1,8 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.api.bugs.KnownBugs;
+import io.schism.api.spi.bugs.KnownBugs;
+import io.schism.api.spi.system.Settings;
 import io.schism.api.system.DatabaseProvider;
-import io.schism.api.system.Settings;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;

@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.environment.provider.EnvironmentProvider;
+import io.schism.api.spi.environment.EnvironmentProvider;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.KilledRuns;
 import io.schism.nemesis.spi.thread.DaemonThread;

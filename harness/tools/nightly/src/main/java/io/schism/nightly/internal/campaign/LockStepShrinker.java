@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.api.environment.provider.Placement;
+import io.schism.api.spi.environment.Placement;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;

@@ -1,8 +1,8 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.api.environment.provider.EnvironmentProvider;
-import io.schism.api.environment.provider.Placement;
 import io.schism.api.spi.client.ClientProgramProvider;
+import io.schism.api.spi.environment.EnvironmentProvider;
+import io.schism.api.spi.environment.Placement;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.plugin.Plugins;

@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.api.environment.provider.Placement;
+import io.schism.api.spi.environment.Placement;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.UsageException;

@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.api.environment.provider.EnvironmentProvider;
-import io.schism.api.environment.provider.Placement;
+import io.schism.api.spi.environment.EnvironmentProvider;
+import io.schism.api.spi.environment.Placement;
 import io.schism.api.spi.process.Sha256;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;

@@ -1,9 +1,9 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.environment.provider.EnvironmentProvider;
 import io.schism.api.environment.provider.OwnEnvironment;
-import io.schism.api.environment.provider.Placement;
+import io.schism.api.spi.environment.EnvironmentProvider;
+import io.schism.api.spi.environment.Placement;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.verdict.Baseline;

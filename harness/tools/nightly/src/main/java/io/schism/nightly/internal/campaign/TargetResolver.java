@@ -2,12 +2,12 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.DoctorCheck;
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.environment.provider.EnvironmentProvider;
-import io.schism.api.environment.provider.Placement;
+import io.schism.api.spi.environment.EnvironmentProvider;
+import io.schism.api.spi.environment.Placement;
+import io.schism.api.spi.system.Settings;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
-import io.schism.api.system.Settings;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;

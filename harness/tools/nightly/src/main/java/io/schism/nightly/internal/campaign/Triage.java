@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.api.bugs.KnownBugs;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.spi.history.FaultPeriod;

@@ -1,4 +1,4 @@
-package io.schism.api.bugs;
+package io.schism.api.spi.bugs;
 
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.UsageException;

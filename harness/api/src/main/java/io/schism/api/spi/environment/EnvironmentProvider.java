@@ -1,7 +1,8 @@
-package io.schism.api.environment.provider;
+package io.schism.api.spi.environment;
 
 import io.schism.api.environment.DoctorCheck;
 import io.schism.api.environment.Environment;
+import io.schism.api.environment.provider.EnvironmentRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -9,7 +10,7 @@ import java.util.function.Consumer;
 /**
  * Names an environment, creates it for each run, and checks and cleans up the machines on which it runs nodes.
  *
- * <p>List the class in {@code META-INF/services/io.schism.api.environment.provider.EnvironmentProvider}. It must be
+ * <p>List the class in {@code META-INF/services/io.schism.api.spi.environment.EnvironmentProvider}. It must be
  * public and have a no-argument constructor. Every run instantiates all providers, so the constructor, {@link #name}
  * and {@link #placement} must be cheap. A provider that runs containers also implements {@link ContainerImages}.
  *

@@ -1,4 +1,4 @@
-package io.schism.api.bugs;
+package io.schism.api.spi.bugs;
 
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;

@@ -1,4 +1,4 @@
-package io.schism.api.system;
+package io.schism.api.spi.system;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.checkers.UsageException;

@@ -1,6 +1,7 @@
-package io.schism.api.system;
+package io.schism.api.spi.system;
 
 import io.schism.api.environment.Environment;
+import io.schism.api.system.Database;
 import io.schism.nemesis.control.UpgradeControl;
 
 /**

@@ -1,4 +1,4 @@
-package io.schism.api.environment;
+package io.schism.api.spi.environment;
 
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Link;

@@ -1,5 +1,7 @@
-package io.schism.api.system;
+package io.schism.api.spi.system;
 
+import io.schism.api.system.ClientContext;
+import io.schism.api.system.Database;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.history.ExemptionRule;
 import java.util.List;

@@ -1,5 +1,6 @@
-package io.schism.api.system;
+package io.schism.api.spi.system;
 
+import io.schism.api.system.Database;
 import io.schism.workloads.client.RevisionedStore;
 import java.util.Set;
 

@@ -1,4 +1,4 @@
-package io.schism.api.system;
+package io.schism.api.spi.system;
 
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.Parameter;

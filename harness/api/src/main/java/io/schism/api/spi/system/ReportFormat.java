@@ -1,4 +1,4 @@
-package io.schism.api.system;
+package io.schism.api.spi.system;
 
 import io.schism.checkers.Checker;
 import io.schism.checkers.UsageException;
@@ -10,7 +10,7 @@ import java.util.Optional;
 /**
  * Lets {@code schism check} read the reports of a system's own test suite.
  *
- * <p>List the class in {@code META-INF/services/io.schism.api.system.ReportFormat}. It must be public and have a
+ * <p>List the class in {@code META-INF/services/io.schism.api.spi.system.ReportFormat}. It must be public and have a
  * no-argument constructor. Implementations must be thread-safe.
  */
 public interface ReportFormat {

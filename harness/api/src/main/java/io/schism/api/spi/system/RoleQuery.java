@@ -1,5 +1,8 @@
-package io.schism.api.system;
+package io.schism.api.spi.system;
 
+import io.schism.api.system.ClientContext;
+import io.schism.api.system.Database;
+import io.schism.api.system.LogPatterns;
 import io.schism.api.system.LogPatterns.RoleChange;
 import java.util.Optional;
 

@@ -1,4 +1,4 @@
-package io.schism.api.event;
+package io.schism.api.spi.event;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.system.Database;
@@ -6,7 +6,7 @@ import java.nio.file.Path;
 
 /**
  * Adds sources and subscribers to a run. An {@link Environment} or a {@link Database} simply implements this interface.
- * Any other class is listed in {@code META-INF/services/io.schism.api.event.RunExtension}, and instantiated once per
+ * Any other class is listed in {@code META-INF/services/io.schism.api.spi.event.RunExtension}, and instantiated once per
  * run.
  */
 public interface RunExtension {

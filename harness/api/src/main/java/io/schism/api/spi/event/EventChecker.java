@@ -1,4 +1,4 @@
-package io.schism.api.event;
+package io.schism.api.spi.event;
 
 import io.schism.checkers.CheckResult;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package io.schism.api.system;
+package io.schism.api.spi.system;
 
 import java.nio.file.Path;
 

@@ -1,4 +1,4 @@
-package io.schism.api.environment.provider;
+package io.schism.api.spi.environment;
 
 /** Where an environment runs nodes. Environments are listed in this order, and the first one is the default. */
 public enum Placement {

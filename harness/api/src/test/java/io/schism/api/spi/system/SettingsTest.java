@@ -1,4 +1,4 @@
-package io.schism.api.system;
+package io.schism.api.spi.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,6 +1,10 @@
-package io.schism.api.system;
+package io.schism.api.spi.system;
 
 import io.schism.api.environment.Endpoint;
+import io.schism.api.system.Database;
+import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.Lifecycle;
+import io.schism.api.system.SystemOptions;
 import io.schism.checkers.UsageException;
 import java.util.List;
 

@@ -1,4 +1,4 @@
-package io.schism.api.event;
+package io.schism.api.spi.event;
 
 import java.util.function.Consumer;
 

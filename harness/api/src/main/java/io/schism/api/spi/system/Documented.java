@@ -1,5 +1,7 @@
-package io.schism.api.system;
+package io.schism.api.spi.system;
 
+import io.schism.api.system.Database;
+import io.schism.api.system.DatabaseProvider;
 import java.util.Set;
 
 /** A {@link DatabaseProvider} that describes its system for the generated reference, in Markdown. */

@@ -1,5 +1,5 @@
 /** How a system describes its known bugs. Start at {@link KnownBugs}. */
 @NullMarked
-package io.schism.api.bugs;
+package io.schism.api.spi.bugs;
 
 import org.jspecify.annotations.NullMarked;

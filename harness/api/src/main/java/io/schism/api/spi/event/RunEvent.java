@@ -1,4 +1,4 @@
-package io.schism.api.event;
+package io.schism.api.spi.event;
 
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.replica.Observation;

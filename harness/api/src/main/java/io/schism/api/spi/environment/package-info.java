@@ -1,0 +1,5 @@
+/** Provides the environments that {@code --env} selects. */
+@NullMarked
+package io.schism.api.spi.environment;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** The event stream of a run. Implement {@link io.schism.api.spi.event.RunExtension} to add a source or a subscriber. */
+@NullMarked
+package io.schism.api.spi.event;
+
+import org.jspecify.annotations.NullMarked;
