@@ -1,7 +1,6 @@
 /**
- * Run results. A {@link io.schism.results.spi.run.RunRecord} holds all data of one run: its {@link io.schism.results.spi.run.RunInfo},
- * history, {@link io.schism.checkers.spi.history.FaultPeriod}s and verdict. {@code store} persists runs, {@code report}
- * renders one run, and {@code web} serves them to a browser.
+ * Stores and renders the results of runs. The API has only {@link io.schism.results.RoleChange}, whose roles a system
+ * finds in its logs.
  */
 @NullMarked
 package io.schism.results;

@@ -1,4 +1,4 @@
-/** A {@link io.schism.nemesis.spi.plan.Plan} lists faults with their times, targets and parameters. */
+/** Describes a planned fault: its time, target and parameters. Start at {@link io.schism.nemesis.plan.PlannedFault}. */
 @NullMarked
 package io.schism.nemesis.plan;
 

@@ -1,4 +1,4 @@
-/** What systems need to know about the built-in workloads. */
+/** What systems need to know about the built-in workloads, and to derive their own. */
 @NullMarked
 package io.schism.workloads.spi;
 

@@ -1,4 +1,4 @@
-/** Runs several checkers as one, and measures a check against its budget. */
+/** Building blocks of checkers: pairs calls, collects violations, measures budgets and combines checkers. */
 @NullMarked
 package io.schism.checkers.spi.check;
 

@@ -1,4 +1,4 @@
-/** Finds the restores and the written keys of a history. */
+/** Derives calls, fault periods, restores and written keys from a history. */
 @NullMarked
 package io.schism.checkers.spi.history;
 

@@ -1,4 +1,4 @@
-/** Compares the states of replicas. */
+/** What replicas report about their own state, and the checks that compare it. */
 @NullMarked
 package io.schism.checkers.spi.replica;
 

@@ -1,4 +1,4 @@
-/** Checks the final read of a set against the elements that were added. */
+/** Checks the reads of a set against the elements that were added. */
 @NullMarked
 package io.schism.checkers.spi.set;
 

@@ -45,6 +45,7 @@ public interface StandaloneReplica<S> {
      *
      * @param withClients whether a client waits for each command, as on a leader
      * @return the responses by index, without the commands to which the state machine returned none
+     * @throws ContractViolation if the state machine breaks a rule of its library
      */
     Map<Long, ApplicationResponse> apply(List<CommittedEntry> batch, boolean withClients) throws Exception;
 

@@ -1,4 +1,4 @@
-/** The lines and timestamps of logs, for running tests, reports and {@code tune} alike. */
+/** The formats, lines and timestamps of logs, for running tests, reports and {@code tune} alike. */
 @NullMarked
 package io.schism.results.spi.logtext;
 

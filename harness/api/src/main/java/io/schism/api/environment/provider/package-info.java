@@ -1,8 +1,8 @@
 /**
- * The service through which a module adds a value of {@code --env}. Start at {@link EnvironmentProvider}.
+ * Lets a system or a cluster supply its own environment, which replaces {@code --env}. Start at
+ * {@link io.schism.api.environment.provider.OwnEnvironment}.
  */
 @NullMarked
 package io.schism.api.environment.provider;
 
-import io.schism.api.spi.environment.EnvironmentProvider;
 import org.jspecify.annotations.NullMarked;

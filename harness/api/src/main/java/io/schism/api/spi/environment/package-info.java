@@ -1,4 +1,4 @@
-/** Provides the environments that {@code --env} selects. */
+/** The service through which a module adds a value of {@code --env}. Start at {@link EnvironmentProvider}. */
 @NullMarked
 package io.schism.api.spi.environment;
 

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 
 /**
  * Adds sources and subscribers to a run. An {@link Environment} or a {@link Database} simply implements this interface.
- * Any other class is listed in {@code META-INF/services/io.schism.api.spi.event.RunExtension}, and instantiated once per
- * run.
+ * Any other class is listed in {@code META-INF/services/io.schism.api.spi.event.RunExtension}, and instantiated once
+ * per run.
  */
 public interface RunExtension {
     /** Called once, before the environment is prepared and the first node starts. An exception aborts the run. */

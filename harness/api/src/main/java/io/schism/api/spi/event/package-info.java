@@ -1,4 +1,4 @@
-/** The event stream of a run. Implement {@link io.schism.api.spi.event.RunExtension} to add a source or a subscriber. */
+/** The event stream of a run. Implement {@link RunExtension} to add a source or a subscriber. */
 @NullMarked
 package io.schism.api.spi.event;
 

@@ -1,4 +1,4 @@
-/** Optional interfaces of databases and providers that the built-in systems implement. */
+/** Optional interfaces of databases and providers, and the services that the built-in systems register. */
 @NullMarked
 package io.schism.api.spi.system;
 

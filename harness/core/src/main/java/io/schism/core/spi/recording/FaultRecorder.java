@@ -125,7 +125,10 @@ public final class FaultRecorder implements AutoCloseable {
 
     private record Subject(String family, long id, String name, List<String> targets) {}
 
-    /** The value of a nemesis operation, in the format that {@link io.schism.checkers.spi.history.FaultTimeline} reads. */
+    /**
+     * The value of a nemesis operation, in the format that {@link io.schism.checkers.spi.history.FaultTimeline}
+     * reads.
+     */
     private record Value(long id, String phase, String name, List<String> targets) {}
 
     private record Injection(String variant, long since, List<String> down, List<List<String>> cut) {}
