@@ -51,7 +51,7 @@ class EncapsulationTest {
     }
 
     /** Returns the types in the supertypes and in the public and protected members, with their type arguments. */
-    private static Stream<JavaClass> exposedBy(JavaClass type) {
+    static Stream<JavaClass> exposedBy(JavaClass type) {
         List<JavaType> exposed = new ArrayList<>(type.getInterfaces());
         type.getSuperclass().ifPresent(exposed::add);
         exposed.addAll(type.getTypeParameters());
