@@ -45,8 +45,7 @@ class LongRunBugsTest {
                 "3.6.18, rejected-request-applied, MemberUpdate with another member's peer URL, \"\"",
                 "3.7.5,  rejected-request-applied, MemberAdd with another member's peer URL,    \"\"",
                 "3.7.5,  invalid-request-accepted, MemberUpdate with another member's peer URL, \"\"",
-                "3.7.5,  corruption-alarm,         an empty store,                              etcd-false-corruption-alarm",
-                "3.7.5,  corruption-alarm,         a store with keys,                           \"\"",
+                "3.7.5,  corruption-alarm,         the store,                                   \"\"",
                 "3.7.5,  quorum-lost,              MemberRemove of a running voter,             \"\""
             })
     void requiresTheRequestOrTheState(String version, String anomaly, String subject, String bug) {

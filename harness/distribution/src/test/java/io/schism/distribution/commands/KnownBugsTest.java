@@ -51,7 +51,7 @@ class KnownBugsTest {
     }
 
     @Test
-    void noBugThatDisablesAServerHasAReproducer() {
+    void noBugThatDisablesAServerHasAReproducerOrNamesItsTrigger() {
         assertThat(BUGS.all())
                 .filteredOn(bug -> !bug.documented()
                         && bug.matches().stream()
@@ -59,7 +59,9 @@ class KnownBugsTest {
                                         match.anomaly().toString().matches(".*(crash|failed-restart|no-progress).*")))
                 .isNotEmpty()
                 .allMatch(bug ->
-                        bug.reproducer().isEmpty() && bug.reproducerFile().isEmpty());
+                        bug.reproducer().isEmpty() && bug.reproducerFile().isEmpty())
+                .flatExtracting(KnownBug::matches)
+                .allMatch(match -> match.after().isEmpty() && match.logged().isEmpty());
     }
 
     @ParameterizedTest

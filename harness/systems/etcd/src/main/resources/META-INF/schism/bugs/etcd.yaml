@@ -265,12 +265,9 @@
   standalone: findings/etcd-failed-cancel-succeeds.sh
 
 - id: etcd-false-corruption-alarm
-  reason: The periodic check raises CORRUPT for a healthy store
+  reason: A healthy store gets a CORRUPT alarm
   versions: [3.4, 3.5, 3.6, 3.7]
-  match:
-    - anomaly: corruption-alarm
-      evidence: {subject: an empty store}
-  workaround: run with --set corrupt-check=0s
+  workaround: disarm the alarm
 
 - id: etcd-panic
   reason: A member exits with a nil pointer dereference

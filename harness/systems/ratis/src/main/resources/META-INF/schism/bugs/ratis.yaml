@@ -1,5 +1,5 @@
 # The known bugs of Apache Ratis. See docs/reference/baseline.md for the format.
-# A bug that crashes or hangs a server has no reproducer.
+# A bug that crashes or hangs a server has no reproducer, and is matched only by its symptoms.
 
 - id: ratis-linearizable-reads
   reason: A partitioned leader serves a stale linearizable read
@@ -136,9 +136,9 @@
 - id: ratis-overstated-commit
   reason: A new member reports an entry as committed that it has not received
   versions: [3.3.0]
-  settings: {bootstrap: per-node}
   match:
     - anomaly: member-commit-matches
+      settings: {build: release}
       evidence: {afterFirstBatch: true}
 
 - id: ratis-single-voter-stale-read
@@ -260,28 +260,23 @@
   control: {set: {read: logged}}
   reproduced: 0 of 4
 
-- id: ratis-unsynced-snapshot
+- id: ratis-empty-snapshot
   reason: A server cannot start because its snapshot file is empty
   versions: [3.3.0]
   match:
+    # A change can leave an incomplete file too, so a custom build needs trials.
     - anomaly: [crash*, failed-restart*]
+      settings: {build: release}
       evidence: {errors: {text: "*java.io.EOFException*"}, log: "*ReplicatedStore.load(*"}
-      after: {fault: any, within: 5m, measured: {lostFiles: "*/sm/snapshot.*"}}
-    # In lock-step, the error is part of the anomaly, and a snapshot can have further files.
+    # In lock-step, the error is part of the anomaly.
     - anomaly: failed-restart*EOFException*
+      settings: {build: release}
       evidence: {log: "*ReplicatedStore.load(*"}
-      after: {fault: power, within: 5m, measured: {lostFiles: "*/sm/snapshot.*"}}
-    - anomaly: failed-restart*the snapshot file * is damaged*
-      after: {fault: power, within: 5m, measured: {lostFiles: "*/sm/meta/*"}}
   workaround: give the group an empty member in place of that server
 
-- id: ratis-torn-tail
-  reason: A server does not start with a torn, unacknowledged entry at the end of its log
-  description: Ratis treats it like any other wrong checksum, whereas etcd truncates it.
+- id: ratis-log-checksum-mismatch
+  reason: A server cannot start because an entry of its log has a wrong checksum
   versions: [3.3.0]
-  match:
-    - anomaly: failed-restart*ChecksumException*
-      after: {fault: power, within: 5m, measured: {lostFiles: "*/log_inprogress_*"}}
   workaround: give the group an empty member in place of that server
 
 - id: ratis-unreadable-log
@@ -296,13 +291,12 @@
 
 - id: ratis-log-worker-assertion
   reason: A follower closes itself after an assertion in its log worker fails
-  description: The nodes do not work around it. See [the report](../found/ratis-stuck-after-snapshot.md).
+  description: The nodes do not work around it. See [the report](../found/ratis-stuck-follower.md).
   versions: [3.3.0]
   match:
     # A change can make the same assertion fail more often, so a custom build needs trials.
     - anomaly: crash (*lastWrittenIndex == *.SegmentedRaftLogWorker$WriteLog.execute)
       settings: {build: release}
-      logged: {event: snapshot-installed, within: 3m}
 
 - id: ratis-appender-term-assertion
   reason: A log appender fails an assertion while its leader steps down
@@ -312,31 +306,15 @@
     - anomaly: internal-error (IllegalStateException in LeaderStateImpl.getCurrentTerm)
       evidence: {log: "*LogAppenderDaemon.run(*"}
 
-- id: ratis-stuck-after-snapshot
+- id: ratis-stuck-follower
   reason: A follower never applies another entry
   description: The nodes work around it by default.
   versions: [3.3.0]
-  settings: {snapshot-install: plain}
-  match:
-    - anomaly: no-progress*
-      settings: {build: release}
-      evidence: {lastSnapshot: "*", appliedIndex: "*"}
-      logged: {event: snapshot-installed, within: 3m}
-    - anomaly: crash (*IllegalStateException*.SegmentedRaftLogWorker$*)
-      settings: {build: release}
-      logged: {event: snapshot-installed, within: 3m}
-  workaround: leave out --set snapshot-install=plain
 
 - id: ratis-stuck-first-leader
   reason: The first leader of a group never catches up with its successors
   description: The nodes work around it by default.
   versions: [3.3.0]
-  settings: {bootstrap: per-node}
-  match:
-    - anomaly: no-progress*
-      evidence: {appliedIndex: "<1"}
-      logged: {event: first-elected, within: 10m}
-  max-violations: 1
   workaround: give the group an empty member in place of that server
 
 - id: ratis-leaderless-groups

@@ -189,7 +189,6 @@ final class SteppedEtcd implements LockStep.Servers {
                 LockStep.Guarantee.FOLLOWERS_CAMPAIGN,
                 LockStep.Guarantee.FOLLOWERS_SERVE_READS,
                 LockStep.Guarantee.FOLLOWERS_SERVE_WRITES);
-        // Earlier versions set aside a snapshot file that they have failed to read.
         if (build.version().atLeast(3, 7)) {
             guarantees.add(LockStep.Guarantee.SURVIVES_READ_ERRORS);
         }

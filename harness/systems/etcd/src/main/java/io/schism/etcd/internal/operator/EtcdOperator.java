@@ -112,7 +112,7 @@ public record EtcdOperator(
                 .filter(alarm -> alarm.type() == EtcdAlarm.Type.CORRUPT)
                 .toList();
         for (EtcdAlarm alarm : alarms) {
-            events().publish(new OperatorEvent.Alarmed(events().nanos(), node, alarm, EtcdMembers.isEmpty(channel, 0)));
+            events().publish(new OperatorEvent.Alarmed(events().nanos(), node, alarm));
             try {
                 alarm.disarm(channel);
             } catch (StoreException noQuorum) {

@@ -154,13 +154,12 @@ public final class OperatorCheck implements EventChecker<RunEvent> {
     }
 
     private static OperatorViolation violation(Alarmed alarmed) {
-        String subject = alarmed.emptyStore() ? OperatorViolation.EMPTY_STORE : "a store with keys";
-        String message = "Corruption alarm: " + alarmed.node() + " reported " + alarmed.alarm() + " on " + subject
+        String message = "Corruption alarm: " + alarmed.node() + " reported " + alarmed.alarm()
                 + Formats.at(alarmed.time()) + ", although no corruption was injected";
         return new OperatorViolation(
                 Anomaly.CORRUPTION_ALARM,
                 message,
-                subject,
+                "the store",
                 Map.of(alarmed.node().name(), alarmed.alarm().toString()));
     }
 

@@ -29,12 +29,8 @@ sealed interface OperatorEvent extends RunEvent {
     record Rejected(long time, String request, Function<MemberView, Optional<String>> effect)
             implements OperatorEvent {}
 
-    /**
-     * A node has reported a {@code CORRUPT} alarm.
-     *
-     * @param emptyStore whether the node had no keys
-     */
-    record Alarmed(long time, Node node, EtcdAlarm alarm, boolean emptyStore) implements OperatorEvent {}
+    /** A node has reported a {@code CORRUPT} alarm. */
+    record Alarmed(long time, Node node, EtcdAlarm alarm) implements OperatorEvent {}
 
     /**
      * A member has acknowledged the cancellation of a downgrade. One that was not effective is repeated.

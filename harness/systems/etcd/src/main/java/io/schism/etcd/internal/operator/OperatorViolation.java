@@ -15,9 +15,6 @@ public record OperatorViolation(Anomaly anomaly, String message, String subject,
     public static final Anomaly REJECTED_REQUEST_APPLIED = Anomaly.of("rejected-request-applied");
     static final Anomaly QUORUM_LOST = Anomaly.of("quorum-lost");
 
-    /** The subject of an alarm at a node without keys. */
-    public static final String EMPTY_STORE = "an empty store";
-
     /** The details of the evidence. {@code time} is in nanoseconds since the start of the run. */
     public record Details(long time, String subject, Map<String, String> states) {}
 

@@ -38,7 +38,7 @@ class OperatorCheckTest {
             SECOND,
             "MemberUpdate",
             view -> Optional.of("member 1").filter(item -> view.get(item).endsWith("b")));
-    private static final Alarmed ALARM = new Alarmed(40 * SECOND, N1, new EtcdAlarm(1, EtcdAlarm.Type.CORRUPT), false);
+    private static final Alarmed ALARM = new Alarmed(40 * SECOND, N1, new EtcdAlarm(1, EtcdAlarm.Type.CORRUPT));
 
     @Test
     void acceptsEqualViewsAfterARejectedRequest() {

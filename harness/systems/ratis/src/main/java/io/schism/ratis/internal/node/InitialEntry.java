@@ -11,8 +11,8 @@ import org.apache.ratis.proto.RaftProtos.MetadataProto;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
 
 /**
- * Gives an empty node the same first log entry as its peers, which works around {@code ratis-stuck-first-leader}. The
- * entry is one of Ratis' own, as the leader of term 1 could have committed it, so it suits any state machine.
+ * Gives an empty node the same first log entry as its peers, which works around a known bug of Ratis. The entry
+ * is one of Ratis' own, as the leader of term 1 could have committed it, so it suits any state machine.
  */
 final class InitialEntry {
     private InitialEntry() {}

@@ -48,7 +48,7 @@ class SimulatedCampaignTest {
     private static final Failure LOST = new Failure("replay", Anomaly.LOST_WRITE, "", 1, "Lost write.");
     private static final Failure CRASH = new Failure("supervisor", Anomaly.of("crash"), "", 1, "Crash.");
     private static final Failure KNOWN =
-            new Failure("replay", Anomaly.CORRUPTION_ALARM, "etcd-false-corruption-alarm", 1, "Alarm.");
+            new Failure("replay", Anomaly.of("wrong-response"), "etcd-early-progress", 1, "Wrong response.");
     private static final int CAMPAIGNS = Integer.getInteger("schism.campaigns", 100);
     private static final long SEED = 1;
 
@@ -334,7 +334,7 @@ class SimulatedCampaignTest {
         campaign.system = "ratis";
         campaign.version = "3.3.0";
         campaign.referenceVersion = "3.3.0";
-        campaign.nodeLog = Optional.of("1970-01-01T00:00:00.000Z INFO successfully install the entire snapshot-1\n");
+        campaign.nodeLog = Optional.of("1970-01-01T00:00:00.000Z INFO started\n");
         return logWorkerCrash("lastWrittenIndex == 1, entry == term: 1");
     }
 
