@@ -42,9 +42,14 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Adds lock-step. -->
+      <!-- These two add lock-step. -->
       <groupId>io.schism</groupId>
       <artifactId>schism-explore</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-ratis-driver</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

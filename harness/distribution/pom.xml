@@ -127,6 +127,10 @@
           <groupId>io.schism</groupId>
           <artifactId>schism-explore</artifactId>
         </dependency>
+        <dependency>
+          <groupId>io.schism</groupId>
+          <artifactId>schism-ratis-driver</artifactId>
+        </dependency>
       </dependencies>
     </profile>
     <profile>

@@ -15,6 +15,7 @@
     <module>engine</module>
     <module>search</module>
     <module>drivers/etcd</module>
+    <module>drivers/ratis</module>
     <module>drivers/sofajraft</module>
   </modules>
 </project>

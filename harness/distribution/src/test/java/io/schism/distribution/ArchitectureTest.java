@@ -66,7 +66,7 @@ class ArchitectureTest {
                 .doNotImplement("io.schism.api.system.EmbeddedNode")
                 .and()
                 // The standard error of a node is its log.
-                .doNotHaveFullyQualifiedName("io.schism.ratis.internal.node.NodeLogging")
+                .doNotHaveFullyQualifiedName("io.schism.ratis.spi.node.NodeLogging")
                 .and()
                 // This check has no run directory in which to say what it left out.
                 .doNotHaveFullyQualifiedName("io.schism.api.application.StandaloneCheck")

@@ -3,6 +3,7 @@ package io.schism.explore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.schism.api.system.LockStep;
 import io.schism.cli.CommandRun;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.ratis.internal.RatisProvider;
@@ -30,6 +31,8 @@ import org.objectweb.asm.tree.MethodNode;
 /** Runs a build of Ratis in lock-step that has a seeded bug. */
 @Timeout(600)
 class SeededRatisIT {
+    private static final LockStep RATIS = LockStep.require(new RatisProvider());
+
     @TempDir
     Path directory;
 
@@ -122,14 +125,14 @@ class SeededRatisIT {
 
     @Test
     void aScenarioCrashesBetweenTheRemovalsOfTwoSegments() throws IOException {
-        try (EpisodePool pool = new EpisodePool(new RatisProvider(), Optional.empty(), 1)) {
+        try (EpisodePool pool = new EpisodePool(RATIS, Optional.empty(), 1)) {
             assertThat(SingleScenario.play(pool, "crash-purge").steps())
                     .anyMatch(step -> step.toString().matches("crash-at n. unlink file=.*/log_# skip=1"));
         }
     }
 
     private static List<String> anomaliesOfScenario(String scenario, Optional<String> build) throws IOException {
-        try (EpisodePool pool = new EpisodePool(new RatisProvider(), build, 1)) {
+        try (EpisodePool pool = new EpisodePool(RATIS, build, 1)) {
             return SingleScenario.play(pool, scenario).failures().stream()
                     .map(failure -> failure.anomaly().toString())
                     .filter(anomaly -> !anomaly.equals("read-index-confirmed"))

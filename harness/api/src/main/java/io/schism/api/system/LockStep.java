@@ -7,6 +7,7 @@ import io.schism.checkers.UsageException;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.nemesis.control.Node;
+import io.schism.nemesis.plan.Parameter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,6 +55,11 @@ public interface LockStep {
             return new UsageException(system.name() + " cannot run in lock-step, because no driver for " + library
                     + " is installed; add its module, such as schism-ratis-driver for Ratis, or use schism test");
         });
+    }
+
+    /** Returns what {@code --set} accepts only in lock-step, beside {@link DatabaseProvider#parameters}. None by default. */
+    default List<Parameter<?>> lockStepParameters() {
+        return List.of();
     }
 
     /**

@@ -3,7 +3,9 @@ package io.schism.distribution.reference;
 import io.schism.api.spi.system.Documented;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.run.LockStepService;
 import io.schism.nemesis.plan.Parameter;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Generates {@code systems.md}, which describes the built-in systems. */
@@ -30,7 +32,9 @@ final class SystemPage {
             page.append("\n## ").append(system.name()).append("\n\n");
             page.append(documented.summary()).append("\n\n");
             page.append("| `--set` and default | values | meaning |\n| --- | --- | --- |\n");
-            for (Parameter<?> setting : system.parameters()) {
+            List<Parameter<?>> settings = new ArrayList<>(system.parameters());
+            LockStepService.installed().ifPresent(lockStep -> settings.addAll(lockStep.parameters(system)));
+            for (Parameter<?> setting : settings) {
                 page.append("| `%s=%s` | %s | "
                         .formatted(
                                 setting.name(),

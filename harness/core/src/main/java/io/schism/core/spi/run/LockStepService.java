@@ -6,6 +6,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.nemesis.plan.Parameter;
 import io.schism.results.spi.run.RecordedCall;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.viewer.ViewerRecording;
@@ -44,6 +45,9 @@ public interface LockStepService {
 
     /** Returns whether the servers of a system can run in lock-step. */
     boolean supports(DatabaseProvider system);
+
+    /** Returns what {@code --set} accepts for a system only in lock-step; nothing if the system has no driver. */
+    List<Parameter<?>> parameters(DatabaseProvider system);
 
     /** Returns the text of a schedule without steps, for a cluster of this many voters with the usual settings. */
     String emptySchedule(DatabaseProvider system, int voters);

@@ -4,13 +4,15 @@ import io.schism.api.spi.system.Settings;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.Parameter;
-import io.schism.ratis.internal.node.LibraryUsage;
+import io.schism.ratis.spi.cluster.ApplicationDefaults;
+import io.schism.ratis.spi.cluster.RatisSettings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -24,14 +26,16 @@ import org.apache.ratis.util.TimeDuration;
  * own settings, a few are {@linkplain #deviations replaced}, and the rest reach the servers unchanged. Immutable.
  */
 final class ApplicationSettings {
+    /** The defaults of nodes that run as processes. */
+    static final ApplicationDefaults DEFAULTS = new ApplicationDefaults(
+            Map.of(RatisSettings.SNAPSHOT_THRESHOLD.name(), "20", RatisSettings.STEP_DOWN_WAIT.name(), "1000ms"),
+            OptionalInt.empty());
+
     /** The transport and the files belong to the environment, and a test needs snapshots and purges within seconds. */
     private static final Pattern MANAGED =
             Pattern.compile("raft\\.(rpc\\.type|datastream\\.type|(grpc|netty)\\..*\\.(host|port)"
                     + "|server\\.(storage\\.dir|close\\.threshold|snapshot\\.(auto\\.trigger\\.threshold|creation\\.gap)"
                     + "|log\\.(purge\\..*|segment\\.size\\.max|preallocated\\.size|write\\.buffer\\.size)))");
-
-    /** Every start allocates a buffer of this size, and lock-step starts many servers per second. */
-    private static final long LOCK_STEP_ENTRY_BYTES = 1 << 20;
 
     private static final int ENTRY_FRAME_BYTES = 64;
 
@@ -47,28 +51,26 @@ final class ApplicationSettings {
             RatisSettings.FLUSH,
             RatisSettings.BOOTSTRAP,
             RatisSettings.APPEND,
-            LibraryUsage.RECONFIGURE,
-            LibraryUsage.APPENDER,
             RatisSettings.NATIVE);
 
-    private final Map<String, String> defaults = new HashMap<>();
+    private final Map<String, String> defaults;
     private final Map<String, String> unchanged;
     private final List<String> replaced;
-    private final boolean lockStep;
+    private final OptionalInt maxEntryMebibytes;
 
     /**
      * Sorts the properties.
      *
      * @throws UsageException if one that Schism must know is malformed
      */
-    ApplicationSettings(Map<String, String> properties, boolean lockStep) {
-        this.lockStep = lockStep;
+    ApplicationSettings(Map<String, String> properties, ApplicationDefaults chosen) {
+        defaults = new HashMap<>(chosen.settings());
+        maxEntryMebibytes = chosen.maxEntryMebibytes();
         unchanged = new TreeMap<>(properties);
         replaced =
                 unchanged.keySet().stream().filter(MANAGED.asMatchPredicate()).toList();
         replaced.forEach(unchanged::remove);
 
-        setDefault(RatisSettings.SNAPSHOT_THRESHOLD, lockStep ? "10" : "20");
         setDefault(RatisSettings.SEGMENT_SIZE, "1");
         translateTimeouts();
         boolean lease = flag(RaftServerConfigKeys.Read.LEADER_LEASE_ENABLED_KEY, false);
@@ -94,13 +96,9 @@ final class ApplicationSettings {
                     min.map(value -> value / 2).orElse(usual.heartbeat().toMillis()) + "ms");
             setDefault(
                     RatisSettings.ELECTION_TIMEOUT, max.orElse(usual.election().toMillis()) + "ms");
-        } else if (lockStep) {
-            setDefault(RatisSettings.ELECTION_TIMEOUT, "300ms");
         }
-        setDefault(
-                RatisSettings.STEP_DOWN_WAIT,
-                millis(RaftServerConfigKeys.LeaderElection.LEADER_STEP_DOWN_WAIT_TIME_KEY)
-                                .orElse(lockStep ? 0L : 1000L) + "ms");
+        millis(RaftServerConfigKeys.LeaderElection.LEADER_STEP_DOWN_WAIT_TIME_KEY)
+                .ifPresent(wait -> setDefault(RatisSettings.STEP_DOWN_WAIT, wait + "ms"));
     }
 
     private void setDefault(Parameter<?> setting, String value) {
@@ -135,7 +133,9 @@ final class ApplicationSettings {
         notes.add("Schism chose the ports, directories, log segments, purges and a snapshot threshold of "
                 + settings.get(RatisSettings.SNAPSHOT_THRESHOLD)
                 + ", and the timeouts and cache sizes that the application does not set"
-                + (lockStep ? "; entries are limited to 1 MiB" : "")
+                + (maxEntryMebibytes.isPresent()
+                        ? "; entries are limited to " + maxEntryMebibytes.getAsInt() + " MiB"
+                        : "")
                 + (replaced.isEmpty() ? "" : "; it ignored " + String.join(", ", replaced)));
         List<String> workarounds = RatisSettings.withoutWorkarounds(settings.all());
         if (!workarounds.isEmpty()) {
@@ -172,7 +172,10 @@ final class ApplicationSettings {
         String limitKey = RaftServerConfigKeys.Log.Appender.BUFFER_BYTE_LIMIT_KEY;
         long limit = parse(limitKey, properties.getOrDefault(limitKey, "4MB"), SizeInBytes::valueOf)
                 .getSize();
-        properties.put(limitKey, Long.toString(lockStep ? Math.min(limit, LOCK_STEP_ENTRY_BYTES) : limit));
+        if (maxEntryMebibytes.isPresent()) {
+            limit = Math.min(limit, maxEntryMebibytes.getAsInt() * SizeInBytes.ONE_MB.getSize());
+        }
+        properties.put(limitKey, Long.toString(limit));
         properties.putIfAbsent(RaftServerConfigKeys.Log.Appender.SNAPSHOT_CHUNK_SIZE_MAX_KEY, "64KB");
         properties.putAll(settings.matching(RatisSettings.NATIVE));
 

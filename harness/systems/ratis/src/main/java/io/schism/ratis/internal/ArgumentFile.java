@@ -2,7 +2,7 @@ package io.schism.ratis.internal;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.LaunchSpec;
-import io.schism.ratis.internal.node.NodeOptions;
+import io.schism.ratis.spi.node.NodeOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import io.schism.api.system.ClientContext;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.spi.thread.DaemonThread;
-import io.schism.ratis.internal.node.RatisConfiguration;
+import io.schism.ratis.spi.node.RatisConfiguration;
 import io.schism.statemachine.Route;
 import io.schism.statemachine.spi.PipelinedTransport;
 import io.schism.workloads.client.StoreException;

@@ -3,6 +3,7 @@ package io.schism.ratis.internal;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.nemesis.spi.input.Spelling;
+import io.schism.ratis.spi.cluster.RatisSettings;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -65,6 +66,19 @@ final class NativeProperties {
                 throw new UsageException("--set " + name + "=" + value + " is not allowed; it takes " + range);
             });
         });
+    }
+
+    /**
+     * Checks the {@code --set} values of nodes that run as processes, which cannot fetch snapshots from each other.
+     *
+     * @throws UsageException if Ratis would leave the transfer of snapshots to the state machine
+     */
+    static void requireSnapshotTransfer(Map<String, String> settings) {
+        String name = RaftServerConfigKeys.Log.Appender.INSTALL_SNAPSHOT_ENABLED_KEY;
+        if (!settings.getOrDefault(name, "true").equals("true")) {
+            throw new UsageException(
+                    "--set " + name + "=" + settings.get(name) + " needs lock-step; remove it, or use schism explore");
+        }
     }
 
     /** Describes the valid values, unless this is one. */

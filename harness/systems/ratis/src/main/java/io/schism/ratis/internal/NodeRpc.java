@@ -2,10 +2,10 @@ package io.schism.ratis.internal;
 
 import io.grpc.MethodDescriptor;
 import io.schism.grpc.spi.PinnedChannel;
-import io.schism.ratis.internal.store.NodeReport;
-import io.schism.ratis.internal.store.Reply;
-import io.schism.ratis.internal.store.Request;
-import io.schism.ratis.internal.store.Wire;
+import io.schism.ratis.spi.store.NodeReport;
+import io.schism.ratis.spi.store.Reply;
+import io.schism.ratis.spi.store.Request;
+import io.schism.ratis.spi.store.Wire;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
 import java.io.ByteArrayInputStream;

@@ -2,16 +2,15 @@ package io.schism.ratis.internal;
 
 import io.schism.api.application.Application;
 import io.schism.api.application.ApplicationCodec;
-import io.schism.api.spi.application.ApplicationProvider;
 import io.schism.api.spi.system.Settings;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.Database;
-import io.schism.api.system.LockStep;
 import io.schism.api.system.Packaging;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.TestDefaults;
 import io.schism.nemesis.plan.Parameter;
-import io.schism.ratis.internal.node.LibraryUsage;
+import io.schism.ratis.spi.cluster.ApplicationDefaults;
+import io.schism.ratis.spi.cluster.ApplicationOnRatis;
 import io.schism.results.spi.logtext.LogFormat;
 import io.schism.results.spi.logtext.LogLine;
 import io.schism.results.spi.run.NodeEvent;
@@ -22,7 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /** The system whose Ratis nodes run a user's application. Thread-safe. */
-final class RatisApplicationProvider implements ApplicationProvider, TestDefaults, Binaries, LogFormat, LockStep {
+final class RatisApplicationProvider implements ApplicationOnRatis, TestDefaults, Binaries, LogFormat {
     private final RatisProvider library = new RatisProvider();
     private final Map<Optional<String>, RatisBuild> builds = new ConcurrentHashMap<>();
 
@@ -39,25 +38,20 @@ final class RatisApplicationProvider implements ApplicationProvider, TestDefault
 
     @Override
     public List<Parameter<?>> parameters() {
-        return new ApplicationSettings(application.settings(), false).parameters();
+        return new ApplicationSettings(application.settings(), ApplicationSettings.DEFAULTS).parameters();
     }
 
     @Override
     public Database create(SystemOptions options) {
-        LibraryUsage.requireUsual(options.settings());
+        NativeProperties.requireSnapshotTransfer(options.settings());
         // Reports a lambda that cannot be copied before any node starts.
         var unused = ApplicationCodec.encode(application);
-        return system(options, false);
+        return cluster(options, ApplicationSettings.DEFAULTS);
     }
 
     @Override
-    public Servers lockStep(SystemOptions options) {
-        return new SteppedRatis(system(options, true));
-    }
-
-    private RatisSystem system(SystemOptions options, boolean lockStep) {
-        ApplicationSettings own = new ApplicationSettings(application.settings(), lockStep);
-
+    public RatisSystem cluster(SystemOptions options, ApplicationDefaults defaults) {
+        ApplicationSettings own = new ApplicationSettings(application.settings(), defaults);
         Settings settings = own.settings(options.settings());
         return new RatisSystem(
                 settings,
@@ -73,16 +67,12 @@ final class RatisApplicationProvider implements ApplicationProvider, TestDefault
 
     @Override
     public List<String> deviations(Map<String, String> settings) {
-        return deviations(settings, false);
+        return deviations(settings, ApplicationSettings.DEFAULTS);
     }
 
     @Override
-    public List<String> lockStepDeviations(Map<String, String> settings) {
-        return deviations(settings, true);
-    }
-
-    private List<String> deviations(Map<String, String> settings, boolean lockStep) {
-        ApplicationSettings own = new ApplicationSettings(application.settings(), lockStep);
+    public List<String> deviations(Map<String, String> settings, ApplicationDefaults defaults) {
+        ApplicationSettings own = new ApplicationSettings(application.settings(), defaults);
         return own.deviations(own.settings(settings));
     }
 

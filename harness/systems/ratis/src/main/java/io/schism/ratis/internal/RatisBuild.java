@@ -5,7 +5,7 @@ import io.schism.api.spi.process.JvmOptions;
 import io.schism.api.spi.process.Sha256;
 import io.schism.api.spi.process.Subprocess;
 import io.schism.checkers.UsageException;
-import io.schism.ratis.internal.node.Rehearsal;
+import io.schism.ratis.spi.node.Rehearsal;
 import java.io.File;
 import java.io.IOException;
 import java.net.JarURLConnection;
@@ -93,8 +93,7 @@ record RatisBuild(String version, String sha256, boolean isRelease, List<Path> j
     }
 
     /**
-     * Like {@link #select(Optional, Consumer)}, but starts no JVM to link the build. Lock-step notices an incompatible
-     * one itself.
+     * Like {@link #select(Optional, Consumer)}, but starts no JVM to check that the node links with the build.
      */
     static RatisBuild find(Optional<String> program, Consumer<String> progress) {
         if (program.isEmpty()

@@ -5,7 +5,7 @@ import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.AdminControl;
 import io.schism.nemesis.control.Node;
-import io.schism.ratis.internal.store.Request;
+import io.schism.ratis.spi.store.Request;
 import io.schism.workloads.client.StoreException;
 import java.time.Duration;
 import java.util.Locale;

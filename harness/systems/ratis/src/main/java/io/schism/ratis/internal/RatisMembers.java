@@ -5,8 +5,8 @@ import io.schism.api.spi.admin.CatchUpMembership;
 import io.schism.api.spi.admin.CatchUpMembership.Change;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.control.Node;
-import io.schism.ratis.internal.store.Reply;
-import io.schism.ratis.internal.store.Request;
+import io.schism.ratis.spi.store.Reply;
+import io.schism.ratis.spi.store.Request;
 import java.time.Duration;
 import java.util.List;
 

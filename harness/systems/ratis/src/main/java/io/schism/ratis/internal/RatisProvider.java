@@ -1,12 +1,9 @@
 package io.schism.ratis.internal;
 
 import io.schism.api.spi.system.Documented;
-import io.schism.api.spi.system.Settings;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.BuildFiles;
 import io.schism.api.system.Database;
-import io.schism.api.system.DatabaseProvider;
-import io.schism.api.system.LockStep;
 import io.schism.api.system.Packaging;
 import io.schism.api.system.SettingSpace;
 import io.schism.api.system.SystemOptions;
@@ -15,7 +12,9 @@ import io.schism.api.system.VariedSettings;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Tunable;
 import io.schism.nemesis.plan.Parameter;
-import io.schism.ratis.internal.node.LibraryUsage;
+import io.schism.ratis.spi.cluster.RatisCluster;
+import io.schism.ratis.spi.cluster.RatisSettings;
+import io.schism.ratis.spi.cluster.StoreOnRatis;
 import io.schism.results.spi.logtext.LogFormat;
 import io.schism.results.spi.logtext.LogLine;
 import io.schism.results.spi.run.NodeEvent;
@@ -33,7 +32,7 @@ import java.util.stream.Stream;
 
 /** The {@code ratis} system: the built-in key-value store based on Apache Ratis. */
 public final class RatisProvider
-        implements DatabaseProvider, Tunable, Documented, TestDefaults, Binaries, LogFormat, VariedSettings, LockStep {
+        implements StoreOnRatis, Tunable, Documented, TestDefaults, Binaries, LogFormat, VariedSettings {
     static final String SNAPSHOT_INSTALLED = "successfully install the entire snapshot";
 
     /** The thread and the logger, which precede each message and are often longer than it. */
@@ -135,20 +134,15 @@ public final class RatisProvider
 
     @Override
     public Database create(SystemOptions options) {
-        LibraryUsage.requireUsual(options.settings());
+        NativeProperties.requireSnapshotTransfer(options.settings());
         return new RatisSystem(
                 RatisSettings.of(options.settings()), RatisBuild.select(options.program(), options.progress()));
     }
 
     @Override
-    public SettingSpace lockStepSettings(Map<String, String> explicit) {
-        return RatisVariations.LOCK_STEP;
-    }
-
-    @Override
-    public Servers lockStep(SystemOptions options) {
-        Settings settings = RatisSettings.of(options.settings());
-        return new SteppedRatis(new RatisSystem(settings, RatisBuild.find(options.program(), options.progress())));
+    public RatisCluster cluster(SystemOptions options) {
+        return new RatisSystem(
+                RatisSettings.of(options.settings()), RatisBuild.find(options.program(), options.progress()));
     }
 
     @Override

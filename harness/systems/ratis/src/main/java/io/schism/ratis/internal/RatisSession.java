@@ -3,7 +3,7 @@ package io.schism.ratis.internal;
 import io.schism.api.spi.application.ApplicationSession;
 import io.schism.api.system.ClientContext;
 import io.schism.grpc.spi.PinnedChannel;
-import io.schism.ratis.internal.store.NodeReport;
+import io.schism.ratis.spi.store.NodeReport;
 import io.schism.statemachine.Route;
 import io.schism.statemachine.Transport;
 import io.schism.statemachine.spi.StateMachineClient;

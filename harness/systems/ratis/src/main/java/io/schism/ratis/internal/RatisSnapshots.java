@@ -7,7 +7,7 @@ import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.SnapshotControl;
-import io.schism.ratis.internal.node.NodeOptions;
+import io.schism.ratis.spi.node.NodeOptions;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;

@@ -35,15 +35,17 @@ import io.schism.nemesis.control.AdminControl;
 import io.schism.nemesis.control.MembershipControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.SnapshotControl;
-import io.schism.ratis.internal.RatisSettings.Append;
-import io.schism.ratis.internal.RatisSettings.Bootstrap;
-import io.schism.ratis.internal.RatisSettings.ClientMode;
-import io.schism.ratis.internal.RatisSettings.Flush;
-import io.schism.ratis.internal.node.NodeOptions;
-import io.schism.ratis.internal.node.RatisNode;
-import io.schism.ratis.internal.raft.PeerIds;
-import io.schism.ratis.internal.raft.RatisDecoder;
-import io.schism.ratis.internal.store.NodeReport;
+import io.schism.ratis.spi.cluster.RatisCluster;
+import io.schism.ratis.spi.cluster.RatisSettings;
+import io.schism.ratis.spi.cluster.RatisSettings.Append;
+import io.schism.ratis.spi.cluster.RatisSettings.Bootstrap;
+import io.schism.ratis.spi.cluster.RatisSettings.ClientMode;
+import io.schism.ratis.spi.cluster.RatisSettings.Flush;
+import io.schism.ratis.spi.node.NodeOptions;
+import io.schism.ratis.spi.node.RatisNode;
+import io.schism.ratis.spi.raft.PeerIds;
+import io.schism.ratis.spi.raft.RatisDecoder;
+import io.schism.ratis.spi.store.NodeReport;
 import io.schism.results.RoleChange.Role;
 import io.schism.workloads.client.Session;
 import java.nio.file.Path;
@@ -62,6 +64,7 @@ import java.util.stream.Collectors;
 /** A Ratis cluster that runs the key-value store or a user's application. Each node is a JVM. */
 final class RatisSystem
         implements Database,
+                RatisCluster,
                 Leadership,
                 ElectionTimeout,
                 LogPatterns,
@@ -127,12 +130,14 @@ final class RatisSystem
         this.settings = settings;
     }
 
-    Settings settings() {
+    @Override
+    public Settings settings() {
         return settings;
     }
 
-    RatisBuild build() {
-        return build;
+    @Override
+    public List<Path> jars() {
+        return build.jars();
     }
 
     @Override
@@ -204,7 +209,12 @@ final class RatisSystem
         return new LaunchSpec(command, environment);
     }
 
-    NodeOptions options(NodeConfig site, List<NodeConfig> all, Optional<String> encodedApplication) {
+    @Override
+    public NodeOptions options(NodeConfig node) {
+        return options(node, List.of(), Optional.empty());
+    }
+
+    private NodeOptions options(NodeConfig site, List<NodeConfig> all, Optional<String> encodedApplication) {
         Map<String, String> peers = new LinkedHashMap<>();
         all.forEach(peer -> peers.put(peer.node().name(), peer.advertisedPeerAddress()));
         return new NodeOptions(

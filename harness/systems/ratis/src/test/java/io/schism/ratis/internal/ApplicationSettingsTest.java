@@ -18,14 +18,16 @@ class ApplicationSettingsTest {
                         "raft.server.read.leader.lease.enabled", "true",
                         "raft.server.rpc.timeout.min", "2s",
                         "raft.server.rpc.timeout.max", "4000"),
-                false);
+                ApplicationSettings.DEFAULTS);
 
         assertThat(own.settings(Map.of()).all())
                 .containsEntry("read", "lease")
                 .containsEntry("heartbeat", "1000ms")
                 .containsEntry("election-timeout", "4000ms");
         assertThat(own.settings(Map.of("read", "logged")).all()).containsEntry("read", "logged");
-        assertThat(new ApplicationSettings(Map.of(), false).settings(Map.of()).all())
+        assertThat(new ApplicationSettings(Map.of(), ApplicationSettings.DEFAULTS)
+                        .settings(Map.of())
+                        .all())
                 .containsEntry("read", "default");
     }
 
@@ -38,7 +40,7 @@ class ApplicationSettingsTest {
                         "raft.server.snapshot.auto.trigger.threshold", "400000",
                         "raft.server.log.appender.buffer.byte-limit", "16MB",
                         "bank.audit.dir", "audit"),
-                false);
+                ApplicationSettings.DEFAULTS);
 
         String[] managed = {
             "raft.grpc.server.port", "raft.server.snapshot.auto.trigger.threshold", "raft.server.storage.dir"
@@ -56,9 +58,10 @@ class ApplicationSettingsTest {
 
     @Test
     void rejectsSettingsOfTheKeyValueStore() {
-        assertThatThrownBy(() -> new ApplicationSettings(Map.of(), true).settings(Map.of("apply", "async")))
+        assertThatThrownBy(() -> new ApplicationSettings(Map.of(), ApplicationSettings.DEFAULTS)
+                        .settings(Map.of("snapshot-files", "several")))
                 .isInstanceOf(UsageException.class)
-                .hasMessageContaining("--set apply is not a setting");
+                .hasMessageContaining("--set snapshot-files is not a setting");
     }
 
     @Test

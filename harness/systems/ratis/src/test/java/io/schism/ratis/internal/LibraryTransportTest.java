@@ -3,7 +3,7 @@ package io.schism.ratis.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.schism.ratis.internal.node.RatisConfiguration;
+import io.schism.ratis.spi.node.RatisConfiguration;
 import io.schism.workloads.client.StoreException;
 import java.net.ConnectException;
 import java.util.List;

@@ -30,7 +30,7 @@ class NativePropertiesTest {
         "raft.grpc.server.host, 0.0.0.0, managed by Schism",
         "raft.server.rpc.timeout.max, 1s, use --set election-timeout",
         "raft.*, 1, is not a setting",
-        "apply, slow, needs lock-step"
+        "raft.server.log.appender.install.snapshot.enabled, false, needs lock-step"
     })
     void rejectsASettingWithAHint(String name, String value, String hint) {
         assertThatIllegalArgumentException()
@@ -42,9 +42,7 @@ class NativePropertiesTest {
     void acceptsAndRecordsEveryDraw() {
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 100; i++) {
-            Map<String, String> stepped = provider.lockStepSettings(Map.of()).draw(random);
             Map<String, String> real = provider.realTimeSettings(Map.of()).draw(random);
-            assertThat(provider.lockStep(with(stepped)).description()).containsAllEntriesOf(stepped);
             assertThat(provider.create(with(real)).description()).containsAllEntriesOf(real);
         }
     }

@@ -3,6 +3,7 @@ package io.schism.ratis.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.system.LogPatterns.RoleChange;
+import io.schism.ratis.spi.cluster.RatisSettings;
 import io.schism.results.RoleChange.Role;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

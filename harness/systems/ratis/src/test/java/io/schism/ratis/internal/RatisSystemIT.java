@@ -11,6 +11,7 @@ import io.schism.checkers.store.StoreRequest.Txn;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.local.SystemContract;
 import io.schism.nemesis.control.Node;
+import io.schism.ratis.spi.cluster.RatisSettings;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.KeyValue.Versioned;
 import io.schism.workloads.client.Session;

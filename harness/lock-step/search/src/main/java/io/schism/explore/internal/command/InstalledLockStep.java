@@ -10,9 +10,11 @@ import io.schism.explore.internal.run.InteractivePlayer;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.TimedFailovers;
 import io.schism.lockstep.spi.schedule.ClusterShape;
+import io.schism.nemesis.plan.Parameter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -23,6 +25,11 @@ public final class InstalledLockStep implements LockStepService {
     @Override
     public boolean supports(DatabaseProvider system) {
         return LockStep.of(system).isPresent();
+    }
+
+    @Override
+    public List<Parameter<?>> parameters(DatabaseProvider system) {
+        return LockStep.of(system).map(LockStep::lockStepParameters).orElse(List.of());
     }
 
     @Override

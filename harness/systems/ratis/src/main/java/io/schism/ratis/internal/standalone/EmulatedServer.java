@@ -2,7 +2,7 @@ package io.schism.ratis.internal.standalone;
 
 import io.schism.api.application.Application;
 import io.schism.api.application.StandaloneReplica.NeedsServerException;
-import io.schism.ratis.internal.node.RatisConfiguration;
+import io.schism.ratis.spi.node.RatisConfiguration;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
@@ -154,7 +154,8 @@ final class EmulatedServer {
     }
 
     private interface Getter {
-        @Nullable Object get();
+        @Nullable
+        Object get();
     }
 
     private <T> T emulate(Class<T> type, Map<String, Getter> getters) {

@@ -2,7 +2,7 @@ package io.schism.ratis.internal.standalone;
 
 import io.schism.api.application.ContractViolation;
 import io.schism.api.application.StandaloneReplica.SnapshotCopy;
-import io.schism.ratis.internal.node.SnapshotRules;
+import io.schism.ratis.spi.node.SnapshotRules;
 import io.schism.results.spi.file.DirectoryTree;
 import java.io.File;
 import java.io.IOException;

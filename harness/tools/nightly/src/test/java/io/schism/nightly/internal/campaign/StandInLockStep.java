@@ -5,6 +5,7 @@ import io.schism.checkers.UsageException;
 import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.LockStepService;
+import io.schism.nemesis.plan.Parameter;
 import java.io.IOException;
 import java.net.URL;
 import java.nio.file.Path;
@@ -44,6 +45,11 @@ public final class StandInLockStep implements LockStepService {
     @Override
     public boolean supports(DatabaseProvider system) {
         return List.of("etcd", "ratis").contains(system.name());
+    }
+
+    @Override
+    public List<Parameter<?>> parameters(DatabaseProvider system) {
+        return List.of();
     }
 
     @Override

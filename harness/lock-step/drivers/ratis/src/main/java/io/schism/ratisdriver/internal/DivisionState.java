@@ -1,0 +1,60 @@
+package io.schism.ratisdriver.internal;
+
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
+
+/** The Raft state of a server, as far as Ratis' public API returns it without taking the lock of the log. */
+final class DivisionState {
+    private DivisionState() {}
+
+    /** Returns the state by name. Log indexes count from 1, as in Schism's traces. */
+    static Map<String, String> of(RaftServer.Division division) {
+        Map<String, String> state = new LinkedHashMap<>();
+        try {
+            DivisionInfo info = division.getInfo();
+            state.put("role", String.valueOf(info.getCurrentRole()).toLowerCase(Locale.ROOT));
+            state.put("term", Long.toString(info.getCurrentTerm()));
+            state.put("leader", Objects.toString(info.getLeaderId(), "none"));
+            RaftConfiguration configuration = division.getRaftConf();
+            state.put("voters", names(configuration.getCurrentPeers()));
+            state.put("old-voters", names(configuration.getPreviousPeers()));
+            state.put("listeners", names(configuration.getCurrentPeers(RaftPeerRole.LISTENER)));
+            state.put("configuration-index", indexes(configuration.getLogEntryIndex()));
+            state.put("commit-index", indexes(division.getRaftLog().getLastCommittedIndex()));
+            state.put("applied-index", indexes(info.getLastAppliedIndex()));
+            state.put("flush-index", indexes(division.getRaftLog().getFlushIndex()));
+            state.put("snapshot-index", indexes(division.getRaftLog().getSnapshotIndex()));
+            state.put("next-index", indexes(info.getFollowerNextIndices()));
+            state.put("match-index", indexes(info.getFollowerMatchIndices()));
+        } catch (RuntimeException | LinkageError e) {
+            // A parked thread can leave a server half-updated, and an older build may lack a method.
+            state.put("unreadable", e.getClass().getSimpleName());
+        }
+        return state;
+    }
+
+    private static String names(Collection<RaftPeer> peers) {
+        return peers.isEmpty()
+                ? "none"
+                : peers.stream().map(peer -> peer.getId().toString()).sorted().collect(Collectors.joining(","));
+    }
+
+    private static String indexes(long @Nullable ... indexes) {
+        return indexes == null || indexes.length == 0
+                ? "none"
+                : LongStream.of(indexes)
+                        .mapToObj(index -> Long.toString(index + 1))
+                        .collect(Collectors.joining(","));
+    }
+}

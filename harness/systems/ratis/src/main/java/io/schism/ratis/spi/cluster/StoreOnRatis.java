@@ -1,0 +1,15 @@
+package io.schism.ratis.spi.cluster;
+
+import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.SystemOptions;
+import io.schism.checkers.UsageException;
+
+/** The system whose Ratis nodes run the built-in key-value store. Thread-safe. */
+public interface StoreOnRatis extends DatabaseProvider {
+    /**
+     * Selects the build and the settings. Starts no process, so an incompatible build fails only in its nodes.
+     *
+     * @throws UsageException if an option is invalid
+     */
+    RatisCluster cluster(SystemOptions options);
+}
