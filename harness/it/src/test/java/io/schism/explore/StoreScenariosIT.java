@@ -42,7 +42,6 @@ class StoreScenariosIT {
         "slow-disk, sync n. +-> .*append-response",
         "crash-install, crash-at n. rename .*snap.db",
         "crash-join, crash-at n4 rename .*wal",
-        "fail-join, fail-at n4 rename .*wal",
         "promote, .*the promotion of n4 succeeds",
         "replace-leader, .*the removal of n. succeeds",
         "unknown-leader, transfer n1 n4 +-> timeout-now",

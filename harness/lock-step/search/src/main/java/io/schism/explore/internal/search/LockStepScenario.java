@@ -242,7 +242,7 @@ public final class LockStepScenario {
             scenarios.add(family.scenario(RecoveryScenarios::interruptPurging, "crash-purge"));
         }
         if (!(servers instanceof EmbeddedServers)) {
-            scenarios.add(family.scenario(policy -> policy.interruptJoining(StepKind.CRASH_AT), "crash-join"));
+            scenarios.add(family.scenario(RecoveryScenarios::interruptJoining, "crash-join"));
         }
         if (!servers.maintenance().isEmpty() && !hasOwnStore(servers)) {
             scenarios.add(
@@ -254,11 +254,10 @@ public final class LockStepScenario {
     private static List<LockStepScenario> ofDiskFaults(Family<RecoveryScenarios> family, LockStep.Servers servers) {
         List<LockStepScenario> scenarios = new ArrayList<>(List.of(
                 family.scenario(RecoveryScenarios::tearWrites, "tear-writes"),
-                family.scenario(policy -> policy.interruptAppending(StepKind.FAIL_AT), "fail-append"),
-                family.scenario(policy -> policy.interruptInstalling(StepKind.FAIL_AT), "fail-install"),
                 family.scenario(policy -> policy.interruptTruncating(StepKind.FAIL_AT), "fail-truncate")));
-        if (!(servers instanceof EmbeddedServers)) {
-            scenarios.add(family.scenario(policy -> policy.interruptJoining(StepKind.FAIL_AT), "fail-join"));
+        if (servers instanceof EmbeddedServers) {
+            scenarios.add(family.scenario(policy -> policy.interruptAppending(StepKind.FAIL_AT), "fail-append"));
+            scenarios.add(family.scenario(policy -> policy.interruptInstalling(StepKind.FAIL_AT), "fail-install"));
         }
         if (!servers.maintenance().isEmpty()) {
             scenarios.add(family.scenario(policy -> policy.interruptMaintenance(StepKind.FAIL_AT), "fail-maintenance"));

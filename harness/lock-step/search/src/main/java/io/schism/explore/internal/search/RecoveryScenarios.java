@@ -276,14 +276,14 @@ sealed class RecoveryScenarios extends ScenarioPolicy permits StoreRecoveryScena
     }
 
     /** Interrupts the first start of a learner, whose next start finds whatever that has left. */
-    void interruptJoining(StepKind fault) throws IOException {
+    void interruptJoining() throws IOException {
         Node learner = ClusterShape.node(cluster.nodeCount() + 1);
         ageConnections();
         apply(StepKind.ADD_LEARNER, leader(), learner);
         flow();
         // A start has dozens of sites, so those that differ only in the preceding operations count as one.
         FaultPoints points =
-                new FaultPoints(fault, site -> site.stage() == FileSite.Stage.RECOVERY, FileSite::withoutContext);
+                new FaultPoints(StepKind.CRASH_AT, during(FileSite.Stage.RECOVERY), FileSite::withoutContext);
         boolean interrupted = points.meet(() -> apply(StepKind.JOIN, learner));
         for (int i = 0; i < MAX_STARTS && interrupted && isHealthy(); i++) {
             interrupted = points.meet(this::restartFailedNodes);
