@@ -5,7 +5,7 @@ import io.schism.checkers.store.KeyRange;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreResponse;
 import io.schism.checkers.store.StoreResponse.WatchResponse;
-import io.schism.statemachine.internal.Frames;
+import io.schism.statemachine.internal.frame.Frames;
 import io.schism.workloads.spi.RequestInterpreter;
 import io.schism.workloads.spi.RequestInterpreter.Keyspace;
 import java.io.DataInputStream;

@@ -1,6 +1,6 @@
 package io.schism.statemachine;
 
-import io.schism.statemachine.internal.Frames;
+import io.schism.statemachine.internal.frame.Frames;
 import io.schism.statemachine.spi.TcpTransport;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;

@@ -3,7 +3,7 @@ package io.schism.statemachine.spi;
 import io.schism.statemachine.TcpServer;
 import io.schism.statemachine.Transport;
 import io.schism.statemachine.WireFormat;
-import io.schism.statemachine.internal.Frames;
+import io.schism.statemachine.internal.frame.Frames;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
 import java.io.BufferedInputStream;

@@ -1,4 +1,4 @@
-package io.schism.statemachine.internal;
+package io.schism.statemachine.internal.frame;
 
 import java.io.DataInputStream;
 import java.io.EOFException;
