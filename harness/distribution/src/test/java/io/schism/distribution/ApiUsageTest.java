@@ -1,5 +1,6 @@
 package io.schism.distribution;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toCollection;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -49,6 +50,7 @@ class ApiUsageTest {
             "GuaranteeTally",
             "HistoryStream",
             "LeaderPauses",
+            "LockStepProvider",
             "OperationJson",
             "PendingInvocations",
             "RecordedLines",
@@ -74,11 +76,12 @@ class ApiUsageTest {
         while (!needed.isEmpty()) {
             String name = needed.remove();
             if (unneeded.remove(name)) {
-                api.get(name).stream()
+                requireNonNull(api.get(name)).stream()
                         .flatMap(EncapsulationTest::exposedBy)
                         .filter(type -> type.getPackageName().startsWith("io.schism."))
                         .forEach(type -> needed.add(topLevelName(type)));
-                matches(THROWS, Files.readString(sources.get(name + ".java"))).forEach(needed::add);
+                Path source = requireNonNull(sources.get(name + ".java"));
+                matches(THROWS, Files.readString(source)).forEach(needed::add);
             }
         }
 
