@@ -11,7 +11,7 @@ public interface StatefulWorkload extends Workload, AutoCloseable {
     /**
      * Releases the resources of the run.
      *
-     * @throws UsageException if the user's code failed during the run
+     * @throws io.schism.checkers.UsageException if the user's code failed during the run
      */
     @Override
     void close();

@@ -1,5 +1,6 @@
 package io.schism.api.spi.environment;
 
+import io.schism.api.environment.ContainerImages;
 import io.schism.api.environment.DoctorCheck;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.provider.EnvironmentRequest;
