@@ -72,6 +72,7 @@
     <!-- Brings Maven Resolver 1.9, that of Maven 3.9. MIMA 3 has no stable release yet. -->
     <mima.version>2.4.48</mima.version>
     <commons-statistics.version>1.3</commons-statistics.version>
+    <java-diff-utils.version>4.18</java-diff-utils.version>
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.23.0</jackson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -297,6 +298,11 @@
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-statistics-distribution</artifactId>
         <version>${commons-statistics.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.java-diff-utils</groupId>
+        <artifactId>java-diff-utils</artifactId>
+        <version>${java-diff-utils.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jacoco</groupId>

@@ -1,6 +1,9 @@
 package io.schism.lockstep.spi.change;
 
-import io.schism.lockstep.spi.process.InstructionDiff;
+import com.github.difflib.DiffUtils;
+import com.github.difflib.patch.AbstractDelta;
+import com.github.difflib.patch.DeltaType;
+import com.github.difflib.patch.Patch;
 import io.schism.lockstep.spi.process.LineProbes;
 import java.util.Collections;
 import java.util.HashMap;
@@ -12,6 +15,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiFunction;
 import org.objectweb.asm.tree.ClassNode;
 
@@ -65,9 +69,7 @@ final class BytecodeDiff {
     }
 
     private void compare(List<CodeFragment> before, List<CodeFragment> after) {
-        NavigableMap<Integer, Integer> matches = InstructionDiff.commonSubsequence(
-                before.stream().map(CodeFragment::text).toList(),
-                after.stream().map(CodeFragment::text).toList());
+        NavigableMap<Integer, Integer> matches = commonSubsequence(before, after);
         Map<CodeFragment, CodeFragment> partners = new LinkedHashMap<>();
         matches.forEach((i, j) -> partners.put(before.get(i), after.get(j)));
         boolean sameOperations = operations(before).equals(operations(after));
@@ -82,6 +84,25 @@ final class BytecodeDiff {
                 changed.add(current.position);
             }
         });
+    }
+
+    /** Returns the new index for each old index in a longest common subsequence. */
+    private static NavigableMap<Integer, Integer> commonSubsequence(
+            List<CodeFragment> before, List<CodeFragment> after) {
+        Patch<String> patch = DiffUtils.diff(
+                before.stream().map(CodeFragment::text).toList(),
+                after.stream().map(CodeFragment::text).toList(),
+                true);
+        NavigableMap<Integer, Integer> matches = new TreeMap<>();
+        for (AbstractDelta<String> delta : patch.getDeltas()) {
+            for (int i = 0;
+                    delta.getType() == DeltaType.EQUAL && i < delta.getSource().size();
+                    i++) {
+                matches.put(
+                        delta.getSource().getPosition() + i, delta.getTarget().getPosition() + i);
+            }
+        }
+        return matches;
     }
 
     private void markGaps(List<CodeFragment> before, List<CodeFragment> after, NavigableMap<Integer, Integer> matches) {

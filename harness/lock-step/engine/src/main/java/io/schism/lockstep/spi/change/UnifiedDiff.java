@@ -1,23 +1,32 @@
 package io.schism.lockstep.spi.change;
 
+import com.github.difflib.patch.AbstractDelta;
+import com.github.difflib.patch.Chunk;
+import com.github.difflib.unifieddiff.UnifiedDiffFile;
+import com.github.difflib.unifieddiff.UnifiedDiffParserException;
+import com.github.difflib.unifieddiff.UnifiedDiffReader;
 import io.schism.checkers.UsageException;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.regex.Pattern;
 
 /** The places that a unified diff changes in Go sources, without tests, comments and closing braces. Immutable. */
 public final class UnifiedDiff {
-    private static final Pattern HUNK = Pattern.compile("@@ -\\d+(?:,(\\d{1,9}))? \\+(\\d{1,9})(?:,(\\d{1,9}))? @@");
+    /** The reader logs each line that it rejects. This reference keeps the level of its logger from being reset. */
+    private static final Logger READER_LOG = Logger.getLogger(UnifiedDiffReader.class.getName());
+
     private static final Pattern NO_CODE = Pattern.compile("[\\s(){},]*(//.*)?", Pattern.DOTALL);
     private static final Pattern INDENT = Pattern.compile("^[\\s}]*");
 
@@ -49,21 +58,15 @@ public final class UnifiedDiff {
         }
     }
 
-    private UnifiedDiff(Path path, List<String> lines) {
+    private UnifiedDiff(Path path, List<UnifiedDiffFile> changedFiles) {
         this.path = path;
-        String file = "";
-        Iterator<String> rest = lines.iterator();
-        while (rest.hasNext()) {
-            String line = rest.next();
-            Matcher hunk = HUNK.matcher(line);
-            if (line.startsWith("+++ ")) {
-                file = line.replaceFirst("^\\+{3} (b/)?", "").replaceFirst("\t.*", "");
-            } else if (hunk.lookingAt()) {
-                List<Row> rows = readHunk(hunk, rest);
-                List<Place> places = placesIn(rows);
-                if (file.endsWith(".go") && !file.endsWith("_test.go") && !places.isEmpty()) {
-                    files.computeIfAbsent(file, first -> new ArrayList<>()).addAll(places);
-                }
+        for (UnifiedDiffFile file : changedFiles) {
+            String name = Objects.requireNonNullElse(file.getToFile(), "");
+            List<Place> places = file.getPatch().getDeltas().stream()
+                    .flatMap(hunk -> placesIn(rowsOf(hunk)).stream())
+                    .toList();
+            if (name.endsWith(".go") && !name.endsWith("_test.go") && !places.isEmpty()) {
+                files.computeIfAbsent(name, first -> new ArrayList<>()).addAll(places);
             }
         }
     }
@@ -74,15 +77,20 @@ public final class UnifiedDiff {
      * @throws UsageException if the file cannot be read, or has another format
      */
     public static UnifiedDiff read(Path file) {
+        String malformed =
+                "--diff: " + file + " is not a unified diff; write it with git diff --no-color, without --binary";
+        READER_LOG.setLevel(Level.OFF);
         try {
-            // One character for each byte gives the columns that Go reports.
-            List<String> lines = Files.readAllLines(file, StandardCharsets.ISO_8859_1);
-            if (!lines.isEmpty()
-                    && lines.stream().noneMatch(line -> line.startsWith("+++ ") || line.startsWith("diff --git "))) {
-                throw new UsageException(
-                        "--diff: " + file + " is not a unified diff; write it with git diff --no-color");
+            // The reader uses the default charset. One ASCII character for each byte keeps the columns that Go reports.
+            byte[] text = Files.readString(file, StandardCharsets.ISO_8859_1).getBytes(StandardCharsets.US_ASCII);
+            List<UnifiedDiffFile> changedFiles = UnifiedDiffReader.parseUnifiedDiff(new ByteArrayInputStream(text))
+                    .getFiles();
+            if (changedFiles.isEmpty() && text.length > 0) {
+                throw new UsageException(malformed);
             }
-            return new UnifiedDiff(file, lines);
+            return new UnifiedDiff(file, changedFiles);
+        } catch (UnifiedDiffParserException | NumberFormatException e) {
+            throw new UsageException(malformed, e);
         } catch (IOException e) {
             throw new UsageException("--diff: cannot read " + file + "; write it with git diff", e);
         }
@@ -98,20 +106,24 @@ public final class UnifiedDiff {
         return Collections.unmodifiableMap(files);
     }
 
-    private static List<Row> readHunk(Matcher header, Iterator<String> rest) {
-        int oldLines = Integer.parseInt(Objects.requireNonNullElse(header.group(1), "1"));
-        int newLines = Integer.parseInt(Objects.requireNonNullElse(header.group(3), "1"));
-        // An empty range names the line before it.
-        int number = Integer.parseInt(header.group(2)) + (newLines == 0 ? 1 : 0);
-        int end = number + newLines;
+    /** Merges the old and the new lines of a hunk, without blank lines and comments. */
+    private static List<Row> rowsOf(AbstractDelta<String> hunk) {
+        Chunk<String> before = hunk.getSource();
+        Chunk<String> after = hunk.getTarget();
+        Set<Integer> deleted = Set.copyOf(before.getChangePosition());
+        Set<Integer> added = Set.copyOf(after.getChangePosition());
         List<Row> rows = new ArrayList<>();
-        while ((oldLines > 0 || number < end) && rest.hasNext()) {
-            String line = rest.next();
-            Row row = line.isEmpty() ? new Row(' ', number, "") : new Row(line.charAt(0), number, line.substring(1));
-            if (row.sign() != '\\') {
-                oldLines -= row.sign() == '+' ? 0 : 1;
-                number += row.sign() == '-' ? 0 : 1;
-                rows.add(row);
+        int oldIndex = 0;
+        int newIndex = 0;
+        while (oldIndex < before.size() || newIndex < after.size()) {
+            int number = after.getPosition() + newIndex + 1;
+            if (deleted.contains(before.getPosition() + oldIndex + 1)) {
+                rows.add(new Row('-', number, before.getLines().get(oldIndex++)));
+            } else if (added.contains(number)) {
+                rows.add(new Row('+', number, after.getLines().get(newIndex++)));
+            } else {
+                rows.add(new Row(' ', number, after.getLines().get(newIndex++)));
+                oldIndex++;
             }
         }
         rows.removeIf(row -> row.text().isBlank() || row.text().strip().startsWith("//"));

@@ -6,14 +6,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Matches the instructions of two versions of a method by a weighted longest common subsequence. */
-public final class InstructionDiff {
+final class InstructionDiff {
 
     /**
      * Bounds the table of a generated method to 16 MB. The instructions of a larger one match only if they are unique.
@@ -48,34 +46,6 @@ public final class InstructionDiff {
         }
         addMoved(left, right, matches);
         return matches;
-    }
-
-    /**
-     * Returns the index on the right for each index on the left in one longest common subsequence. Of very long lists,
-     * only the common prefix and suffix may match.
-     */
-    public static NavigableMap<Integer, Integer> commonSubsequence(List<String> left, List<String> right) {
-        NavigableMap<Integer, Integer> matches = new TreeMap<>();
-        int start = 0;
-        int leftEnd = left.size();
-        int rightEnd = right.size();
-        while (start < Math.min(leftEnd, rightEnd) && left.get(start).equals(right.get(start))) {
-            matches.put(start, start);
-            start++;
-        }
-        while (start < Math.min(leftEnd, rightEnd) && left.get(leftEnd - 1).equals(right.get(rightEnd - 1))) {
-            matches.put(--leftEnd, --rightEnd);
-        }
-        if ((long) (leftEnd - start) * (rightEnd - start) <= MAX_CELLS) {
-            int offset = start;
-            earliest(tokens(left.subList(start, leftEnd)), tokens(right.subList(start, rightEnd)))
-                    .forEach((i, j) -> matches.put(offset + i, offset + j));
-        }
-        return matches;
-    }
-
-    private static List<Token> tokens(List<String> texts) {
-        return texts.stream().map(text -> new Token(text, List.of())).toList();
     }
 
     private static Map<Integer, Integer> earliest(List<Token> left, List<Token> right) {

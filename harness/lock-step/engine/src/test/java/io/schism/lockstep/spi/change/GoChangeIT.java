@@ -61,7 +61,8 @@ class GoChangeIT {
                         .toList());
         diff = Optional.of(UnifiedDiff.read(Files.writeString(
                 directory.resolve("change.diff"),
-                "+++ b/server/main.go\n@@ -1,8 +1,13 @@\n" + HUNK + "+++ b/tool/main.go\n@@ -4,0 +5 @@\n+\trun()\n")));
+                "--- a/server/main.go\n+++ b/server/main.go\n@@ -1,8 +1,13 @@\n" + HUNK
+                        + "--- a/tool/main.go\n+++ b/tool/main.go\n@@ -4,0 +5 @@\n+\trun()\n")));
     }
 
     @Test

@@ -19,12 +19,15 @@ class UnifiedDiffTest {
     @Test
     void keepsOnlyTheCodeOfGoSources() throws IOException {
         UnifiedDiff diff = read("""
+                --- a/README.md
                 +++ b/README.md
                 @@ -0,0 +1 @@
                 +text
+                --- a/log_test.go
                 +++ b/log_test.go
                 @@ -0,0 +1 @@
                 +  check()
+                --- a/log.go
                 +++ b/log.go
                 @@ -7 +7,4 @@ func commit() {
                 -  old()
@@ -39,6 +42,33 @@ class UnifiedDiffTest {
 
         assertThat(diff.files())
                 .isEqualTo(Map.of("log.go", List.of(new UnifiedDiff.Place(8, 5), new UnifiedDiff.Place(23, 1))));
+    }
+
+    @Test
+    void countsColumnsInBytesAndSkipsFilesWithoutHunks() throws IOException {
+        UnifiedDiff diff = read("""
+                diff --git a/logo.png b/logo.png
+                index f76dd23..bdc955b 100644
+                Binary files a/logo.png and b/logo.png differ
+                diff --git a/run.go b/run.go
+                old mode 100644
+                new mode 100755
+                diff --git a/log.go b/log.go
+                index 1e1b1c1..2f2c2d2 100644
+                --- a/log.go
+                +++ b/log.go
+                @@ -4,3 +4,2 @@ func commit() {
+                 log("µs")
+                -sync()
+                 }
+                """);
+
+        assertThat(diff.files()).isEqualTo(Map.of("log.go", List.of(new UnifiedDiff.Place(4, 11))));
+    }
+
+    @Test
+    void acceptsAnEmptyDiff() throws IOException {
+        assertThat(read("").files()).isEmpty();
     }
 
     @Test

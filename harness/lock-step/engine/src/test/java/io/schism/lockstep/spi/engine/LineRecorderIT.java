@@ -26,7 +26,8 @@ class LineRecorderIT {
         GoBuilds.require();
         Files.writeString(directory.resolve("go.mod"), "module example.org/store\ngo 1.20\n");
         Files.writeString(directory.resolve("main.go"), "package main\nfunc main() {\n\tprintln()\n}\n");
-        Path diff = Files.writeString(directory.resolve("change.diff"), "+++ b/main.go\n@@ -2,0 +3 @@\n+\tprintln()\n");
+        Path diff = Files.writeString(
+                directory.resolve("change.diff"), "--- a/main.go\n+++ b/main.go\n@@ -2,0 +3 @@\n+\tprintln()\n");
         Path program = GoBuilds.build(directory, "-cover");
         LineRecorder recorder = new LineRecorder(GoChanges.of(program, diff));
 
