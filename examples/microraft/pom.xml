@@ -34,6 +34,12 @@
       <version>0.1.0</version>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-lock-step</artifactId>
+      <version>0.1.0</version>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <build>

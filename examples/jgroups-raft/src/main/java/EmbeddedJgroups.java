@@ -1,6 +1,6 @@
-import io.schism.api.system.EmbeddedNode;
-import io.schism.api.system.LockStep.Request;
 import io.schism.checkers.raft.RaftMessage;
+import io.schism.lockstep.EmbeddedNode;
+import io.schism.lockstep.LockStep.Request;
 import io.schism.statemachine.KeyValueStateMachine;
 import java.util.Collection;
 import java.util.LinkedHashSet;

@@ -1,11 +1,11 @@
 import io.schism.api.process.ProcessNode;
 import io.schism.api.process.StateMachineCluster;
 import io.schism.api.system.ElectionTimeout;
-import io.schism.api.system.EmbeddedLibrary;
-import io.schism.api.system.NodeIsolation;
 import io.schism.api.system.SettingSpace;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.raft.Quorums;
+import io.schism.lockstep.EmbeddedLibrary;
+import io.schism.lockstep.NodeIsolation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

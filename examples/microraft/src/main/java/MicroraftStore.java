@@ -1,8 +1,8 @@
 import io.schism.api.process.ProcessNode;
 import io.schism.api.process.StateMachineCluster;
 import io.schism.api.system.ElectionTimeout;
-import io.schism.api.system.EmbeddedLibrary;
 import io.schism.checkers.raft.Quorums;
+import io.schism.lockstep.EmbeddedLibrary;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -63,7 +63,7 @@ class ArchitectureTest {
                 .that()
                 .resideOutsideOfPackages(COMMAND_LINE)
                 .and()
-                .doNotImplement("io.schism.api.system.EmbeddedNode")
+                .doNotImplement("io.schism.lockstep.EmbeddedNode")
                 .and()
                 // The standard error of a node is its log.
                 .doNotHaveFullyQualifiedName("io.schism.ratis.spi.node.NodeLogging")

@@ -12,6 +12,7 @@ import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -54,6 +55,25 @@ class ModuleBoundariesTest {
         assertThat(dependents)
                 .contains("distribution")
                 .isSubsetOf("distribution", "bom", "it", plugin + "-cli", plugin);
+    }
+
+    /** The tests in {@code it} and the architecture rules cover the whole product. */
+    @Test
+    void nothingOutsideLockStepUsesIt() throws IOException {
+        Predicate<String> usesLockStep = Pattern.compile(
+                        "io\\.schism\\.(lockstep|explore|\\w+driver)\\b|<artifactId>schism-(lock-step|explore|\\w+-driver)<")
+                .asPredicate();
+        List<String> users = new ArrayList<>();
+        for (Path file : files(HARNESS)) {
+            String name = HARNESS.relativize(file).toString();
+            if ((name.endsWith(".java") || file.endsWith("pom.xml"))
+                    && !name.matches("(lock-step|it|distribution/src/test)/.*")
+                    && usesLockStep.test(Files.readString(file))) {
+                users.add(name);
+            }
+        }
+
+        assertThat(users).containsExactlyInAnyOrder("bom/pom.xml", "distribution/pom.xml");
     }
 
     @ParameterizedTest

@@ -87,7 +87,15 @@ class PackageLayoutTest {
                         .filter(source -> !source.packageName().equals("io.schism.sofajraft.binding"))
                         .map(Source::module)
                         .distinct())
-                .isSubsetOf("api", "checkers", "nemesis", "workloads", "results", "state-machine", "simulation");
+                .isSubsetOf(
+                        "api",
+                        "checkers",
+                        "nemesis",
+                        "workloads",
+                        "results",
+                        "state-machine",
+                        "simulation",
+                        "lock-step");
     }
 
     @Test
@@ -104,6 +112,7 @@ class PackageLayoutTest {
                         "core",
                         "cli",
                         "junit",
+                        "lock-step",
                         "explore",
                         "ratis",
                         "sofajraft",

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.application.Application;
-import io.schism.api.system.LockStep;
 import io.schism.checkers.UsageException;
 import io.schism.explore.internal.compare.Reference;
+import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Stepper;

@@ -1,18 +1,18 @@
 package io.schism.explore;
 
-import io.schism.api.system.LockStep;
-import io.schism.api.system.LockStep.Driver;
-import io.schism.api.system.LockStep.Host;
-import io.schism.api.system.LockStep.Message;
-import io.schism.api.system.LockStep.Servers;
-import io.schism.api.system.SteppedStore;
-import io.schism.api.system.SteppedStore.Listener;
-import io.schism.api.system.SteppedStore.Watches;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreRequest.Grant;
 import io.schism.checkers.store.StoreRequest.Revoke;
 import io.schism.checkers.store.StoreResponse;
 import io.schism.etcd.internal.EtcdProvider;
+import io.schism.lockstep.LockStep;
+import io.schism.lockstep.LockStep.Driver;
+import io.schism.lockstep.LockStep.Host;
+import io.schism.lockstep.LockStep.Message;
+import io.schism.lockstep.LockStep.Servers;
+import io.schism.lockstep.SteppedStore;
+import io.schism.lockstep.SteppedStore.Listener;
+import io.schism.lockstep.SteppedStore.Watches;
 import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.StoreException;
 import java.io.IOException;

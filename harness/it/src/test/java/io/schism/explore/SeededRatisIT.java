@@ -3,8 +3,8 @@ package io.schism.explore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.schism.api.system.LockStep;
 import io.schism.cli.CommandRun;
+import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.ratis.internal.RatisProvider;
 import java.io.File;

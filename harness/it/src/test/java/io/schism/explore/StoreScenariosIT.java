@@ -2,9 +2,9 @@ package io.schism.explore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.system.LockStep;
 import io.schism.etcd.internal.EtcdProvider;
 import io.schism.etcd.internal.NeedsEtcd;
+import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Tolerance;

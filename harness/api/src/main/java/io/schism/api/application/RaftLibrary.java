@@ -34,6 +34,6 @@ public interface RaftLibrary<S> extends Serializable {
     /** Returns an application without commands, whose state machine is minimal and correct, and accepts any bytes. */
     Application<?> control();
 
-    /** Returns the system whose nodes run the application. It also implements {@link io.schism.api.system.LockStep}. */
+    /** Returns the system whose nodes run the application. */
     DatabaseProvider system(Application<S> application);
 }

@@ -2,7 +2,6 @@ package io.schism.explore;
 
 import io.schism.api.application.Application;
 import io.schism.api.system.DatabaseProvider;
-import io.schism.api.system.LockStep;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
@@ -18,6 +17,7 @@ import io.schism.explore.internal.run.ReferenceOptions;
 import io.schism.explore.internal.run.SavedSchedule;
 import io.schism.explore.internal.run.ScheduleReplay;
 import io.schism.explore.internal.search.SearchFocus;
+import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ScheduleFile;
 import io.schism.results.spi.report.StepTimes;
@@ -69,7 +69,7 @@ public final class Explorer {
     }
 
     /**
-     * Returns an explorer of a system, such as an {@link io.schism.api.system.EmbeddedLibrary}.
+     * Returns an explorer of a system, such as an {@link io.schism.lockstep.EmbeddedLibrary}.
      *
      * @throws UsageException if the system cannot run in lock-step
      */

@@ -3,7 +3,7 @@ package io.schism.explore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.schism.api.system.NodeIsolation;
+import io.schism.lockstep.NodeIsolation;
 import io.schism.lockstep.toy.ToyStore;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.store.Json;

@@ -1,6 +1,6 @@
 package io.schism.explore;
 
-import io.schism.api.system.EmbeddedNode;
+import io.schism.lockstep.EmbeddedNode;
 import io.schism.lockstep.toy.ToyStore;
 import io.schism.statemachine.KeyValueStateMachine;
 import java.io.FileOutputStream;

@@ -2,10 +2,10 @@ package io.schism.explore.internal.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.system.LockStep;
 import io.schism.etcd.internal.EtcdProvider;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.linux.Requires;
+import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.engine.BusyLoops;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;

@@ -1,8 +1,8 @@
 package io.schism.lockstep.toy;
 
-import io.schism.api.system.EmbeddedNode;
-import io.schism.api.system.LockStep.Request;
 import io.schism.checkers.raft.RaftMessage;
+import io.schism.lockstep.EmbeddedNode;
+import io.schism.lockstep.LockStep.Request;
 import io.schism.statemachine.KeyValueStateMachine;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.schism.lockstep.toy;
 
-import io.schism.api.system.EmbeddedNode;
+import io.schism.lockstep.EmbeddedNode;
 import java.io.BufferedOutputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;

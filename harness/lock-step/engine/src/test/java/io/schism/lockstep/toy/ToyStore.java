@@ -2,9 +2,9 @@ package io.schism.lockstep.toy;
 
 import io.schism.api.process.ProcessNode;
 import io.schism.api.process.StateMachineCluster;
-import io.schism.api.system.EmbeddedLibrary;
-import io.schism.api.system.EmbeddedNode;
-import io.schism.api.system.NodeIsolation;
+import io.schism.lockstep.EmbeddedLibrary;
+import io.schism.lockstep.EmbeddedNode;
+import io.schism.lockstep.NodeIsolation;
 import io.schism.statemachine.KeyValueStateMachine;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -1,11 +1,11 @@
 package io.schism.etcddriver.internal;
 
 import io.schism.api.system.DatabaseProvider;
-import io.schism.api.system.LockStep;
-import io.schism.api.system.LockStepProvider;
 import io.schism.api.system.SettingSpace;
 import io.schism.api.system.SystemOptions;
 import io.schism.etcd.spi.server.EtcdBuilds;
+import io.schism.lockstep.LockStep;
+import io.schism.lockstep.LockStepProvider;
 import java.util.Map;
 import java.util.Optional;
 

@@ -2,9 +2,9 @@ package io.schism.etcddriver.internal;
 
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.http.FullHttpRequest;
-import io.schism.api.system.LockStep;
-import io.schism.api.system.LockStep.Message;
 import io.schism.etcddriver.internal.UnixSockets.Connection;
+import io.schism.lockstep.LockStep;
+import io.schism.lockstep.LockStep.Message;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.nio.ByteBuffer;

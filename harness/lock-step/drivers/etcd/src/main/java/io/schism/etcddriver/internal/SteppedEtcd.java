@@ -2,9 +2,7 @@ package io.schism.etcddriver.internal;
 
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.spi.system.Settings;
-import io.schism.api.system.LockStep;
 import io.schism.api.system.SettingSpace;
-import io.schism.api.system.SteppedStore;
 import io.schism.api.system.SystemOptions;
 import io.schism.checkers.UsageException;
 import io.schism.etcd.spi.client.EtcdStore;
@@ -14,6 +12,8 @@ import io.schism.etcd.spi.server.EtcdBuilds;
 import io.schism.etcd.spi.settings.EtcdFlags;
 import io.schism.etcd.spi.settings.EtcdIssue;
 import io.schism.etcd.spi.settings.EtcdSettings;
+import io.schism.lockstep.LockStep;
+import io.schism.lockstep.SteppedStore;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.workloads.client.RevisionedStore.StreamingStore;

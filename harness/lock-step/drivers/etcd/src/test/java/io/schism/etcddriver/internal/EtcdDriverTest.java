@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.netty.handler.codec.http.HttpMethod;
 import io.schism.api.environment.LaunchSpec;
-import io.schism.api.system.EmbeddedServers;
-import io.schism.api.system.LockStep;
+import io.schism.lockstep.EmbeddedServers;
+import io.schism.lockstep.LockStep;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.net.ProtocolException;

@@ -1,6 +1,6 @@
 package io.schism.ratisdriver.internal;
 
-import io.schism.api.system.LockStep.Request;
+import io.schism.lockstep.LockStep.Request;
 import io.schism.nemesis.control.Node;
 import io.schism.ratis.spi.node.RatisConfiguration;
 import io.schism.ratis.spi.raft.PeerIds;

@@ -1,8 +1,8 @@
 package io.schism.ratisdriver.internal;
 
-import io.schism.api.system.EmbeddedNode;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
+import io.schism.lockstep.EmbeddedNode;
 import io.schism.ratis.spi.raft.RatisDecoder;
 import io.schism.ratis.spi.raft.ServerCall;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.schism.ratisdriver.internal;
 
-import io.schism.api.spi.application.ApplicationContext;
-import io.schism.api.system.EmbeddedNode;
-import io.schism.api.system.EmbeddedServers;
-import io.schism.api.system.LockStep.Request;
+import io.schism.lockstep.EmbeddedNode;
+import io.schism.lockstep.EmbeddedServers;
+import io.schism.lockstep.LockStep.Request;
+import io.schism.lockstep.spi.application.ApplicationContext;
 import io.schism.ratis.spi.node.LocalServer;
 import io.schism.ratis.spi.node.NodeLogging;
 import io.schism.ratis.spi.node.NodeOptions;

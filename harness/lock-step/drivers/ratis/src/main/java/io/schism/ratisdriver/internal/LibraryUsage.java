@@ -1,6 +1,6 @@
 package io.schism.ratisdriver.internal;
 
-import io.schism.api.system.EmbeddedNode;
+import io.schism.lockstep.EmbeddedNode;
 import io.schism.nemesis.plan.Parameter;
 import java.util.List;
 import java.util.Map;

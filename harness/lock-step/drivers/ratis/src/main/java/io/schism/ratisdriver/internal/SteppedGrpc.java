@@ -1,7 +1,7 @@
 package io.schism.ratisdriver.internal;
 
-import io.schism.api.system.EmbeddedNode;
 import io.schism.checkers.raft.RaftMessage;
+import io.schism.lockstep.EmbeddedNode;
 import io.schism.ratis.spi.raft.RatisDecoder;
 import java.io.IOException;
 import java.io.Serializable;

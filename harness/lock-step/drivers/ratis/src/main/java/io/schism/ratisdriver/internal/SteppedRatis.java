@@ -2,12 +2,12 @@ package io.schism.ratisdriver.internal;
 
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.system.Settings;
-import io.schism.api.system.EmbeddedNode;
-import io.schism.api.system.EmbeddedServers;
-import io.schism.api.system.LockStep;
-import io.schism.api.system.LockStep.Request;
-import io.schism.api.system.NodeIsolation;
 import io.schism.checkers.UsageException;
+import io.schism.lockstep.EmbeddedNode;
+import io.schism.lockstep.EmbeddedServers;
+import io.schism.lockstep.LockStep;
+import io.schism.lockstep.LockStep.Request;
+import io.schism.lockstep.NodeIsolation;
 import io.schism.nemesis.control.Node;
 import io.schism.ratis.spi.cluster.RatisCluster;
 import io.schism.ratis.spi.cluster.RatisSettings;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.system.DatabaseProvider;
-import io.schism.api.system.LockStep;
 import io.schism.api.system.SystemOptions;
 import io.schism.checkers.UsageException;
+import io.schism.lockstep.LockStep;
 import io.schism.ratis.Ratis;
 import io.schism.ratis.internal.RatisProvider;
 import java.util.Map;

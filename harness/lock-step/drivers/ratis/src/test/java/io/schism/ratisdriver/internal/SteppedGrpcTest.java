@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
-import io.schism.api.system.EmbeddedNode;
+import io.schism.lockstep.EmbeddedNode;
 import io.schism.ratis.spi.raft.PeerIds;
 import io.schism.ratis.spi.raft.RatisDecoder;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.schism.sofajraftdriver.internal;
 
 import io.schism.api.system.DatabaseProvider;
-import io.schism.api.system.LockStep;
-import io.schism.api.system.LockStepProvider;
+import io.schism.lockstep.LockStep;
+import io.schism.lockstep.LockStepProvider;
 import io.schism.sofajraft.spi.JraftCluster;
 import java.util.Optional;
 

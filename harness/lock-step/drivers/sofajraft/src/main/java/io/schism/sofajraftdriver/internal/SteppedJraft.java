@@ -5,7 +5,7 @@ import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import io.schism.api.application.Application;
 import io.schism.api.spi.application.ApplicationProvider;
 import io.schism.api.system.DatabaseProvider;
-import io.schism.api.system.EmbeddedLibrary;
+import io.schism.lockstep.EmbeddedLibrary;
 import io.schism.sofajraft.spi.JraftCluster;
 import io.schism.sofajraft.spi.JraftOptions;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.schism.lockstep.spi.change;
 
-import io.schism.api.system.EmbeddedServers;
-import io.schism.api.system.LockStep;
+import io.schism.lockstep.EmbeddedServers;
+import io.schism.lockstep.LockStep;
 import io.schism.results.spi.comparison.ChangeCoverage;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;

@@ -1,7 +1,7 @@
 package io.schism.lockstep.spi.engine;
 
-import io.schism.api.system.LockStep.Guarantee;
-import io.schism.api.system.LockStep.Request;
+import io.schism.lockstep.LockStep.Guarantee;
+import io.schism.lockstep.LockStep.Request;
 import io.schism.lockstep.spi.engine.SteppedClients.Invocation;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;

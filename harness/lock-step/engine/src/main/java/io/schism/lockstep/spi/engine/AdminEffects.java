@@ -1,9 +1,9 @@
 package io.schism.lockstep.spi.engine;
 
-import io.schism.api.system.LockStep;
-import io.schism.api.system.LockStep.Request;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.raft.RaftEvent;
+import io.schism.lockstep.LockStep;
+import io.schism.lockstep.LockStep.Request;
 import io.schism.lockstep.spi.engine.SteppedClients.Invocation;
 import io.schism.nemesis.control.Node;
 import io.schism.results.RoleChange;

@@ -1,11 +1,11 @@
 package io.schism.lockstep.spi.engine;
 
 import io.schism.api.application.Application;
-import io.schism.api.system.EmbeddedNode;
-import io.schism.api.system.EmbeddedServers;
-import io.schism.api.system.LockStep;
-import io.schism.api.system.NodeIsolation;
-import io.schism.api.system.SteppedStore;
+import io.schism.lockstep.EmbeddedNode;
+import io.schism.lockstep.EmbeddedServers;
+import io.schism.lockstep.LockStep;
+import io.schism.lockstep.NodeIsolation;
+import io.schism.lockstep.SteppedStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;

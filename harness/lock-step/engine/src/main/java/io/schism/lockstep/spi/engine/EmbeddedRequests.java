@@ -1,11 +1,11 @@
 package io.schism.lockstep.spi.engine;
 
-import io.schism.api.system.EmbeddedNode;
-import io.schism.api.system.EmbeddedServers;
-import io.schism.api.system.LockStep.Request;
 import io.schism.checkers.store.KeyRange;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreResponse;
+import io.schism.lockstep.EmbeddedNode;
+import io.schism.lockstep.EmbeddedServers;
+import io.schism.lockstep.LockStep.Request;
 import io.schism.lockstep.spi.process.VirtualProcess;
 import io.schism.nemesis.control.Node;
 import io.schism.statemachine.Route;

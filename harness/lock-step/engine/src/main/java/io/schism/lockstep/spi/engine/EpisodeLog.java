@@ -1,12 +1,12 @@
 package io.schism.lockstep.spi.engine;
 
 import io.schism.api.spi.process.CrashReport;
-import io.schism.api.system.LockStep.Message;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.lockstep.LockStep.Message;
 import io.schism.lockstep.spi.process.Preemption;
 import io.schism.lockstep.spi.schedule.ScheduleFile.Line;
 import io.schism.lockstep.spi.schedule.ScheduleStep;

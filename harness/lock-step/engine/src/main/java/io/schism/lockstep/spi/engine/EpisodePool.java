@@ -2,13 +2,13 @@ package io.schism.lockstep.spi.engine;
 
 import io.schism.api.application.Application;
 import io.schism.api.spi.process.Sha256;
-import io.schism.api.system.EmbeddedServers;
-import io.schism.api.system.LockStep;
-import io.schism.api.system.NodeIsolation;
 import io.schism.api.system.SettingSpace;
 import io.schism.api.system.SystemOptions;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.jvm.Heap;
+import io.schism.lockstep.EmbeddedServers;
+import io.schism.lockstep.LockStep;
+import io.schism.lockstep.NodeIsolation;
 import io.schism.lockstep.spi.change.CodeChange;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ExtraSteps;

@@ -1,6 +1,6 @@
 package io.schism.lockstep.spi.engine;
 
-import io.schism.api.system.LockStep.Request;
+import io.schism.lockstep.LockStep.Request;
 import io.schism.lockstep.spi.engine.SteppedClients.Invocation;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.spi.schedule.StepKind;

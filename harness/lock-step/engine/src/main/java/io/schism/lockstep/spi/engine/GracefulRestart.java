@@ -1,9 +1,9 @@
 package io.schism.lockstep.spi.engine;
 
 import io.schism.api.spi.process.CrashReport;
-import io.schism.api.system.LockStep.Request;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.spi.Formats;
+import io.schism.lockstep.LockStep.Request;
 import io.schism.lockstep.spi.engine.SteppedClients.Invocation;
 import io.schism.lockstep.spi.process.ControlledProcess;
 import io.schism.lockstep.spi.schedule.ScheduleStep;

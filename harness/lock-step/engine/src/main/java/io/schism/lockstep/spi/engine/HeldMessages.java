@@ -1,6 +1,6 @@
 package io.schism.lockstep.spi.engine;
 
-import io.schism.api.system.LockStep.Message;
+import io.schism.lockstep.LockStep.Message;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.nemesis.control.Node;

@@ -1,9 +1,9 @@
 package io.schism.lockstep.spi.engine;
 
 import io.schism.api.spi.process.CrashReport;
-import io.schism.api.system.LockStep;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
+import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.engine.SteppedClients.Invocation;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;

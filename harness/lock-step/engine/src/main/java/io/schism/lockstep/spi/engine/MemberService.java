@@ -1,6 +1,6 @@
 package io.schism.lockstep.spi.engine;
 
-import io.schism.api.system.LockStep;
+import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.engine.RetriedWrites.WriteState;
 import io.schism.lockstep.spi.engine.SteppedClients.Invocation;
 import io.schism.lockstep.spi.schedule.ScheduleStep;

@@ -1,8 +1,8 @@
 package io.schism.lockstep.spi.engine;
 
-import io.schism.api.system.LockStep.Message;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
+import io.schism.lockstep.LockStep.Message;
 import io.schism.nemesis.control.Node;
 import java.util.HashMap;
 import java.util.HashSet;

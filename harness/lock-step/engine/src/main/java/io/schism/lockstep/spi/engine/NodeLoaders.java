@@ -1,6 +1,6 @@
 package io.schism.lockstep.spi.engine;
 
-import io.schism.api.system.EmbeddedServers;
+import io.schism.lockstep.EmbeddedServers;
 import io.schism.lockstep.spi.process.InstrumentedClasses;
 import io.schism.lockstep.spi.process.RewritingLoader;
 import java.util.ArrayList;

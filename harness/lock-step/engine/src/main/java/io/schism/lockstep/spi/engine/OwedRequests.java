@@ -1,7 +1,7 @@
 package io.schism.lockstep.spi.engine;
 
 import io.schism.api.spi.process.CrashReport;
-import io.schism.api.system.LockStep;
+import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.engine.SteppedClients.Invocation;
 import java.io.IOException;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.schism.lockstep.spi.engine;
 
-import io.schism.api.system.SteppedStore;
 import io.schism.checkers.store.StoreRequest.Changes;
+import io.schism.lockstep.SteppedStore;
 import io.schism.statemachine.Transport;
 import io.schism.statemachine.spi.StateMachineClient;
 import io.schism.workloads.client.StoreException;

@@ -1,7 +1,7 @@
 package io.schism.lockstep.spi.engine;
 
-import io.schism.api.system.EmbeddedServers;
-import io.schism.api.system.LockStep;
+import io.schism.lockstep.EmbeddedServers;
+import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.engine.SteppedClients.Invocation;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.spi.schedule.StepKind;

@@ -1,9 +1,9 @@
 package io.schism.lockstep.spi.engine;
 
-import io.schism.api.system.LockStep;
-import io.schism.api.system.LockStep.Request;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.store.StoreRequest;
+import io.schism.lockstep.LockStep;
+import io.schism.lockstep.LockStep.Request;
 import io.schism.lockstep.spi.engine.SteppedClients.Invocation;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.spi.schedule.StepKind;

@@ -3,9 +3,9 @@ package io.schism.lockstep.spi.engine;
 import io.schism.api.application.Application;
 import io.schism.api.application.ApplicationCodec;
 import io.schism.api.spi.application.TrailingReplica;
-import io.schism.api.system.EmbeddedServers;
-import io.schism.api.system.LockStep;
 import io.schism.api.system.SystemOptions;
+import io.schism.lockstep.EmbeddedServers;
+import io.schism.lockstep.LockStep;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -1,8 +1,6 @@
 package io.schism.lockstep.spi.engine;
 
 import io.schism.api.spi.application.ApplicationCall;
-import io.schism.api.system.LockStep.Request;
-import io.schism.api.system.LockStep.Response;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
@@ -13,6 +11,8 @@ import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.checkers.spi.check.CombinedChecker;
+import io.schism.lockstep.LockStep.Request;
+import io.schism.lockstep.LockStep.Response;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.nemesis.control.Node;

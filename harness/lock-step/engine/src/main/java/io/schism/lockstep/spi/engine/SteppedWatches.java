@@ -1,14 +1,14 @@
 package io.schism.lockstep.spi.engine;
 
 import io.schism.api.spi.process.CrashReport;
-import io.schism.api.system.SteppedStore;
-import io.schism.api.system.SteppedStore.Watches;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.store.Entry;
 import io.schism.checkers.store.StoreChecker;
 import io.schism.checkers.store.StoreRequest.Changes;
 import io.schism.checkers.store.StoreResponse;
 import io.schism.checkers.store.StoreResponse.WatchResponse;
+import io.schism.lockstep.SteppedStore;
+import io.schism.lockstep.SteppedStore.Watches;
 import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.StoreException;

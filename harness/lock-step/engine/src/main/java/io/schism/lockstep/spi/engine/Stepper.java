@@ -1,8 +1,8 @@
 package io.schism.lockstep.spi.engine;
 
-import io.schism.api.system.LockStep;
-import io.schism.api.system.LockStep.Request;
 import io.schism.core.spi.jvm.Heap;
+import io.schism.lockstep.LockStep;
+import io.schism.lockstep.LockStep.Request;
 import io.schism.lockstep.spi.engine.SteppedClients.Invocation;
 import io.schism.lockstep.spi.process.Preemption;
 import io.schism.lockstep.spi.schedule.ClusterShape;

@@ -1,9 +1,6 @@
 package io.schism.lockstep.spi.engine;
 
 import io.schism.api.spi.process.CrashReport;
-import io.schism.api.system.LockStep.Request;
-import io.schism.api.system.LockStep.Response;
-import io.schism.api.system.SteppedStore;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.OperationJson;
@@ -24,6 +21,9 @@ import io.schism.checkers.store.StoreResponse;
 import io.schism.checkers.store.StoreResponse.GetResult;
 import io.schism.checkers.store.StoreResponse.LeaseList;
 import io.schism.checkers.store.StoreResponse.LeaseResponse;
+import io.schism.lockstep.LockStep.Request;
+import io.schism.lockstep.LockStep.Response;
+import io.schism.lockstep.SteppedStore;
 import io.schism.lockstep.spi.engine.RetriedWrites.WriteState;
 import io.schism.lockstep.spi.schedule.RequestText;
 import io.schism.lockstep.spi.schedule.ScheduleStep;

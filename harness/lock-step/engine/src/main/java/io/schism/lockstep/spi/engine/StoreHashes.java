@@ -1,7 +1,7 @@
 package io.schism.lockstep.spi.engine;
 
-import io.schism.api.system.SteppedStore.Hash;
 import io.schism.checkers.Anomaly;
+import io.schism.lockstep.SteppedStore.Hash;
 import io.schism.nemesis.control.Node;
 import java.util.HashMap;
 import java.util.Map;

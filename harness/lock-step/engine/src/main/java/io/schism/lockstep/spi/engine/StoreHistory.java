@@ -1,6 +1,5 @@
 package io.schism.lockstep.spi.engine;
 
-import io.schism.api.system.SteppedStore;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
@@ -15,6 +14,7 @@ import io.schism.checkers.spi.check.CombinedChecker;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreRequest.Changes;
 import io.schism.checkers.store.StoreResponse;
+import io.schism.lockstep.SteppedStore;
 import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.StoreException;

@@ -1,8 +1,5 @@
 package io.schism.lockstep.spi.engine;
 
-import io.schism.api.system.EmbeddedServers;
-import io.schism.api.system.LockStep;
-import io.schism.api.system.SteppedStore.Support;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.store.Keep;
 import io.schism.checkers.store.KeyRange;
@@ -15,6 +12,9 @@ import io.schism.checkers.store.StoreRequest.Grant;
 import io.schism.checkers.store.StoreRequest.Put;
 import io.schism.checkers.store.StoreRequest.Txn;
 import io.schism.checkers.store.WatchOptions;
+import io.schism.lockstep.EmbeddedServers;
+import io.schism.lockstep.LockStep;
+import io.schism.lockstep.SteppedStore.Support;
 import io.schism.lockstep.spi.schedule.EpisodeKind;
 import io.schism.lockstep.spi.schedule.EpisodeWorkload;
 import io.schism.lockstep.spi.schedule.RequestText;

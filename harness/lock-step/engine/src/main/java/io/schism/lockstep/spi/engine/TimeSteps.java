@@ -1,6 +1,6 @@
 package io.schism.lockstep.spi.engine;
 
-import io.schism.api.system.LockStep;
+import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.schedule.StepKind;
 import java.io.IOException;
 import java.time.Duration;

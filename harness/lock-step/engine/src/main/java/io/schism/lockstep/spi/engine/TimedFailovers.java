@@ -1,12 +1,12 @@
 package io.schism.lockstep.spi.engine;
 
-import io.schism.api.system.LockStep;
-import io.schism.api.system.LockStep.Request;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.core.spi.run.LockStepService.FailoverPlan;
 import io.schism.core.spi.run.LockStepService.Failovers;
+import io.schism.lockstep.LockStep;
+import io.schism.lockstep.LockStep.Request;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.time.Duration;

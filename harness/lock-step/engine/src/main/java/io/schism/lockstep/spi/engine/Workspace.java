@@ -1,10 +1,10 @@
 package io.schism.lockstep.spi.engine;
 
 import io.schism.api.spi.file.ScratchFiles;
-import io.schism.api.system.EmbeddedServers;
-import io.schism.api.system.LockStep;
 import io.schism.linux.spi.disk.InProcessDisk;
 import io.schism.linux.spi.disk.NodeDisks;
+import io.schism.lockstep.EmbeddedServers;
+import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.change.CodeChange;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ScheduleStep;

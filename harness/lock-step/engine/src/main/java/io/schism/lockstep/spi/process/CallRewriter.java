@@ -1,6 +1,6 @@
 package io.schism.lockstep.spi.process;
 
-import io.schism.api.system.EmbeddedNode;
+import io.schism.lockstep.EmbeddedNode;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;

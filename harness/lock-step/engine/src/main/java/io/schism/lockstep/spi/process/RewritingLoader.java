@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Monitors exclude only the strands of one process, so episodes that run in parallel must not share a loader.
  */
 public final class RewritingLoader extends ClassLoader implements AutoCloseable {
-    private static final List<String> SHARED = Stream.of(
-                    "api", "checkers", "nemesis", "workloads", "results", "statemachine", "lockstep.spi.process")
-            .map(name -> "io.schism." + name + ".")
-            .toList();
+    /** Matches the names of the classes that a node exchanges with Schism. */
+    private static final Pattern SHARED =
+            Pattern.compile("io\\.schism\\.(api|checkers|nemesis|workloads|results|statemachine"
+                    + "|lockstep\\.spi\\.(application|process))\\.|io\\.schism\\.lockstep\\.[A-Z]");
 
     private static final Map<Source, Library> LIBRARIES = new ConcurrentHashMap<>();
 
@@ -90,7 +90,7 @@ public final class RewritingLoader extends ClassLoader implements AutoCloseable 
      * Creates a loader whose classes have not been initialized yet.
      *
      * @param classPath takes precedence over the class path of the node's class
-     * @param preempted see {@link io.schism.api.system.EmbeddedServers#preemptedClasses}
+     * @param preempted see {@link io.schism.lockstep.EmbeddedServers#preemptedClasses}
      */
     public RewritingLoader(Class<?> nodeClass, List<Path> classPath, List<String> preempted) {
         this(nodeClass, nodeClass.getClassLoader(), classPath, new InstrumentedClasses(preempted));
@@ -142,7 +142,7 @@ public final class RewritingLoader extends ClassLoader implements AutoCloseable 
 
     @Override
     protected Class<?> findClass(String name) throws ClassNotFoundException {
-        if (SHARED.stream().anyMatch(name::startsWith)) {
+        if (SHARED.matcher(name).lookingAt()) {
             return RewritingLoader.class.getClassLoader().loadClass(name);
         }
         try {

@@ -3,11 +3,11 @@ package io.schism.lockstep.spi.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.schism.api.system.LockStep.Request;
 import io.schism.api.system.SystemOptions;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
+import io.schism.lockstep.LockStep.Request;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.toy.ToyStore;

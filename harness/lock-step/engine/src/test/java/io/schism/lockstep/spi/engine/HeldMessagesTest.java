@@ -2,7 +2,7 @@ package io.schism.lockstep.spi.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.system.LockStep.Message;
+import io.schism.lockstep.LockStep.Message;
 import io.schism.lockstep.spi.engine.HeldMessages.Held;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ScheduleStep;

@@ -1,8 +1,5 @@
 package io.schism.lockstep.spi.engine;
 
-import io.schism.api.system.EmbeddedServers;
-import io.schism.api.system.LockStep;
-import io.schism.api.system.SteppedStore;
 import io.schism.api.system.SystemOptions;
 import io.schism.checkers.store.Entry;
 import io.schism.checkers.store.KeyRange;
@@ -17,6 +14,9 @@ import io.schism.checkers.store.StoreResponse.GetResult;
 import io.schism.checkers.store.StoreResponse.LeaseList;
 import io.schism.checkers.store.StoreResponse.LeaseResponse;
 import io.schism.checkers.store.StoreResponse.WatchResponse;
+import io.schism.lockstep.EmbeddedServers;
+import io.schism.lockstep.LockStep;
+import io.schism.lockstep.SteppedStore;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.toy.ToyStore;
 import io.schism.nemesis.control.Node;

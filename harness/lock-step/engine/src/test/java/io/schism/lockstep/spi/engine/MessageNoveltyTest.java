@@ -2,9 +2,9 @@ package io.schism.lockstep.spi.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.system.LockStep.Message;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
+import io.schism.lockstep.LockStep.Message;
 import io.schism.nemesis.control.Node;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,10 +2,10 @@ package io.schism.lockstep.spi.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.system.LockStep.Request;
-import io.schism.api.system.LockStep.Response;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
+import io.schism.lockstep.LockStep.Request;
+import io.schism.lockstep.LockStep.Response;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.nemesis.control.Node;
 import java.util.List;

@@ -2,15 +2,15 @@ package io.schism.lockstep.spi.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.system.EmbeddedNode;
-import io.schism.api.system.EmbeddedServers;
-import io.schism.api.system.LockStep.Request;
 import io.schism.api.system.RaftProtocol;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.RaftMessage;
+import io.schism.lockstep.EmbeddedNode;
+import io.schism.lockstep.EmbeddedServers;
+import io.schism.lockstep.LockStep.Request;
 import io.schism.lockstep.spi.process.ControlledProcess;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ScheduleStep;

@@ -2,11 +2,11 @@ package io.schism.lockstep.spi.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.system.SteppedStore;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.store.Entry;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreResponse.WatchResponse;
+import io.schism.lockstep.SteppedStore;
 import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.StoreException;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.schism.explore.internal.command;
 
 import io.schism.api.system.DatabaseProvider;
-import io.schism.api.system.LockStep;
 import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.LockStepService;
 import io.schism.explore.internal.run.GuidedSearch;
 import io.schism.explore.internal.run.InteractivePlayer;
+import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.TimedFailovers;
 import io.schism.lockstep.spi.schedule.ClusterShape;

@@ -1,7 +1,6 @@
 package io.schism.explore.internal.command;
 
 import io.schism.api.system.DatabaseProvider;
-import io.schism.api.system.LockStep;
 import io.schism.checkers.UsageException;
 import io.schism.cli.spi.console.BaselineReader;
 import io.schism.cli.spi.console.ExitCode;
@@ -11,6 +10,7 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.run.LockStepTarget;
+import io.schism.lockstep.LockStep;
 import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;

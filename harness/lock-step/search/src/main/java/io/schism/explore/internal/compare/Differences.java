@@ -1,11 +1,11 @@
 package io.schism.explore.internal.compare;
 
 import io.schism.api.spi.process.CrashReport;
-import io.schism.api.system.EmbeddedServers;
 import io.schism.checkers.Anomaly;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.ScheduleShrinker;
 import io.schism.explore.internal.search.SearchGuide;
+import io.schism.lockstep.EmbeddedServers;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Stepper;

@@ -1,7 +1,6 @@
 package io.schism.explore.internal.compare;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.system.LockStep;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.UsageException;
@@ -9,6 +8,7 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.explore.internal.search.EpisodeSource;
 import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.InternalErrors;

@@ -1,6 +1,5 @@
 package io.schism.explore.internal.run;
 
-import io.schism.api.system.LockStep;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -15,6 +14,7 @@ import io.schism.core.spi.run.LockStepService.Moment;
 import io.schism.core.spi.run.LockStepService.State;
 import io.schism.core.spi.run.LockStepService.Waiting;
 import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.HeldMessages;

@@ -1,8 +1,8 @@
 package io.schism.explore.internal.run;
 
-import io.schism.api.system.LockStep;
 import io.schism.explore.internal.compare.EpisodeComparison;
 import io.schism.explore.internal.compare.Reference;
+import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Stepper;

@@ -1,8 +1,8 @@
 package io.schism.explore.internal.search;
 
-import io.schism.api.system.EmbeddedServers;
-import io.schism.api.system.LockStep;
-import io.schism.api.system.LockStep.Request;
+import io.schism.lockstep.EmbeddedServers;
+import io.schism.lockstep.LockStep;
+import io.schism.lockstep.LockStep.Request;
 import io.schism.lockstep.spi.change.SourceFunction;
 import io.schism.lockstep.spi.engine.Stepper;
 import io.schism.lockstep.spi.engine.StoreLimits;

@@ -1,9 +1,9 @@
 package io.schism.explore.internal.search;
 
-import io.schism.api.system.EmbeddedServers;
-import io.schism.api.system.LockStep;
 import io.schism.api.system.SettingSpace;
 import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.lockstep.EmbeddedServers;
+import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.change.SourceFunction;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;

@@ -2,9 +2,9 @@ package io.schism.explore.internal.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.system.EmbeddedNode;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
+import io.schism.lockstep.EmbeddedNode;
 import io.schism.lockstep.toy.PrimaryBackup;
 import io.schism.lockstep.toy.ToyStore;
 import java.io.IOException;

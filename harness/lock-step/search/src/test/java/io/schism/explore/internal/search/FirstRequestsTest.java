@@ -2,7 +2,7 @@ package io.schism.explore.internal.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.system.EmbeddedNode;
+import io.schism.lockstep.EmbeddedNode;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Stepper;

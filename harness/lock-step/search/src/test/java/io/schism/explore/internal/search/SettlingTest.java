@@ -2,9 +2,9 @@ package io.schism.explore.internal.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.system.LockStep;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Stepper;

@@ -3,12 +3,12 @@ package io.schism.explore.internal.search;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.schism.api.system.LockStep;
 import io.schism.api.system.SystemOptions;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.Verdict;
 import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.LeasedStore;

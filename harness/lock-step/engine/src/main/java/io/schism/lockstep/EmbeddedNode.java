@@ -1,8 +1,8 @@
-package io.schism.api.system;
+package io.schism.lockstep;
 
-import io.schism.api.system.LockStep.Request;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.raft.RaftMessage;
+import io.schism.lockstep.LockStep.Request;
 import io.schism.statemachine.KeyValueStateMachine;
 import io.schism.statemachine.Replicator;
 import java.lang.annotation.ElementType;

@@ -1,5 +1,7 @@
-package io.schism.api.system;
+package io.schism.lockstep;
 
+import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.SystemOptions;
 import io.schism.checkers.raft.Quorums;
 import java.time.Duration;
 import java.util.List;

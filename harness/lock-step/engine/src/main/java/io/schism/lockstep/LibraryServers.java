@@ -1,10 +1,13 @@
-package io.schism.api.system;
+package io.schism.lockstep;
 
 import io.schism.api.spi.process.LibraryBuild;
-import io.schism.api.system.LockStep.Request;
+import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.RaftProtocol;
+import io.schism.api.system.SystemOptions;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.RaftMessage;
+import io.schism.lockstep.LockStep.Request;
 import io.schism.nemesis.control.Node;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.schism.api.system;
+package io.schism.lockstep;
 
 /**
  * When each start of an {@link EmbeddedNode} gets a class loader of its own, and thus its own static fields, as a real

@@ -1,4 +1,4 @@
-package io.schism.api.system;
+package io.schism.lockstep;
 
 import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreRequest.Changes;

@@ -1,7 +1,10 @@
-package io.schism.api.spi.application;
+package io.schism.lockstep.spi.application;
 
 import io.schism.api.application.Application;
-import io.schism.api.system.EmbeddedNode;
+import io.schism.api.spi.application.ApplicationProvider;
+import io.schism.api.spi.application.ApplicationRecorder;
+import io.schism.api.spi.application.ReplicaEvent;
+import io.schism.lockstep.EmbeddedNode;
 
 /**
  * The context of an {@link EmbeddedNode} whose system is an {@link ApplicationProvider}. Use it only on the node's own

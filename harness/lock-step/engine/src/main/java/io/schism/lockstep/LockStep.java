@@ -1,8 +1,14 @@
-package io.schism.api.system;
+package io.schism.lockstep;
 
 import io.schism.api.application.Application;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.spi.application.ApplicationProvider;
+import io.schism.api.system.Database;
+import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.ElectionTimeout;
+import io.schism.api.system.RaftProtocol;
+import io.schism.api.system.SettingSpace;
+import io.schism.api.system.SystemOptions;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;

@@ -1,6 +1,6 @@
-package io.schism.api.system;
+package io.schism.lockstep;
 
-import io.schism.api.system.LockStep.Request;
+import io.schism.lockstep.LockStep.Request;
 import io.schism.nemesis.control.Node;
 import io.schism.statemachine.spi.StateMachineClient;
 import java.nio.file.Path;
