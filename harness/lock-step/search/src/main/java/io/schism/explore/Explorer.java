@@ -11,7 +11,6 @@ import io.schism.core.spi.verdict.PassedTest;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.run.Exploration;
 import io.schism.explore.internal.run.FailureStory;
-import io.schism.explore.internal.run.Investigation;
 import io.schism.explore.internal.run.LockStepTarget;
 import io.schism.explore.internal.run.ReferenceOptions;
 import io.schism.explore.internal.run.SavedSchedule;
@@ -191,7 +190,7 @@ public final class Explorer {
                     line -> {});
             exploration.useJobs(jobs);
             Exploration.Result result = exploration.execute();
-            Optional<SavedSchedule> saved = result.found().map(Investigation::reproducer);
+            Optional<SavedSchedule> saved = result.reproducer();
             return requireValid(
                     result.outcome(),
                     describeOld(result),

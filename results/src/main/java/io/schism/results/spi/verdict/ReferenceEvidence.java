@@ -93,7 +93,7 @@ public sealed interface ReferenceEvidence {
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean parksDiffered)
             implements ReferenceEvidence {
         /** A comparison that has not begun. */
-        public static final Sampled PENDING = new Sampled(Trials.NONE, Trials.NONE, false, 1);
+        public static final Sampled PENDING = pending(1);
 
         /**
          * Validates the components.
@@ -111,6 +111,22 @@ public sealed interface ReferenceEvidence {
         /** Creates the evidence of trials whose parks, if any, were the same. */
         public Sampled(Trials build, Trials reference, boolean seenOnReference, int ordinal) {
             this(build, reference, seenOnReference, ordinal, false);
+        }
+
+        /** Returns a comparison with the given ordinal that has not begun. */
+        public static Sampled pending(int ordinal) {
+            return new Sampled(Trials.NONE, Trials.NONE, false, ordinal);
+        }
+
+        /** Returns the evidence after one more conclusive trial on each build. */
+        public Sampled plus(boolean buildFailed, boolean referenceFailed) {
+            return new Sampled(
+                    build.plus(buildFailed), reference.plus(referenceFailed), seenOnReference, ordinal, parksDiffered);
+        }
+
+        /** Returns the same trials for a failure that the reference is known to have. */
+        public Sampled knownOnReference() {
+            return new Sampled(build, reference, true, ordinal, parksDiffered);
         }
 
         /** Returns the number of conclusive trials on both builds. */

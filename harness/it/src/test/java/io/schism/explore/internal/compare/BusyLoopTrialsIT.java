@@ -2,16 +2,20 @@ package io.schism.explore.internal.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.core.spi.verdict.StatusRule;
 import io.schism.etcd.internal.EtcdProvider;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.linux.Requires;
 import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.engine.BusyLoops;
+import io.schism.lockstep.spi.engine.Deadline;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Stepper;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
+import io.schism.results.spi.verdict.ReferenceEvidence.Sampled;
+import io.schism.results.spi.verdict.Status;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,22 +48,21 @@ class BusyLoopTrialsIT {
 
     @Test
     void anEndlessLoopIsNew() throws IOException {
-        ScheduleTrials.Result result = compareAfterOneEndlessLoop(ENDLESS);
+        Sampled trials = compareAfterOneEndlessLoop(ENDLESS);
 
-        assertThat(result.sample().showsRise()).isTrue();
-        assertThat(result.shrunk().failure().message()).doesNotContain("limit of 0 CPU seconds");
+        assertThat(StatusRule.of(trials)).isEqualTo(Status.NEW);
     }
 
     @Test
     void aSlowRestartIsNoEvidenceOfALoop() throws IOException {
-        ScheduleTrials.Result result = compareAfterOneEndlessLoop(SLOW);
+        Sampled trials = compareAfterOneEndlessLoop(SLOW);
 
-        assertThat(result.sample().build().played()).isPositive();
-        assertThat(result.sample().build().failed()).isZero();
+        assertThat(trials.build().played()).isPositive();
+        assertThat(trials.build().failed()).isZero();
     }
 
     /** Finds a busy loop, and plays its trials on a build that runs the given commands instead. */
-    private ScheduleTrials.Result compareAfterOneEndlessLoop(String commands) throws IOException {
+    private Sampled compareAfterOneEndlessLoop(String commands) throws IOException {
         Path restart = Files.writeString(directory.resolve("restart"), ENDLESS);
         Path wrapper = Files.writeString(directory.resolve("etcd"), """
                 #!/bin/sh
@@ -83,8 +86,8 @@ class BusyLoopTrialsIT {
 
             Files.writeString(restart, commands);
             Catalog catalog = new Catalog(etcd, tested, reference);
-            return new ScheduleTrials(tested, reference, catalog, 1, () -> false, () -> false, () -> true)
-                    .compare(hit, reference.replay(episode), trial -> false);
+            return (Sampled) new ScheduleTrials(tested, reference, catalog, new Deadline(() -> true))
+                    .play(hit, 1, new Deadline(() -> false));
         }
     }
 }

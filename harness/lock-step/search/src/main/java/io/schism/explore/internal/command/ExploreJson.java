@@ -6,18 +6,15 @@ import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.run.Exploration;
 import io.schism.explore.internal.run.InconclusiveEpisodes;
-import io.schism.explore.internal.run.Investigation;
-import io.schism.explore.internal.run.RejectedDifference;
 import io.schism.explore.internal.run.SavedSchedule;
 import io.schism.explore.internal.search.SearchTotals;
 import io.schism.lockstep.spi.engine.Tolerance;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.verdict.Decision;
-import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The output of {@code explore --json}. Its parts are written as one flat object. */
@@ -40,7 +37,8 @@ record ExploreJson(
         return new ExploreJson(
                 outcome.verdict().verdict(),
                 result.found()
-                        .map(found -> found.reproducer().story().violation())
+                        .flatMap(found -> result.reproducer())
+                        .map(saved -> saved.story().violation())
                         .orElse(outcome.verdict().reason()),
                 outcome.directory().toString(),
                 outcome.record().info().seed(),
@@ -116,20 +114,13 @@ record ExploreJson(
             @Nullable Integer confirmedReplays,
             @Nullable String harm) {
         static SavedFiles of(Exploration.Result result) {
-            Optional<SavedSchedule> saved = result.found().map(Investigation::reproducer);
             return new SavedFiles(
-                    saved.map(SavedSchedule::file)
-                            .or(() -> result.difference().map(RejectedDifference::file))
-                            .map(Path::toString)
-                            .orElse(null),
-                    saved.map(SavedSchedule::steps)
-                            .or(() -> result.difference().map(RejectedDifference::steps))
-                            .orElse(null),
-                    result.found().map(Investigation::confirmed).orElse(null),
+                    result.reproducer().map(saved -> saved.file().toString()).orElse(null),
+                    result.reproducer().map(SavedSchedule::steps).orElse(null),
                     result.found()
-                            .flatMap(Investigation::harm)
-                            .map(harm -> harm.file().toString())
-                            .orElse(null));
+                            .map(found -> Collections.frequency(result.replays(), true))
+                            .orElse(null),
+                    result.harm().map(harm -> harm.file().toString()).orElse(null));
         }
     }
 }

@@ -2,9 +2,9 @@ package io.schism.explore.internal.command;
 
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.explore.internal.compare.Suspect;
 import io.schism.explore.internal.run.Exploration;
 import io.schism.explore.internal.run.InconclusiveEpisodes;
-import io.schism.explore.internal.run.Investigation;
 import io.schism.explore.internal.run.SavedSchedule;
 import io.schism.explore.internal.search.SearchTotals;
 import io.schism.lockstep.spi.engine.MemberTransitions.MemberTransition;
@@ -18,9 +18,11 @@ import io.schism.results.spi.verdict.ReferenceEvidence;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -37,11 +39,10 @@ final class ExploreOutput {
     /** Prints the result. {@code replay} returns the command that plays a schedule. */
     void print(Exploration.Result result, boolean isApplication, Function<Path, String> replay) {
         RunOutcome outcome = result.outcome();
-        output.headline(
-                outcome,
-                ", seed " + outcome.record().info().seed(),
-                result.found().map(found -> found.reproducer().story()));
-        result.found().ifPresent(this::printFailure);
+        // A difference in behavior is shown side by side instead.
+        Optional<SavedSchedule> ofFailure = result.found().flatMap(found -> result.reproducer());
+        output.headline(outcome, ", seed " + outcome.record().info().seed(), ofFailure.map(SavedSchedule::story));
+        ofFailure.ifPresent(reproducer -> printFailure(reproducer, result));
         if (isApplication) {
             result.comparison().ifPresent(comparison -> printLibrary(comparison, result));
         } else {
@@ -58,7 +59,7 @@ final class ExploreOutput {
                                 Formats.count(totals.steps(StepKind.CRASH, StepKind.POWER), "restart"),
                                 Formats.count(totals.operations(), "operation"))
                         + " in " + Formats.duration(result.searchTime().toNanos()));
-        if (result.found().isEmpty() && result.difference().isEmpty() && totals.episodes() > 0) {
+        if (result.reproducer().isEmpty() && totals.episodes() > 0) {
             printThoroughness(result, isApplication);
         }
         if (result.unconfirmed() > 0) {
@@ -71,23 +72,21 @@ final class ExploreOutput {
             output.row("id", decision.id() + "  " + decision.failure().name());
         }
         output.command("report", outcome.directory().resolve("report.html").toString());
-        result.found()
-                .ifPresent(found ->
-                        output.command("replay", replay.apply(found.reproducer().file())));
+        ofFailure.ifPresent(reproducer -> output.command("replay", replay.apply(reproducer.file())));
     }
 
-    private void printFailure(Investigation found) {
-        SavedSchedule reproducer = found.reproducer();
+    private void printFailure(SavedSchedule reproducer, Exploration.Result result) {
         output.row(
                 "steps",
-                Formats.count(reproducer.steps(), "step") + ", shrunk from " + found.originalSteps()
-                        + (found.replays().isEmpty()
+                Formats.count(reproducer.steps(), "step") + ", shrunk from "
+                        + result.found().orElseThrow().originalSteps()
+                        + (result.replays().isEmpty()
                                 ? "; not replayed"
-                                : "; " + found.confirmed() + " of "
-                                        + found.replays().size() + " replays were the same"));
+                                : "; " + Collections.frequency(result.replays(), true) + " of "
+                                        + result.replays().size() + " replays were the same"));
         output.steps(reproducer.lines());
-        if (found.harm().isPresent()) {
-            SavedSchedule harm = found.harm().get();
+        if (result.harm().isPresent()) {
+            SavedSchedule harm = result.harm().get();
             output.row("harm", harm.story().violation());
             output.command("", Formats.count(harm.steps(), "step") + " in " + harm.file());
         } else if (reproducer.story().rule().isPresent()) {
@@ -125,7 +124,7 @@ final class ExploreOutput {
 
     private void printLibrary(ReferenceComparison comparison, Exploration.Result result) {
         result.found()
-                .map(Investigation::comparison)
+                .map(Suspect::evidence)
                 .filter(ReferenceEvidence.Sampled.class::isInstance)
                 .ifPresent(
                         trials -> output.row("against", comparison.reference().describe() + ": " + trials.describe()));

@@ -7,6 +7,7 @@ import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Stepper;
 import io.schism.results.spi.verdict.ReferenceEvidence;
+import io.schism.results.spi.verdict.ReferenceEvidence.Sampled;
 import io.schism.results.spi.verdict.Status;
 import java.io.IOException;
 import java.util.HashSet;
@@ -67,13 +68,17 @@ public final class InconclusiveTrials {
         // If the reference has completed these very steps, what it does in others is no excuse.
         boolean followed =
                 replay.script().appliedThrough(length) && replay.episode().parkedLike(episode, length);
-        Sample none = Sample.empty(++ordinals);
-        boolean seenOnReference = !followed && onReference.contains(causeOf(episode));
-        Sample sample = sample(episode, followed ? none.plus(true, false) : none, seenOnReference, budget);
+        Sampled first = Sampled.pending(++ordinals);
+        if (followed) {
+            first = first.plus(true, false);
+        } else if (onReference.contains(causeOf(episode))) {
+            first = first.knownOnReference();
+        }
+        Sampled sample = sample(episode, first, budget);
         // Nothing points to the tested build if the reference took other steps, and other random numbers avoid the
         // problem.
         boolean dependsOnSeed = sample.build().failed() == 0 && sample.build().played() >= MIN_SEEDS;
-        return dependsOnSeed ? Optional.empty() : Optional.of(sample.toComparison(seenOnReference));
+        return dependsOnSeed ? Optional.empty() : Optional.of(sample);
     }
 
     private boolean recurs(Episode episode) throws IOException {
@@ -87,11 +92,9 @@ public final class InconclusiveTrials {
         return false;
     }
 
-    private Sample sample(Episode episode, Sample first, boolean seenOnReference, Deadline budget) throws IOException {
-        Sample sample = first;
-        for (int seed = 1;
-                seed <= MAX_SEEDS && StatusRule.of(sample.toComparison(seenOnReference)) == Status.UNDECIDED;
-                seed++) {
+    private Sampled sample(Episode episode, Sampled first, Deadline budget) throws IOException {
+        Sampled sample = first;
+        for (int seed = 1; seed <= MAX_SEEDS && StatusRule.of(sample) == Status.UNDECIDED; seed++) {
             Deadline deadline = seed <= MIN_SEEDS && sample.build().failed() == 0 ? running : budget;
             Optional<Episode> control =
                     reference.orElseThrow().run(episode, ReplayScript.lenient(episode.steps(), seed), deadline);

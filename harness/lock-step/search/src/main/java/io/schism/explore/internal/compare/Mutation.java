@@ -2,7 +2,11 @@ package io.schism.explore.internal.compare;
 
 import io.schism.explore.internal.search.EpisodeSource;
 import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.lockstep.spi.engine.Deadline;
+import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
+import io.schism.results.spi.verdict.Failure;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -15,7 +19,7 @@ import java.util.random.RandomGenerator;
  */
 record Mutation(List<ScheduleStep> prefix, int nodeSeed, long continuationSeed) {
     /** How many attempts keep all steps, and vary only the nodes' timeouts. They are the most likely to fail. */
-    static final int UNCHANGED = 2;
+    private static final int UNCHANGED = 2;
 
     /**
      * Draws a prefix, more often a long one. Half of the mutations move a step, and half vary the nodes' timeouts.
@@ -36,6 +40,25 @@ record Mutation(List<ScheduleStep> prefix, int nodeSeed, long continuationSeed) 
         }
         return new Mutation(
                 List.copyOf(prefix), random.nextBoolean() ? 0 : random.nextInt(1, Short.MAX_VALUE), random.nextLong());
+    }
+
+    /**
+     * Plays this episode on the reference, and returns whether that took all steps of the prefix and neither crashed
+     * nor stalled.
+     *
+     * @param original the failing episode
+     */
+    boolean isFollowedBy(Reference reference, Episode original, EpisodeSource source, Deadline deadline)
+            throws IOException {
+        ReplayScript script = script(source);
+        return reference
+                .run(original, script, deadline)
+                .filter(played -> played.conclusive()
+                        && script.appliedThrough(prefix.size())
+                        && played.parkedLike(original, prefix.size()))
+                .filter(played ->
+                        played.failures().stream().map(Failure::anomaly).noneMatch(Reference.ReferenceReplay::halts))
+                .isPresent();
     }
 
     /** Returns a new script of this episode. */

@@ -27,10 +27,8 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -50,7 +48,6 @@ public final class Reference implements AutoCloseable {
     private Optional<EpisodePool> tested = Optional.empty();
     private Optional<SiteMapping> alignment = Optional.empty();
     private boolean synchronizesDifferently;
-    private final NavigableMap<Long, Future<Optional<Episode>>> playedAhead = new TreeMap<>();
     private final Map<Episode, Future<Optional<Replay>>> prefetched =
             Collections.synchronizedMap(new IdentityHashMap<>());
 
@@ -386,21 +383,7 @@ public final class Reference implements AutoCloseable {
     }
 
     Optional<Episode> run(EpisodeSource source, long index, BooleanSupplier proceed) throws IOException {
-        playedAhead.headMap(index).clear();
-        Future<Optional<Episode>> started = playedAhead.remove(index);
-        Optional<Episode> ready = started == null ? Optional.empty() : observed(() -> EpisodePool.await(started));
-        return ready.isPresent() ? ready : observed(() -> source.play(pool, index, proceed));
-    }
-
-    /**
-     * Starts the episodes that follow an index, on up to half of the jobs. Only those that are used count, so
-     * the evidence does not depend on the number of jobs.
-     */
-    void playAhead(EpisodeSource source, long index, BooleanSupplier proceed) {
-        for (long next = index + (pool.size() - 1) / 2; next > index; next--) {
-            var unused = playedAhead.computeIfAbsent(
-                    next, ahead -> pool.submitNext(() -> source.play(pool, ahead, proceed)));
-        }
+        return observed(() -> source.play(pool, index, proceed));
     }
 
     private interface Playback {

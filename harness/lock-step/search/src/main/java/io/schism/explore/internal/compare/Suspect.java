@@ -2,201 +2,226 @@ package io.schism.explore.internal.compare;
 
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.results.spi.comparison.Harm;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.ReferenceEvidence.Sampled;
 import io.schism.results.spi.verdict.Status;
+import java.util.BitSet;
+import java.util.Comparator;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /**
- * A symptom that the reference lacked when it replayed an episode, with the evidence gathered since. Not thread-safe.
+ * One failure of a search: the episodes that had its {@link Symptom}, the schedule that shows it best, and the evidence
+ * on whether the reference has it too. Not thread-safe.
+ *
+ * <p>It keeps the three kinds of trial apart, because they measure different failure rates.
  */
-final class Suspect {
-    /** How many mutations the reference gets to show a symptom, before its absence there counts. */
+public final class Suspect {
+    /** How many mutations the reference must pass before the absence of a failure counts as evidence. */
     private static final int MUTATIONS_BEFORE_NEW = 48;
 
+    /** The best example is the most harmful, then the one with the fewest other anomalies, then the shortest. */
+    static final Comparator<Hit> CLARITY = Comparator.comparing((Hit hit) -> Harm.of(hit.failure()))
+            .thenComparingInt(hit -> hit.episode().failures().size())
+            .thenComparingInt(Hit::step);
+
     private final Symptom symptom;
-    private final ReferenceFailures onReference;
-    private final FailureGroup group;
+    private final BitSet episodes = new BitSet();
     private Hit example;
 
-    /** The length of the episode from which the example was shrunk. */
-    private int originalSteps;
+    /** The length of the episode from which the example was shrunk; empty until then. */
+    private OptionalInt originalSteps = OptionalInt.empty();
 
-    /** The latest violation whose schedule has not been compared. */
-    private Optional<Hit> unexamined = Optional.empty();
+    private ReferenceEvidence evidence;
 
-    /** Whether the example may shrink further. A short schedule is far more likely to fail on the reference too. */
-    private boolean shrinkable = true;
+    /** The violation that is shrunk next, and whether the reference took the steps that led to it. */
+    private Optional<Hit> schedule = Optional.empty();
 
-    private int latestEpisode;
-    private int examinations;
+    private boolean followed;
+
+    private Sampled ofSchedule;
+    private Sampled ofEpisodes;
+    private Sampled ofMutations;
     private int mutations;
 
-    /** The random episodes after the one that revealed the symptom. Neither build is favored in them. */
-    private Sample episodes;
+    /** The random episodes up to the one that ruled out a rise, where the sequential test ends. */
+    private Optional<Sampled> withoutRise = Optional.empty();
 
-    /** Those episodes up to the one at which the sequential test ruled out a rise. */
-    private Optional<Sample> withoutRise = Optional.empty();
-
-    /** The {@link ScheduleTrials} of the example. */
-    private Sample schedule;
-
-    /**
-     * How closely the reference repeated those trials. If it parked its threads elsewhere, it may have the race in
-     * another window, so they count only once the budget is spent.
-     */
-    private Fidelity fidelity = Fidelity.SAME_PARKS;
-
-    /** The mutations of the example whose prefix the reference could follow. */
-    private Sample nearby;
-
-    Suspect(Symptom symptom, Hit example, int ordinal, ReferenceFailures onReference) {
+    /** Creates a suspect. Evidence other than {@linkplain Sampled#pending pending trials} is final. */
+    Suspect(Symptom symptom, Hit example, ReferenceEvidence evidence) {
         this.symptom = symptom;
         this.example = example;
-        originalSteps = example.episode().lines().size();
-        this.onReference = onReference;
-        group = new FailureGroup(symptom.bug(), example, Sampled.PENDING);
-        episodes = Sample.empty(ordinal);
-        schedule = episodes;
-        nearby = episodes;
+        this.evidence = evidence;
+        ofSchedule = evidence instanceof Sampled pending ? pending : Sampled.PENDING;
+        ofEpisodes = ofSchedule;
+        ofMutations = ofSchedule;
+    }
+
+    /** Returns the failure of a search that has no reference. */
+    public static Suspect withoutReference(Hit hit) {
+        return new Suspect(new Symptom(hit.failure().anomaly(), ""), hit, new ReferenceEvidence.NoReference());
+    }
+
+    /** Returns the violation that shows the failure best, with its episode. */
+    public Hit example() {
+        return example;
+    }
+
+    /** Returns the length of that episode before shrinking. */
+    public int originalSteps() {
+        return originalSteps.orElse(example.episode().lines().size());
+    }
+
+    /** Replaces the example with a shrunk form of it. */
+    public void shrinkTo(Hit shrunk) {
+        originalSteps = OptionalInt.of(originalSteps());
+        example = shrunk;
+    }
+
+    /** Returns the evidence from which {@link StatusRule} derives the status. */
+    public ReferenceEvidence evidence() {
+        return evidence;
     }
 
     /**
-     * Returns the evidence that decides the status.
+     * Selects the trials that decide. A rise in the trials of the schedule is enough, except in three weaker cases in
+     * which the reference must also have failed to show the symptom: a logged error, a rise only in mutations, and a
+     * race whose threads the reference parked elsewhere. In all other cases, the random episodes decide.
      *
-     * @param last whether the search has finished, so that the reference cannot be searched further; false if it was
-     *     stopped, because the rest of its budget might have shown the symptom there
+     * @param onReference whether the reference is known to have the symptom
+     * @param finished whether the reference has had all of its time to show it
      */
-    ReferenceEvidence comparison(boolean last) {
-        boolean seen = seenOnReference();
-        boolean absent = !seen && (last || mutations >= MUTATIONS_BEFORE_NEW);
-        if (showsExactRise() && (absent || !symptom.identifiesDefect())) {
-            return schedule.toComparison(false);
-        } else if (nearby.showsRise() && absent) {
-            return nearby.toComparison(false);
-        } else if (showsInexactRise() && last && !seen && mutations >= MUTATIONS_BEFORE_NEW) {
-            return new Sampled(schedule.build(), schedule.reference(), false, ordinal(), true);
+    void selectEvidence(boolean onReference, boolean finished) {
+        if (!(evidence instanceof Sampled)) {
+            return;
         }
-        return (seen && !episodes.showsRise() ? withoutRise.orElse(episodes) : episodes).toComparison(seen);
-    }
-
-    private boolean showsExactRise() {
-        return fidelity == Fidelity.SAME_PARKS && schedule.showsRise();
-    }
-
-    private boolean showsInexactRise() {
-        return fidelity == Fidelity.SAME_STEPS && schedule.showsRise();
-    }
-
-    Status status(boolean last) {
-        return StatusRule.of(comparison(last));
-    }
-
-    /** Counts an episode of the search in which the reference lacked this symptom. */
-    void addMismatch(int index, Hit hit) {
-        group.add(index, hit);
-        latestEpisode = index;
-        unexamined = Optional.of(hit);
-    }
-
-    void addEpisode(boolean buildFailed, boolean referenceFailed) {
-        episodes = episodes.plus(buildFailed, referenceFailed);
-        withoutRise = withoutRise.or(() -> Optional.of(episodes).filter(Sample::rulesOutRise));
-    }
-
-    void addSchedule(ScheduleTrials.Result result) {
-        boolean exampleStillWaits = shrinkable && !nextSchedule().equals(example);
-        shrinkable = exampleStillWaits || result.shrunk().step() < example.step();
-        if (result.reproduced()) {
-            onReference.add(symptom);
-        } else if (result.sample().showsRise() || (result.shrunk().step() <= example.step() && !showsInexactRise())) {
-            example = result.shrunk();
-            originalSteps = unexamined.map(hit -> hit.episode().lines().size()).orElse(originalSteps);
-            schedule = result.sample();
-            fidelity = result.fidelity();
+        boolean searched = mutations >= MUTATIONS_BEFORE_NEW;
+        boolean absent = !onReference && (finished || searched);
+        boolean scheduleCounts = ofSchedule.parksDiffered()
+                ? !onReference && finished && searched
+                : absent || !symptom.identifiesDefect();
+        if (showsRise(ofSchedule) && scheduleCounts) {
+            evidence = ofSchedule;
+        } else if (showsRise(ofMutations) && absent) {
+            evidence = ofMutations;
+        } else if (onReference) {
+            evidence = (showsRise(ofEpisodes) ? ofEpisodes : withoutRise.orElse(ofEpisodes)).knownOnReference();
+        } else {
+            evidence = ofEpisodes;
         }
-        unexamined = Optional.empty();
-        examinations++;
     }
 
-    /** Counts a mutation that the reference has played. */
-    void countMutation() {
-        mutations++;
+    /** Returns whether the tested build has failed significantly more often than the reference. */
+    static boolean showsRise(Sampled trials) {
+        return StatusRule.of(trials) == Status.NEW;
     }
 
-    /** Adds the tested build's result in a mutation that the reference has followed and passed. */
-    void addMutation(boolean buildFailed) {
-        nearby = nearby.plus(buildFailed, false);
+    /** Returns whether the trials make a failure old, provided that the reference has it at all. */
+    static boolean rulesOutRise(Sampled trials) {
+        return StatusRule.of(trials.knownOnReference()) == Status.OLD;
     }
 
-    boolean seenOnReference() {
-        return onReference.contains(symptom);
+    /** Counts the episode with the given number in the search. */
+    void count(int episode, Hit hit) {
+        episodes.set(episode);
+        if (!isShrunk() && CLARITY.compare(hit, example) < 0) {
+            example = hit;
+        }
     }
 
-    /** Returns whether the rates in random episodes are still open. */
+    /** Keeps the better of this and the waiting schedule: one that the reference has followed, or else the shorter. */
+    void offerSchedule(Hit hit, boolean followedByReference) {
+        if (schedule.isEmpty()
+                || (followed == followedByReference
+                        ? hit.step() < schedule.get().step()
+                        : !followed)) {
+            schedule = Optional.of(hit);
+            followed = followedByReference;
+        }
+    }
+
+    /**
+     * Returns whether a schedule is waiting whose trials could show a new bug. Once the reference has the symptom, that
+     * is impossible for a logged error, and unlikely for a known bug in steps that the reference could not follow.
+     */
+    boolean hasSchedule(boolean onReference) {
+        boolean hopeless = onReference && (symptom.identifiesDefect() || (symptom.explained() && !followed));
+        return schedule.isPresent() && !hopeless && !(showsRise(ofSchedule) && !ofSchedule.parksDiffered());
+    }
+
+    boolean referenceFollowedSchedule() {
+        return schedule.isPresent() && followed;
+    }
+
+    Hit takeSchedule() {
+        Hit taken = schedule.orElseThrow();
+        schedule = Optional.empty();
+        return taken;
+    }
+
+    /** Makes a shrunk schedule the example if its trials show a rise, or if it is shorter than one without a rise. */
+    void addScheduleTrials(Hit original, Hit shrunk, Sampled trials) {
+        if (showsRise(trials) || (shrunk.step() <= example.step() && !showsRise(ofSchedule))) {
+            if (!original.equals(example)) {
+                originalSteps = OptionalInt.of(original.episode().lines().size());
+            }
+            shrinkTo(shrunk);
+            ofSchedule = trials;
+        }
+    }
+
+    void addEpisodeTrial(boolean buildFailed, boolean referenceFailed) {
+        ofEpisodes = ofEpisodes.plus(buildFailed, referenceFailed);
+        withoutRise = withoutRise.or(() -> Optional.of(ofEpisodes).filter(Suspect::rulesOutRise));
+    }
+
+    /** Returns whether the random episodes have yet to rule out a rise. */
     boolean needsEpisodes() {
         return withoutRise.isEmpty();
     }
 
-    /** Returns whether the symptom is new unless a search of the reference finds it. */
-    boolean awaitsReference() {
-        boolean inexactRise = showsInexactRise() && mutations < MUTATIONS_BEFORE_NEW;
-        return !seenOnReference() && (showsExactRise() || nearby.showsRise() || inexactRise);
+    long episodeTrials() {
+        return ofEpisodes.build().played();
     }
 
-    /**
-     * Returns whether the reference has not shown the symptom, and may do so in a schedule that is yet to be shrunk.
-     */
-    boolean awaitsShrinking() {
-        return !seenOnReference() && (shrinkable || unexamined.isPresent());
+    /** Draws and counts the next mutation of the example. */
+    Mutation nextMutation(RandomGenerator random) {
+        return Mutation.of(example, mutations++, random);
     }
 
-    /** Returns whether comparing the latest schedule could show that it is a new bug. */
-    boolean hasScheduleToCompare() {
-        return unexamined.isPresent() && !showsExactRise() && !(symptom.identifiesDefect() && seenOnReference());
+    /** Adds the result of the tested build in a mutation that the reference has followed and passed. */
+    void addMutationTrial(boolean buildFailed) {
+        ofMutations = ofMutations.plus(buildFailed, false);
     }
 
-    /** Returns whether the search of the reference should go on with shrinking rather than with a mutation. */
-    boolean needsShrinking() {
-        return !awaitsReference() && mutations >= Mutation.UNCHANGED && awaitsShrinking();
+    /** Returns whether the trials of the schedule or of its mutations show a rise. */
+    boolean failsMoreOften() {
+        return showsRise(ofSchedule) || showsRise(ofMutations);
     }
 
-    /** Returns the violation whose schedule is compared next. */
-    Hit nextSchedule() {
-        return unexamined.orElse(example);
+    /** Returns whether such a rise cannot count until the reference has passed more mutations. */
+    boolean needsMutations() {
+        return failsMoreOften() && mutations < MUTATIONS_BEFORE_NEW;
     }
 
-    /** Returns its episodes, with the final evidence. */
-    FailureGroup toGroup(boolean last) {
-        return group.with(status(last) == Status.OLD ? group.example() : example, comparison(last));
+    boolean isShrunk() {
+        return originalSteps.isPresent();
     }
 
     Symptom symptom() {
         return symptom;
     }
 
-    Hit example() {
-        return example;
-    }
-
-    /** Returns the index of the latest episode in which the reference lacked this symptom. */
-    int latestEpisode() {
-        return latestEpisode;
-    }
-
-    int originalSteps() {
-        return originalSteps;
-    }
-
+    /** See {@link Sampled#ordinal}. */
     int ordinal() {
-        return episodes.ordinal();
+        return ofEpisodes.ordinal();
     }
 
-    int examinations() {
-        return examinations;
-    }
-
-    int mutations() {
-        return mutations;
+    /** Returns the numbers of the episodes in the search that had the failure. */
+    IntStream episodes() {
+        return episodes.stream();
     }
 }

@@ -53,7 +53,7 @@ final class ChangeAnalysis {
     private final ChangeGuide guide;
     private volatile int minEpisodes = MIN_EPISODES;
     private Optional<SideBySide> failure = Optional.empty();
-    private Optional<RejectedDifference> rejected = Optional.empty();
+    private Optional<SavedSchedule> rejected = Optional.empty();
 
     ChangeAnalysis(
             LockStepTarget target,
@@ -179,12 +179,12 @@ final class ChangeAnalysis {
     private void reject(Differences.Example example) throws IOException {
         Hit hit = example.hit();
         Path file = run.save("reproducer", hit.episode(), hit.failure().message(), List.of(), Optional.empty());
-        rejected = Optional.of(new RejectedDifference(hit, file));
+        rejected = Optional.of(new SavedSchedule(file, hit.episode().lines(), FailureStory.of(hit)));
         failure = Optional.of(example.builds().sideBySide(example.step(), unusualSettings(example.episode())));
     }
 
-    /** Returns the difference that fails the run. */
-    Optional<RejectedDifference> rejectedDifference() {
+    /** Returns the schedule of the difference that fails the run. */
+    Optional<SavedSchedule> rejectedDifference() {
         return rejected;
     }
 

@@ -11,19 +11,26 @@ import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.jvm.Heap;
 import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.core.spi.verdict.StatusRule;
 import io.schism.explore.internal.compare.Reference;
+import io.schism.explore.internal.compare.Suspect;
 import io.schism.explore.internal.search.RandomSearch;
+import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.ScenarioGuide;
 import io.schism.explore.internal.search.SearchFocus;
 import io.schism.explore.internal.search.SearchTotals;
+import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.StoreLimits;
 import io.schism.lockstep.spi.engine.Tolerance;
 import io.schism.lockstep.spi.schedule.ExtraSteps;
+import io.schism.lockstep.spi.schedule.Occurrence;
 import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.ReferenceEvidence;
+import io.schism.results.spi.verdict.Status;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -80,7 +87,10 @@ public final class Exploration {
      * The result of a search.
      *
      * @param serialTime the work within {@code searchTime} that more jobs do not speed up
-     * @param difference the difference in behavior that fails the run, if any
+     * @param found the failure that makes the run invalid
+     * @param reproducer the schedule of that failure, or of the difference in behavior that fails the run
+     * @param replays for each replay of that failure, whether it recurred and the nodes reacted as recorded
+     * @param harm a continuation of the reproducer in which a broken rule harms a client
      * @param comparison the old and the undecided failures; empty without a reference
      * @param change empty unless there is a reference that differs from the tested build
      * @param accepted in how many episodes the baseline accepted a failure, by its id
@@ -95,8 +105,10 @@ public final class Exploration {
             int jobs,
             Duration searchTime,
             Duration serialTime,
-            Optional<Investigation> found,
-            Optional<RejectedDifference> difference,
+            Optional<Suspect> found,
+            Optional<SavedSchedule> reproducer,
+            List<Boolean> replays,
+            Optional<SavedSchedule> harm,
             Optional<ReferenceComparison> comparison,
             Optional<ChangeReport> change,
             Map<String, Long> accepted,
@@ -198,7 +210,9 @@ public final class Exploration {
                 failures.searchTime(),
                 failures.serialTime(),
                 failures.found(),
-                failures.change().flatMap(ChangeAnalysis::rejectedDifference),
+                failures.reproducer(),
+                failures.replays(),
+                failures.harm(),
                 failures.listing().map(FailureListing::comparison),
                 change,
                 failures.accepted(),
@@ -287,18 +301,19 @@ public final class Exploration {
         List<String> notes = new ArrayList<>(List.of(ScheduleReplay.TIME_NOTE));
         notes.addAll(target.deviations());
         target.deviations().forEach(progress::log);
-        Optional<Investigation> found = failures.found();
+        Optional<Suspect> found = failures.found();
         if (found.isPresent()) {
             problem.ifPresent(reason -> notes.add("the failure was not examined to the end: " + reason));
-            return found.get().conclude(notes);
+            return concludeWithFailure(run, found.get(), failures.alsoOnReference(), notes);
         }
         Optional<FailureListing> withOld = failures.listing()
                 .filter(listing ->
                         options.reference().acceptsOld() && listing.firstOld().isPresent());
         CheckResult search = resultOfAllEpisodes(failures, problem, withOld.isPresent());
-        Optional<RejectedDifference> unexpected = failures.change().flatMap(ChangeAnalysis::rejectedDifference);
+        Optional<Hit> unexpected =
+                failures.reproducer().flatMap(saved -> failures.change()).flatMap(ChangeAnalysis::unexpectedDifference);
         if (unexpected.isPresent()) {
-            return concludeWithDifference(run, unexpected.get().hit(), search, notes);
+            return concludeWithDifference(run, unexpected.get(), search, notes);
         }
         if (withOld.isPresent()) {
             notes.add("The files show only the first old failure; " + ReferenceComparison.FILE + " lists all.");
@@ -312,8 +327,24 @@ public final class Exploration {
                 Failure::comparison);
     }
 
-    private static RunOutcome concludeWithDifference(
-            LockStepRun run, RandomSearch.Hit hit, CheckResult search, List<String> notes) throws IOException {
+    /** An old or undecided failure gets here only if the user accepts neither, so its evidence must not excuse it. */
+    private static RunOutcome concludeWithFailure(
+            LockStepRun run, Suspect found, List<Occurrence> alsoOnReference, List<String> notes) throws IOException {
+        Hit hit = found.example();
+        Optional<Episode> episode = Optional.of(hit.episode());
+        boolean isNew = StatusRule.of(found.evidence()) == Status.NEW;
+        Function<Failure, ReferenceEvidence> others = LockStepRun.reproduced(episode, alsoOnReference);
+        return run.conclude(
+                episode,
+                CheckResult.compose("explore", hit.episode().result().parts()),
+                notes,
+                failure -> isNew && failure.anomaly().equals(hit.failure().anomaly())
+                        ? found.evidence()
+                        : others.apply(failure));
+    }
+
+    private static RunOutcome concludeWithDifference(LockStepRun run, Hit hit, CheckResult search, List<String> notes)
+            throws IOException {
         Failure failure = hit.failure();
         Evidence evidence = new Evidence(
                 failure.anomaly(),

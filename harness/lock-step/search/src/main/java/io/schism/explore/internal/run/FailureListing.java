@@ -2,19 +2,21 @@ package io.schism.explore.internal.run;
 
 import io.schism.checkers.CheckResult;
 import io.schism.core.spi.verdict.RunOutcome;
-import io.schism.explore.internal.compare.BuildComparison;
 import io.schism.explore.internal.compare.FailureGroup;
+import io.schism.explore.internal.compare.Suspect;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.comparison.ReferenceComparison.Finding;
 import io.schism.results.spi.verdict.Failure;
-import io.schism.results.spi.verdict.ReferenceEvidence;
+import io.schism.results.spi.verdict.ReferenceEvidence.Sampled;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The old and the undecided failures of a search, as stored in its run directory.
@@ -22,63 +24,63 @@ import java.util.Optional;
  * @param firstOld the example of the most urgent old failure
  */
 record FailureListing(ReferenceComparison comparison, Optional<Hit> firstOld) {
-    /** Shortens the example of an old failure. */
-    interface Shrinker {
-        Hit shrink(FailureGroup group) throws IOException;
-    }
-
-    /** Writes {@value ReferenceComparison#FILE} and a schedule for each failure. */
+    /** Writes or replaces {@value ReferenceComparison#FILE} and a schedule for each group of failures. */
     static FailureListing store(
             LockStepRun run,
             ReferenceComparison.Build reference,
             long episodes,
-            BuildComparison.Summary summary,
-            Shrinker shrinker)
+            List<FailureGroup> old,
+            List<FailureGroup> undecided)
             throws IOException {
-        Optional<Hit> firstOld = Optional.empty();
-        List<Finding> old = new ArrayList<>();
-        for (FailureGroup group : summary.old()) {
-            Hit example = shrinker.shrink(group);
-            firstOld = firstOld.or(() -> Optional.of(example));
-            old.add(save(run, "old-" + (old.size() + 1), group, example));
-        }
-        List<Finding> undecided = new ArrayList<>();
-        List<FailureGroup> mostSuspectFirst = summary.undecided().stream()
+        Set<Integer> undecidedEpisodes = FailureGroup.episodesOf(membersOf(undecided));
+        Set<Integer> oldEpisodes = FailureGroup.episodesOf(membersOf(old));
+        oldEpisodes.removeAll(undecidedEpisodes);
+        Set<Integer> slipped =
+                FailureGroup.episodesOf(membersOf(old).filter(failure -> failure.evidence() instanceof Sampled));
+        slipped.removeAll(undecidedEpisodes);
+        List<FailureGroup> mostSuspectFirst = undecided.stream()
                 .sorted(Comparator.comparingLong(FailureListing::excessFailures).reversed())
                 .toList();
-        for (FailureGroup group : mostSuspectFirst) {
-            undecided.add(save(run, "undecided-" + (undecided.size() + 1), group, group.example()));
-        }
         ReferenceComparison comparison = new ReferenceComparison(
                 reference,
                 episodes,
-                summary.oldEpisodes(),
-                summary.slipped(),
-                summary.undecidedEpisodes(),
-                old,
-                undecided);
+                oldEpisodes.size(),
+                slipped.size(),
+                undecidedEpisodes.size(),
+                save(run, "old-", old),
+                save(run, "undecided-", mostSuspectFirst));
         run.store(ReferenceComparison.FILE, comparison);
-        return new FailureListing(comparison, firstOld);
+        return new FailureListing(
+                comparison, old.stream().findFirst().map(group -> group.first().example()));
+    }
+
+    private static Stream<Suspect> membersOf(List<FailureGroup> groups) {
+        return groups.stream().flatMap(group -> group.members().stream());
     }
 
     /** Returns in how many more trials the tested build has failed than the reference. */
     private static long excessFailures(FailureGroup group) {
-        return group.comparison() instanceof ReferenceEvidence.Sampled trials
+        return group.first().evidence() instanceof Sampled trials
                 ? trials.build().failed() - trials.reference().failed()
                 : 0;
     }
 
-    private static Finding save(LockStepRun run, String name, FailureGroup group, Hit example) throws IOException {
-        SavedSchedule saved = run.save(name, example, List.of());
-        return new Finding(
-                example.failure().anomaly(),
-                group.episodes(),
-                saved.story().violation(),
-                saved.file().getFileName().toString(),
-                saved.steps(),
-                group.otherAnomalies(),
-                group.bug(),
-                group.comparison());
+    private static List<Finding> save(LockStepRun run, String prefix, List<FailureGroup> groups) throws IOException {
+        List<Finding> findings = new ArrayList<>();
+        for (FailureGroup group : groups) {
+            SavedSchedule saved =
+                    run.save(prefix + (findings.size() + 1), group.first().example(), List.of());
+            findings.add(new Finding(
+                    group.anomalies().get(0),
+                    group.episodes().size(),
+                    saved.story().violation(),
+                    saved.file().getFileName().toString(),
+                    saved.steps(),
+                    group.anomalies().stream().skip(1).toList(),
+                    group.bug(),
+                    group.first().evidence()));
+        }
+        return findings;
     }
 
     /** Returns why the search is unknown, if a failure is undecided. */

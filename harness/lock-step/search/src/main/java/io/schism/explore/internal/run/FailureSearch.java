@@ -7,11 +7,11 @@ import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.explore.internal.compare.Attribution;
 import io.schism.explore.internal.compare.BuildComparison;
-import io.schism.explore.internal.compare.BuildComparison.NewFailure;
 import io.schism.explore.internal.compare.Catalog;
 import io.schism.explore.internal.compare.FailureGroup;
 import io.schism.explore.internal.compare.Fixes;
 import io.schism.explore.internal.compare.Reference;
+import io.schism.explore.internal.compare.Suspect;
 import io.schism.explore.internal.search.EpisodeSource;
 import io.schism.explore.internal.search.RandomSearch;
 import io.schism.explore.internal.search.RandomSearch.Hit;
@@ -19,10 +19,11 @@ import io.schism.explore.internal.search.ScheduleShrinker;
 import io.schism.lockstep.spi.engine.Deadline;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
+import io.schism.lockstep.spi.engine.Stepper;
 import io.schism.lockstep.spi.schedule.Occurrence;
 import io.schism.results.spi.verdict.Decision;
-import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.RunVerdict;
+import io.schism.results.spi.verdict.Status;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,15 +35,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 
 /**
- * The phases of a search on an open build, in call order: search, compare, confirm, shrink, look for harm. The results
- * so far remain available if a phase throws. Not thread-safe.
+ * Searches an open build for a failure, and turns that into a reproducer. With a reference, a {@link BuildComparison}
+ * decides which failure counts. Each result is stored at once, and remains available if a later phase throws. Not
+ * thread-safe.
  */
 final class FailureSearch {
     /** If a request of an application has not succeeded in this many episodes, its generator is the likely cause. */
     private static final int EPISODES_FOR_ALL_REQUESTS = 30;
+
+    /** How often the reproducer is replayed. */
+    private static final int REPLAYS = 3;
 
     private final LockStepTarget target;
     private final Exploration.Options options;
@@ -55,8 +59,11 @@ final class FailureSearch {
     private final InconclusiveEpisodes inconclusive;
     private final Map<String, Long> accepted = new TreeMap<>();
     private Optional<Episode> lastPassed = Optional.empty();
-    private Optional<NewFailure> newFailure = Optional.empty();
-    private Optional<Investigation> found = Optional.empty();
+    private final List<Boolean> replays = new ArrayList<>();
+    private Optional<Suspect> found = Optional.empty();
+    private List<Occurrence> alsoOnReference = List.of();
+    private Optional<SavedSchedule> reproducer = Optional.empty();
+    private Optional<SavedSchedule> harm = Optional.empty();
     private Optional<FailureListing> listing = Optional.empty();
     private Optional<ChangeAnalysis> change = Optional.empty();
     private Duration searchTime = Duration.ZERO;
@@ -95,8 +102,9 @@ final class FailureSearch {
         if (first.isPresent()) {
             Hit hit = first.get();
             announce(hit);
-            shrinkAndInvestigate(
-                    hit, hit::in, new ReferenceEvidence.NoReference(), running.within(shrinkShare(3)), search);
+            report(Suspect.withoutReference(hit));
+            shrink(hit::in, running.within(shrinkShare(3)));
+            investigate(search);
         }
     }
 
@@ -109,12 +117,7 @@ final class FailureSearch {
     /** Searches for a new failure. An old one must not hide it, so it ends no search. */
     void searchAgainst(Reference reference, RandomSearch search, SettingSpace variants) throws IOException {
         reference.open(options.voters().orElse(3));
-        if (options.reference().acceptsOld() && !reference.build().unchanged() && !reference.isControl()) {
-            // Some servers log internal errors routinely, and a wrong adapter fails the setup of every build.
-            search.checkStrictly();
-        }
         Deadline budget = running.within(options.timeLimit().plus(options.shrinkLimit()));
-
         Catalog catalog = new Catalog(target.system(), pool, reference);
         EpisodeSource source = search.episodes(options.voters(), variants);
         BuildComparison comparison = new BuildComparison(
@@ -124,25 +127,9 @@ final class FailureSearch {
                 source,
                 new BuildComparison.Limits(running, budget, extendedLimit(), shrinkShare(3)),
                 episode -> episode.result().verdict() == Verdict.INVALID ? rejectedIn(episode) : List.of());
-        comparison.onMismatch(this::announce);
-        if (!reference.build().unchanged() && !reference.isControl() && sought.isEmpty()) {
-            change = Optional.of(new ChangeAnalysis(
-                    target,
-                    pool,
-                    reference,
-                    new Fixes(reference, catalog, source),
-                    run,
-                    progress,
-                    options.reference()));
-            change.get().attachTo(search);
-            comparison.expectOpening(search.openingLength());
-        } else if (reference.isControl()) {
-            search.onCompletion((episode, origin, searching) -> {
-                if (episode.result().verdict() == Verdict.INVALID) {
-                    reference.prefetch(episode, searching);
-                }
-            });
-        }
+        comparison.onShrink(this::announce);
+        prepare(search, reference, catalog, source);
+
         SearchTimer timer = startTimer();
         try {
             if (search(
@@ -152,40 +139,56 @@ final class FailureSearch {
                             (episode, origin) -> compare(episode, origin, comparison, reference, timer))
                     .isEmpty()) {
                 progress.enter("comparing");
-                keepIfConfirmed(comparison.finish());
+                reportIfConfirmed(comparison.finish());
             }
         } finally {
-            list(reference, comparison.summary(), FailureGroup::example);
+            list(reference, comparison.failures(Status.OLD), comparison.failures(Status.UNDECIDED));
+        }
+
+        if (found.isPresent()) {
+            excuseOldViolations(reference, catalog);
+            investigate(search);
+            return;
         }
         boolean differs = change.flatMap(ChangeAnalysis::unexpectedDifference).isPresent();
-        if (newFailure.isEmpty() && change.isPresent() && !differs) {
+        List<FailureGroup> old = comparison.failures(Status.OLD);
+        List<FailureGroup> undecided = comparison.failures(Status.UNDECIDED);
+        if (change.isPresent() && !differs) {
             change.get().findFixes(budget, shrinkShare(2));
             change.get().shrinkDifferences(budget, followUpLimit());
         }
-        if (newFailure.isPresent()) {
-            reportNew(newFailure.get(), reference, catalog, search);
-        } else if (!reference.intact()) {
+        if (!reference.intact()) {
             throw new IOException("the reference was replaced during the search; run it again");
         } else if (differs) {
             change.orElseThrow().rejectDifference(budget.within(options.shrinkLimit()));
         } else if (options.reference().acceptsOld()) {
-            shrinkUnexplained(reference, comparison.summary(), catalog, budget);
+            shrinkUnexplained(old, catalog, budget);
+            list(reference, old, undecided);
         } else {
-            reportMostUrgent(comparison.summary(), catalog, search);
+            reportMostUrgent(undecided.isEmpty() ? old : undecided, catalog, search);
         }
     }
 
-    private void reportNew(NewFailure failure, Reference reference, Catalog catalog, RandomSearch search)
-            throws IOException {
-        // Kept first, so that the failure stands even if the reference breaks now.
-        found = Optional.of(
-                new Investigation(run, failure.hit(), failure.originalSteps(), failure.comparison(), List.of()));
-        Episode episode = failure.hit().episode();
-        List<Occurrence> old = reference.isControl()
-                ? List.copyOf(
-                        Attribution.of(episode, reference, catalog).ofLibrary().keySet())
-                : reference.violationsIn(episode);
-        investigate(failure.hit(), failure.originalSteps(), failure.comparison(), old, search);
+    /** Adds the checks, guides and replays to a search that only a reference makes possible. */
+    private void prepare(RandomSearch search, Reference reference, Catalog catalog, EpisodeSource source) {
+        if (reference.isControl()) {
+            search.onCompletion((episode, origin, searching) -> {
+                if (episode.result().verdict() == Verdict.INVALID) {
+                    reference.prefetch(episode, searching);
+                }
+            });
+        } else if (!reference.build().unchanged()) {
+            if (options.reference().acceptsOld()) {
+                // Some servers log internal errors routinely, and a wrong adapter fails the setup of every build.
+                search.checkStrictly();
+            }
+            if (sought.isEmpty()) {
+                Fixes fixes = new Fixes(reference, catalog, source);
+                change = Optional.of(
+                        new ChangeAnalysis(target, pool, reference, fixes, run, progress, options.reference()));
+                change.get().attachTo(search);
+            }
+        }
     }
 
     /** The trials of a change's failures are charged to the shrink limit, or one old failure could end the search. */
@@ -253,6 +256,7 @@ final class FailureSearch {
         return verdict.rejected().isEmpty() ? List.of() : violations;
     }
 
+    /** Compares the builds on an episode, and returns the new failure or the difference that ends the search. */
     private Optional<Hit> compare(
             Episode episode,
             RandomSearch.Origin origin,
@@ -280,9 +284,9 @@ final class FailureSearch {
             return difference;
         }
         timer.pause();
-        keepIfConfirmed(comparison.add(episode, violations, origin.proposal().isPresent()));
+        reportIfConfirmed(comparison.add(episode, violations));
         timer.resume();
-        if (change.isPresent() && !expectsSame && newFailure.isEmpty()) {
+        if (change.isPresent() && !expectsSame && found.isEmpty()) {
             change.get().add(episode, origin);
         }
         reference.release(episode);
@@ -290,12 +294,12 @@ final class FailureSearch {
             Files.delete(unclassified.get());
             progress.enter("searching");
         }
-        return newFailure.map(NewFailure::hit);
+        return found.map(Suspect::example);
     }
 
-    private void keepIfConfirmed(Optional<NewFailure> failure) throws IOException {
-        if (failure.isPresent() && confirm(failure.get().hit())) {
-            newFailure = failure;
+    private void reportIfConfirmed(Optional<Suspect> failure) throws IOException {
+        if (failure.isPresent() && confirm(failure.get().example())) {
+            report(failure.get());
         }
     }
 
@@ -306,76 +310,89 @@ final class FailureSearch {
         return confirmed;
     }
 
-    private void list(Reference reference, BuildComparison.Summary summary, FailureListing.Shrinker shrinker)
-            throws IOException {
+    private void list(Reference reference, List<FailureGroup> old, List<FailureGroup> undecided) throws IOException {
         listing = Optional.of(
-                FailureListing.store(run, reference.build(), progress.totals().episodes(), summary, shrinker));
+                FailureListing.store(run, reference.build(), progress.totals().episodes(), old, undecided));
     }
 
     /** Shrinks the old failures that no report explains. They do not fail the run, so they get little of its time. */
-    private void shrinkUnexplained(
-            Reference reference, BuildComparison.Summary summary, Catalog catalog, Deadline budget) throws IOException {
+    private void shrinkUnexplained(List<FailureGroup> old, Catalog catalog, Deadline budget) throws IOException {
         Duration limit = followUpLimit().dividedBy(2);
         ShrunkFailures shrunk = new ShrunkFailures(target, pool);
         Deadline deadline = budget.within(limit);
-        list(reference, summary, group -> {
-            Hit example = group.example();
-            progress.enter("shrinking " + example.failure().anomaly());
-            return group.explained()
-                    ? example
-                    : shrunk.shrink(example, catalog.sameSymptomAs(example), deadline.within(limit.dividedBy(2)));
-        });
+        for (FailureGroup group : old) {
+            if (!group.explained()) {
+                Hit example = group.first().example();
+                progress.enter("shrinking " + example.failure().anomaly());
+                group.first()
+                        .shrinkTo(shrunk.shrink(
+                                example, catalog.sameSymptomAs(example), deadline.within(limit.dividedBy(2))));
+            }
+        }
     }
 
     /** Makes an undecided or an old failure that of the run, because the user accepts neither. */
-    private void reportMostUrgent(BuildComparison.Summary summary, Catalog catalog, RandomSearch search)
+    private void reportMostUrgent(List<FailureGroup> failures, Catalog catalog, RandomSearch search)
             throws IOException {
-        Optional<FailureGroup> group = Stream.concat(summary.undecided().stream(), summary.old().stream())
-                .findFirst();
-        if (group.isPresent() && confirm(group.get().example())) {
-            Hit example = group.get().example();
-            shrinkAndInvestigate(
-                    example,
-                    catalog.sameSymptomAs(example),
-                    group.get().comparison(),
-                    running.within(shrinkShare(2)),
-                    search);
+        reportIfConfirmed(failures.stream().findFirst().map(FailureGroup::first));
+        if (found.isPresent()) {
+            shrink(catalog.sameSymptomAs(found.get().example()), running.within(shrinkShare(2)));
+            investigate(search);
         }
     }
 
-    private void shrinkAndInvestigate(
-            Hit original,
-            ScheduleShrinker.Goal goal,
-            ReferenceEvidence comparison,
-            Deadline deadline,
-            RandomSearch search)
-            throws IOException {
-        int originalSteps = original.episode().lines().size();
-        found = Optional.of(new Investigation(run, original, originalSteps, comparison, List.of()));
+    /** Makes a failure that of the run, and writes or replaces its reproducer. */
+    private void report(Suspect failure) throws IOException {
+        reproducer = Optional.of(run.save("reproducer", failure.example(), alsoOnReference));
+        found = Optional.of(failure);
+    }
+
+    /** Marks the violations in the reproducer that the reference has too, so that they do not fail it after a fix. */
+    private void excuseOldViolations(Reference reference, Catalog catalog) throws IOException {
+        Episode episode = found.orElseThrow().example().episode();
+        alsoOnReference = reference.isControl()
+                ? List.copyOf(
+                        Attribution.of(episode, reference, catalog).ofLibrary().keySet())
+                : reference.violationsIn(episode);
+        report(found.get());
+    }
+
+    /** Shrinks the failure of the run, unless that ends at one that the baseline accepts or that needs shared classes. */
+    private void shrink(ScheduleShrinker.Goal goal, Deadline deadline) throws IOException {
+        Suspect failure = found.orElseThrow();
         progress.enter("shrinking");
-        Hit shrunk = ScheduleShrinker.shrink(pool, original, goal, deadline);
-        // Shrinking can end at a failure that is accepted or needs shared classes.
-        boolean usable = !run.verdictOf(shrunk.episode()).rejected().isEmpty()
-                && (shrunk.equals(original) || confirmation.recurs(shrunk));
-        investigate(usable ? shrunk : original, originalSteps, comparison, List.of(), search);
+        Hit shrunk = ScheduleShrinker.shrink(pool, failure.example(), goal, deadline);
+        if (!shrunk.equals(failure.example())
+                && !run.verdictOf(shrunk.episode()).rejected().isEmpty()
+                && confirmation.recurs(shrunk)) {
+            failure.shrinkTo(shrunk);
+            report(failure);
+        }
     }
 
-    private void investigate(
-            Hit shrunk, int originalSteps, ReferenceEvidence comparison, List<Occurrence> old, RandomSearch search)
-            throws IOException {
+    /** Replays the reproducer. If it only breaks a rule of Raft, searches for a continuation that harms a client. */
+    private void investigate(RandomSearch search) throws IOException {
+        Hit hit = found.orElseThrow().example();
+        Episode recorded = hit.episode();
         Deadline deadline = running.within(shrinkShare(1));
-        Investigation investigation = new Investigation(run, shrunk, originalSteps, comparison, old);
-        found = Optional.of(investigation);
         if (change.isPresent()) {
-            change.get().show(shrunk);
+            change.get().show(hit);
         }
-        investigation.replay(pool, deadline);
-        if (shrunk.failure().checker().equals(ProtocolReport.NAME)) {
+        for (int i = 0; i < REPLAYS; i++) {
+            pool.run(recorded.shape(), Stepper.Script.of(recorded.steps()), deadline)
+                    .ifPresent(replay -> replays.add(
+                            hit.in(replay).isPresent() && replay.lines().equals(recorded.lines())));
+        }
+        if (hit.failure().checker().equals(ProtocolReport.NAME)) {
             progress.enter("looking for harm");
-            Optional<Hit> harm = search.extend(
-                    shrunk.episode(), deadline.within(shrinkShare(1).dividedBy(2)));
-            if (harm.isPresent()) {
-                investigation.addHarm(ScheduleShrinker.shrink(pool, harm.get(), deadline), confirmation);
+            Optional<Hit> continued =
+                    search.extend(recorded, deadline.within(shrinkShare(1).dividedBy(2)));
+            if (continued.isPresent()) {
+                Hit shrunk = ScheduleShrinker.shrink(pool, continued.get(), deadline);
+                // Harm that remains without the broken rule belongs to another bug.
+                if (hit.in(shrunk.episode()).isPresent() && confirmation.recurs(shrunk)) {
+                    harm = Optional.of(run.save("harm", shrunk, List.of()));
+                }
             }
         }
     }
@@ -395,8 +412,26 @@ final class FailureSearch {
     }
 
     /** Returns the failure that makes the run invalid. */
-    Optional<Investigation> found() {
+    Optional<Suspect> found() {
         return found;
+    }
+
+    /** Returns the other violations in its episode that the reference has too. */
+    List<Occurrence> alsoOnReference() {
+        return alsoOnReference;
+    }
+
+    /** Returns the schedule of that failure, or of the difference that fails the run. */
+    Optional<SavedSchedule> reproducer() {
+        return reproducer.or(() -> change.flatMap(ChangeAnalysis::rejectedDifference));
+    }
+
+    List<Boolean> replays() {
+        return List.copyOf(replays);
+    }
+
+    Optional<SavedSchedule> harm() {
+        return harm;
     }
 
     /** Returns the old and the undecided failures; empty without a reference. */

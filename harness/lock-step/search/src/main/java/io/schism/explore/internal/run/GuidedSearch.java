@@ -79,14 +79,10 @@ public final class GuidedSearch {
         exploration.useJobs(jobs);
         exploration.seek(clues.guarantee(), clues.known());
         started.accept(exploration::stop);
-        return exploration
-                .execute()
-                .found()
+        Exploration.Result result = exploration.execute();
+        return result.reproducer()
                 .map(found -> new LockStepService.Found(
-                        found.reproducer().file(),
-                        found.reproducer().steps(),
-                        found.reproducer().story().violation(),
-                        found.replays()));
+                        found.file(), found.steps(), found.story().violation(), result.replays()));
     }
 
     /** Drops the timeouts, sizes and variations that a real-time run draws for itself. Episodes draw their own. */

@@ -10,9 +10,9 @@ import java.util.function.BooleanSupplier;
 /** Random episodes that can be played on any build. Their steps adapt to the messages that the build sends. */
 public interface EpisodeSource {
     /**
-     * Plays an episode of the search, with its cluster, its settings and its random choices.
+     * Plays a random episode.
      *
-     * @param index its position in the search, counted from 0
+     * @param index determines its cluster, its settings and its random choices
      * @return empty if {@code proceed} abandoned it
      */
     Optional<Episode> play(EpisodePool build, long index, BooleanSupplier proceed) throws IOException;

@@ -265,20 +265,17 @@ public final class RandomSearch {
         }
     }
 
-    /**
-     * Returns the episodes that the first call of {@link #explore} runs with the same arguments, unless a guide
-     * replaces them.
-     */
+    /** Returns random episodes like those of {@link #explore}, but independent of them. */
     public EpisodeSource episodes(OptionalInt voters, SettingSpace settings) {
+        long firstSeed = new SplittableRandom(~seed).nextLong();
         return new EpisodeSource() {
             @Override
             public Optional<Episode> play(EpisodePool build, long index, BooleanSupplier proceed) throws IOException {
-                SplittableRandom sequence = new SplittableRandom(seed);
-                for (long i = 0; i < index; i++) {
-                    var unused = sequence.split();
-                }
                 Draw draw = draw(
-                        sequence.split(), voters, pool.disksUnsupportedReason().isEmpty(), settings);
+                        new SplittableRandom(firstSeed + index),
+                        voters,
+                        pool.disksUnsupportedReason().isEmpty(),
+                        settings);
                 return build.run(draw.shape(), draw.script(), proceed);
             }
 

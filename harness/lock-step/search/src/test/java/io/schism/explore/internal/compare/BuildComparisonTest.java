@@ -6,13 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.schism.explore.internal.compare.BuildComparison.NewFailure;
-import io.schism.explore.internal.compare.BuildComparison.Summary;
 import io.schism.explore.internal.search.EpisodeSource;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.lockstep.spi.engine.Deadline;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
+import io.schism.lockstep.spi.engine.SetupOptions;
 import io.schism.lockstep.spi.engine.Stepper;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
@@ -25,7 +24,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,19 +37,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 class BuildComparisonTest {
     private static final String LOST_WRITE = "tick write crash read";
 
-    private static final String DRIFTING = "write read write settle";
-
     private static final int BUDGET_EPISODES = 60;
 
-    private final List<Summary> summaries = new ArrayList<>();
+    private final List<ListedFailures> outcomes = new ArrayList<>();
     private String system = "toy-store";
     private boolean stopped;
 
-    /** How many episodes are directed. */
-    private int opening;
+    /** How many episodes the latest search took. */
+    private int searched;
 
-    /** The episodes of the search after which the reference played more than their replay. */
-    private final List<Integer> examinedAfter = new ArrayList<>();
+    /** Offsets the seeds of the nodes in the random episodes. */
+    private int firstSeed;
 
     /** The steps of every random episode, and of every continuation. */
     private String randomSteps = "write read";
@@ -61,7 +57,7 @@ class BuildComparisonTest {
     /** A flaw that the tested build has only in the episodes that reveal the failures. */
     private Optional<String> transientFlaw = Optional.empty();
 
-    private Optional<NewFailure> found = Optional.empty();
+    private Optional<Suspect> found = Optional.empty();
 
     /** Scripted episodes, which also measure the budget. */
     private final class ScriptedSource implements EpisodeSource {
@@ -69,8 +65,12 @@ class BuildComparisonTest {
 
         @Override
         public Optional<Episode> play(EpisodePool build, long index, BooleanSupplier proceed) throws IOException {
-            played.incrementAndGet();
-            return build.run(SHAPE, script(randomSteps), proceed);
+            // Each play has its own random numbers, so that the trials are independent.
+            int seed = firstSeed + played.incrementAndGet();
+            return build.run(
+                    SHAPE,
+                    Stepper.Script.withSetup(SetupOptions.DEFAULT.withNodeSeed(seed), script(randomSteps)),
+                    proceed);
         }
 
         @Override
@@ -101,23 +101,16 @@ class BuildComparisonTest {
                     source,
                     new BuildComparison.Limits(new Deadline(() -> !stopped), budget, budget, Duration.ofHours(1)),
                     Episode::violations);
-            comparison.expectOpening(opening);
-            List<Episode> ofReference = new ArrayList<>();
-            reference.observe(ofReference::add);
             found = Optional.empty();
-            for (int i = 0; i < episodes.length && found.isEmpty(); i++) {
-                Episode episode = revealing.runFresh(SHAPE, script(episodes[i]));
-                found = comparison.add(episode, episode.violations(), i < opening);
-                if (ofReference.size() > 1) {
-                    examinedAfter.add(i);
-                }
-                ofReference.clear();
+            for (searched = 0; searched < episodes.length && found.isEmpty(); searched++) {
+                Episode episode = revealing.runFresh(SHAPE, script(episodes[searched]));
+                found = comparison.add(episode, episode.violations());
             }
             if (found.isEmpty()) {
                 found = comparison.finish();
             }
-            summaries.add(comparison.summary());
-            return found.map(NewFailure::hit);
+            outcomes.add(ListedFailures.of(comparison));
+            return found.map(Suspect::example);
         }
     }
 
@@ -132,7 +125,9 @@ class BuildComparisonTest {
     void aFailureThatTheReferenceHasInTheSameStepIsOld() throws IOException {
         assertThat(classify("amnesia", "amnesia", LOST_WRITE)).isEmpty();
 
-        assertThat(summaries).extracting(Summary::oldEpisodes, Summary::slipped).containsExactly(tuple(1L, 0L));
+        assertThat(outcomes)
+                .extracting(ListedFailures::oldEpisodes, ListedFailures::slipped)
+                .containsExactly(tuple(1L, 0L));
     }
 
     @Test
@@ -140,8 +135,8 @@ class BuildComparisonTest {
         assertThat(classify("heads", "tails", LOST_WRITE)).isEmpty();
         assertThat(classify("tails", "heads", LOST_WRITE)).isEmpty();
 
-        assertThat(summaries)
-                .extracting(Summary::oldEpisodes, Summary::slipped)
+        assertThat(outcomes)
+                .extracting(ListedFailures::oldEpisodes, ListedFailures::slipped)
                 .containsExactlyInAnyOrder(tuple(1L, 1L), tuple(0L, 0L));
     }
 
@@ -167,7 +162,7 @@ class BuildComparisonTest {
     @Test
     void anOldBugThatOnlyALongerSettleReachesStaysOld() throws IOException {
         assertThat(classify("second_hesitant", "second", "write settle")).isEmpty();
-        assertThat(summaries).extracting(Summary::oldEpisodes).containsExactly(1L);
+        assertThat(outcomes).extracting(ListedFailures::oldEpisodes).containsExactly(1L);
     }
 
     @Test
@@ -198,7 +193,7 @@ class BuildComparisonTest {
                 .containsExactly("write n1", "check-logs");
         assertThat(classify("assert_log", "assert_log", kinds)).isEmpty();
         assertThat(classify("assert_renamed", "assert_log", kinds)).isEmpty();
-        assertThat(summaries).extracting(Summary::oldEpisodes).containsExactly(0L, 1L, 1L);
+        assertThat(outcomes).extracting(ListedFailures::oldEpisodes).containsExactly(0L, 1L, 1L);
     }
 
     @Test
@@ -219,7 +214,7 @@ class BuildComparisonTest {
         continuationSteps = "write write write write check-logs";
 
         assertThat(classify("assert_log", "late_append", "write check-logs")).isEmpty();
-        assertThat(summaries.get(0).old()).hasSize(1);
+        assertThat(outcomes.get(0).old()).hasSize(1);
     }
 
     @Test
@@ -231,11 +226,11 @@ class BuildComparisonTest {
 
     @Test
     void aRareOldFailureDoesNotAbsorbAFrequentNewOne() throws IOException {
-        continuationSteps = "write write write write check-logs";
         randomSteps = "write check-logs";
 
-        assertThat(classify("assert_log", "late_append", "write check-logs")).isPresent();
-        assertThat(found.orElseThrow().comparison())
+        assertThat(classify("assert_log", "late_append", "write write write write check-logs", "write check-logs"))
+                .isPresent();
+        assertThat(found.orElseThrow().evidence())
                 .isEqualTo(new ReferenceEvidence.Sampled(new Trials(5, 5), new Trials(0, 5), true, 1));
     }
 
@@ -254,7 +249,7 @@ class BuildComparisonTest {
         randomSteps = "write check-logs";
 
         assertThat(classify("assert_renamed", "assert_log", randomSteps)).isEmpty();
-        assertThat(summaries.get(0).old()).hasSize(1);
+        assertThat(outcomes.get(0).old()).hasSize(1);
     }
 
     @Test
@@ -262,8 +257,8 @@ class BuildComparisonTest {
         transientFlaw = Optional.of("amnesia");
 
         assertThat(classify("none", "none", LOST_WRITE)).isEmpty();
-        assertThat(summaries)
-                .extracting(Summary::oldEpisodes, Summary::undecidedEpisodes)
+        assertThat(outcomes)
+                .extracting(ListedFailures::oldEpisodes, ListedFailures::undecidedEpisodes)
                 .containsExactly(tuple(0L, 1L));
     }
 
@@ -273,8 +268,8 @@ class BuildComparisonTest {
 
         assertThat(classify("stale", "stale", LOST_WRITE, "write write write read"))
                 .isEmpty();
-        assertThat(summaries)
-                .extracting(Summary::oldEpisodes, Summary::undecidedEpisodes)
+        assertThat(outcomes)
+                .extracting(ListedFailures::oldEpisodes, ListedFailures::undecidedEpisodes)
                 .containsExactly(tuple(2L, 0L));
     }
 
@@ -285,8 +280,8 @@ class BuildComparisonTest {
 
         assertThat(classify("none", "amnesia", "write write write read")).isEmpty();
         assertThat(classify("none", "none", "write write write read")).isEmpty();
-        assertThat(summaries)
-                .extracting(Summary::oldEpisodes, Summary::undecidedEpisodes)
+        assertThat(outcomes)
+                .extracting(ListedFailures::oldEpisodes, ListedFailures::undecidedEpisodes)
                 .containsExactly(tuple(1L, 0L), tuple(0L, 1L));
     }
 
@@ -305,7 +300,7 @@ class BuildComparisonTest {
         assertThat(classify("unreadable_header", "none", "write crash")).isPresent();
         transientFlaw = Optional.of("unreadable_header");
         assertThat(classify("none", "none", "write crash")).isEmpty();
-        assertThat(summaries.get(1).old()).extracting(FailureGroup::bug).containsExactly("toy-unreadable-log");
+        assertThat(outcomes.get(1).old()).extracting(FailureGroup::bug).containsExactly("toy-unreadable-log");
     }
 
     @Test
@@ -314,7 +309,7 @@ class BuildComparisonTest {
         transientFlaw = Optional.of("unreadable_checksum");
 
         assertThat(classify("none", "none", "write crash")).isEmpty();
-        assertThat(summaries).extracting(Summary::undecidedEpisodes).containsExactly(1L);
+        assertThat(outcomes).extracting(ListedFailures::undecidedEpisodes).containsExactly(1L);
     }
 
     @Test
@@ -322,19 +317,19 @@ class BuildComparisonTest {
         system = "listed-store";
         classify("assert_amnesia", "assert_amnesia", LOST_WRITE, "write check-logs", "write read crash write read");
 
-        assertThat(summaries.get(0).old()).extracting(FailureGroup::bug).containsExactly("", "toy-amnesia");
+        assertThat(outcomes.get(0).old()).extracting(FailureGroup::bug).containsExactly("", "toy-amnesia");
     }
 
     @Test
     void ordersUnexplainedFailuresByHarmAndMergesThoseOfTheSameEpisodes() throws IOException {
         classify("assert_amnesia_twice", "assert_amnesia_twice", "write check-logs", "write check-logs", LOST_WRITE);
 
-        assertThat(summaries.get(0).old())
+        assertThat(outcomes.get(0).old())
                 .extracting(
-                        group -> Harm.of(group.example().failure()),
-                        FailureGroup::episodes,
-                        group -> group.otherAnomalies().size())
-                .containsExactly(tuple(Harm.WRONG_RESULT, 1L, 0), tuple(Harm.LOGGED_ERROR, 2L, 1));
+                        group -> Harm.of(group.first().example().failure()),
+                        group -> group.episodes().size(),
+                        group -> group.anomalies().size())
+                .containsExactly(tuple(Harm.WRONG_RESULT, 1, 1), tuple(Harm.LOGGED_ERROR, 2, 2));
     }
 
     @ParameterizedTest
@@ -370,45 +365,45 @@ class BuildComparisonTest {
     }
 
     @Test
-    void reportsAnotherSymptomThatNeedsFarFewerStepsOnlyIfItIsNewToo() throws IOException {
-        String steps = "write write write read";
+    void aFailureThatTheReferenceHasElsewhereIsExaminedOnlyAfterTheSearch() throws IOException {
+        assertThat(classify("amnesia_stale", "amnesia", LOST_WRITE, "write write write read", "read"))
+                .isPresent();
+        assertThat(searched).isEqualTo(3);
 
-        assertThat(classify("stale_fragile", "none", steps).orElseThrow().steps())
-                .map(ScheduleStep::toString)
-                .containsExactly("read n1");
-        assertThat(classify("stale_fragile", "fragile", steps).orElseThrow().steps())
-                .hasSize(4);
+        assertThat(classify("stale", "none", LOST_WRITE, "write write write read", "read"))
+                .isPresent();
+        assertThat(searched).isEqualTo(2);
     }
 
-    /** The reference stalls in the first episode, so it cannot follow those steps. */
+    /**
+     * Each build loses its log at half of its starts, and the first episode fails only on the tested build. The bound
+     * allows for the false alarms of {@code StatusRule}, which are below 1% on average.
+     */
     @Test
-    void theOpeningGoesOnBeforeADriftingScheduleIsExamined() throws IOException {
-        opening = 10;
+    void aFailureThatBothBuildsHaveAtRandomIsAlmostNeverNew() throws IOException {
+        randomSteps = LOST_WRITE;
+        List<ReferenceEvidence> falseAlarms = new ArrayList<>();
+        for (firstSeed = 0; firstSeed < 100 * BUDGET_EPISODES; firstSeed += BUDGET_EPISODES) {
+            var unused = classify("tails", "heads", LOST_WRITE);
+            found.ifPresent(failure -> falseAlarms.add(failure.evidence()));
+        }
 
-        assertThat(classify("second_fragile", "wedged", DRIFTING, "tick", "read"))
-                .map(hit -> Harm.of(hit.failure()))
-                .hasValue(Harm.OUTAGE);
-        assertThat(examinedAfter).containsExactly(2);
+        assertThat(falseAlarms).hasSizeLessThanOrEqualTo(2);
+        assertThat(outcomes).filteredOn(listed -> listed.slipped() == 1).hasSizeGreaterThanOrEqualTo(90);
     }
 
+    /** The tested build loses its log at every other start. */
     @ParameterizedTest
-    @CsvSource({"0, 0", "3, 2", "10, 6"})
-    void aDriftingScheduleIsExaminedAfterOneTurnOrAtTheEndOfTheOpening(int directed, int skipped) throws IOException {
-        opening = directed;
+    @CsvSource({"heads", "tails"})
+    void aRegressionThatFailsOnlySomeOfTheTimeIsNew(String flaw) throws IOException {
+        transientFlaw = Optional.of("amnesia");
+        randomSteps = LOST_WRITE;
 
-        var unused = classify("second", "wedged", (DRIFTING + ",tick".repeat(7)).split(","));
-
-        assertThat(examinedAfter).startsWith(skipped);
-    }
-
-    @Test
-    void theTurnOfTheSearchGrowsWhileADriftingScheduleRemainsUndecided() throws IOException {
-        opening = 30;
-        transientFlaw = Optional.of("second");
-
-        assertThat(classify("none", "wedged", Collections.nCopies(15, DRIFTING).toArray(String[]::new)))
-                .isEmpty();
-        assertThat(examinedAfter).containsExactly(6);
+        assertThat(classify(flaw, "none", LOST_WRITE)).isPresent();
+        assertThat(found.orElseThrow().evidence()).isInstanceOfSatisfying(ReferenceEvidence.Sampled.class, trials -> {
+            assertThat(trials.build().passed()).isPositive();
+            assertThat(trials.reference().failed()).isZero();
+        });
     }
 
     @Test
@@ -416,7 +411,7 @@ class BuildComparisonTest {
         stopped = true;
 
         assertThat(classify("amnesia", "none", LOST_WRITE)).isEmpty();
-        assertThat(summaries).extracting(Summary::undecidedEpisodes).containsExactly(1L);
+        assertThat(outcomes).extracting(ListedFailures::undecidedEpisodes).containsExactly(1L);
     }
 
     @Test
@@ -424,7 +419,7 @@ class BuildComparisonTest {
         system = "listed-store";
 
         assertThat(classify("amnesia", "amnesia_hesitant", LOST_WRITE)).isEmpty();
-        assertThat(summaries.get(0).old()).hasSize(1);
+        assertThat(outcomes.get(0).old()).hasSize(1);
         assertThat(classify("amnesia", "hesitant", LOST_WRITE)).isPresent();
     }
 }

@@ -5,8 +5,6 @@ import static io.schism.explore.internal.compare.ToyBuilds.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.explore.RacyStore;
-import io.schism.explore.internal.compare.BuildComparison.NewFailure;
-import io.schism.explore.internal.compare.BuildComparison.Summary;
 import io.schism.explore.internal.search.EpisodeSource;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.lockstep.spi.engine.Deadline;
@@ -45,7 +43,7 @@ class RaceComparisonTest {
     /** Whether the run is stopped after {@link #EPISODES}, rather than out of time. */
     private boolean stops;
 
-    private record Outcome(Optional<NewFailure> found, Summary summary) {}
+    private record Outcome(Optional<Suspect> found, ListedFailures listed) {}
 
     /** Episodes without a race, which also measure the budget. */
     private final class QuietSource implements EpisodeSource {
@@ -64,7 +62,7 @@ class RaceComparisonTest {
 
     @Test
     void aRaceThatTheReferenceLacksIsNewOnceTheBudgetIsSpent() throws IOException {
-        ReferenceEvidence evidence = compareWith("none").found().orElseThrow().comparison();
+        ReferenceEvidence evidence = compareWith("none").found().orElseThrow().evidence();
 
         assertThat(evidence.describe()).contains("could not be parked at the same places");
         assertThat(Json.line(evidence)).contains("\"parksDiffered\":true");
@@ -79,7 +77,7 @@ class RaceComparisonTest {
         Outcome outcome = compareWith("none");
 
         assertThat(outcome.found()).isEmpty();
-        assertThat(outcome.summary().undecidedEpisodes()).isOne();
+        assertThat(outcome.listed().undecidedEpisodes()).isOne();
     }
 
     @Test
@@ -89,7 +87,7 @@ class RaceComparisonTest {
         Outcome outcome = compareWith("none");
 
         assertThat(outcome.found()).isEmpty();
-        assertThat(outcome.summary().undecidedEpisodes()).isOne();
+        assertThat(outcome.listed().undecidedEpisodes()).isOne();
     }
 
     @Test
@@ -97,7 +95,7 @@ class RaceComparisonTest {
         Outcome outcome = compareWith("race");
 
         assertThat(outcome.found()).isEmpty();
-        assertThat(outcome.summary().oldEpisodes()).isOne();
+        assertThat(outcome.listed().oldEpisodes()).isOne();
     }
 
     @Test
@@ -165,10 +163,10 @@ class RaceComparisonTest {
                     Episode::violations);
             Episode episode = tested.runFresh(SHAPE, Stepper.Script.of(RACE));
 
-            assertThat(comparison.add(episode, episode.violations(), false))
+            assertThat(comparison.add(episode, episode.violations()))
                     .as("the budget is not spent yet")
                     .isEmpty();
-            return new Outcome(comparison.finish(), comparison.summary());
+            return new Outcome(comparison.finish(), ListedFailures.of(comparison));
         }
     }
 

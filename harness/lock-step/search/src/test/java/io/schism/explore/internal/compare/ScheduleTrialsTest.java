@@ -2,7 +2,9 @@ package io.schism.explore.internal.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.core.spi.verdict.StatusRule;
 import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.lockstep.spi.engine.Deadline;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Stepper;
@@ -10,9 +12,11 @@ import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.lockstep.toy.PrimaryBackup;
+import io.schism.lockstep.toy.ToyStore;
+import io.schism.results.spi.verdict.ReferenceEvidence;
+import io.schism.results.spi.verdict.Status;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,11 +28,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ScheduleTrialsTest {
     private final List<Episode> ofReference = new ArrayList<>();
 
+    private record Result(Hit shrunk, boolean isNew) {}
+
     @Test
     void aMessageLoopIsNewAndShrunk() throws IOException {
-        ScheduleTrials.Result result = compareBuilds("resending", "none", "read n1", "write n1", "settle");
+        Result result = compareBuilds("resending", "none", "read n1", "write n1", "settle");
 
-        assertThat(result.sample().showsRise()).isTrue();
+        assertThat(result.isNew()).isTrue();
         assertThat(result.shrunk().steps()).map(ScheduleStep::toString).containsExactly("write n1", "settle");
         assertThat(result.shrunk().episode().counts().steps().get(StepKind.DELIVER))
                 .isGreaterThan(5_000);
@@ -37,65 +43,47 @@ class ScheduleTrialsTest {
     /** A timer ends the exchange of the reference. */
     @Test
     void aBriefLoopOfTheReferenceDoesNotHideAnEndlessOne() throws IOException {
-        ScheduleTrials.Result result = compareBuilds("resending", "resending-briefly", "write n1", "settle");
+        Result result = compareBuilds("resending", "resending-briefly", "write n1", "settle");
 
-        assertThat(result.reproduced()).isFalse();
-        assertThat(result.sample().showsRise()).isTrue();
+        assertThat(result.isNew()).isTrue();
     }
 
     @ParameterizedTest
     @CsvSource({"ignoring, settle", "ignoring, heal", "mute-write, settle"})
     void aStallIsNewAndShrunk(String flaw, String check) throws IOException {
-        ScheduleTrials.Result result = compareBuilds(flaw, "none", "read n1", "write n1", check);
+        Result result = compareBuilds(flaw, "none", "read n1", "write n1", check);
 
-        assertThat(result.sample().showsRise()).isTrue();
+        assertThat(result.isNew()).isTrue();
         assertThat(result.shrunk().steps()).map(ScheduleStep::toString).doesNotContain("read n1");
     }
 
     @Test
     void theReferencePlaysMoreSeedsIfTheyChangeItsOutput() throws IOException {
         assertThat(compareToys("none", ToyBuilds.script("write write write read"))
-                        .sample()
-                        .showsRise())
+                        .isNew())
                 .isTrue();
         int withIrrelevantSeeds = ofReference.size();
         ofReference.clear();
 
         assertThat(compareToys("dice", ToyBuilds.script("write write write read"))
-                        .sample()
-                        .showsRise())
+                        .isNew())
                 .isTrue();
         assertThat(ofReference.size()).isGreaterThanOrEqualTo(withIrrelevantSeeds + 3);
     }
 
-    @ParameterizedTest
-    @CsvSource({"tick n1, 100, 4", "tick n1, 600, 604", "park n1 Server.missing:call, 600, 4"})
-    void onlyAVeryLongSequentialScheduleStopsShrinkingEarly(String first, int ticks, int remaining) throws IOException {
-        List<ScheduleStep> steps = new ArrayList<>(Collections.nCopies(ticks, ScheduleStep.parse("tick n1")));
-        steps.set(0, ScheduleStep.parse(first));
-        Stream.of("write n1", "write n1", "write n1", "read n1")
-                .map(ScheduleStep::parse)
-                .forEach(steps::add);
-
-        ScheduleTrials.Result result = compareToys("none", Stepper.Script.of(steps));
-
-        assertThat(result.sample().showsRise()).isTrue();
-        assertThat(result.shrunk().steps()).hasSize(remaining);
-    }
-
-    /** The tested build has a stale read after three writes. There is time for shrinking, but not for polishing. */
-    private ScheduleTrials.Result compareToys(String referenceFlaw, Stepper.Script steps) throws IOException {
+    /** The tested build has a stale read after three writes.  */
+    private Result compareToys(String referenceFlaw, Stepper.Script steps) throws IOException {
         try (ToyBuilds builds = new ToyBuilds("toy-store", "stale", referenceFlaw)) {
             Episode episode = builds.tested.runFresh(ToyBuilds.SHAPE, steps);
-            Reference.ReferenceReplay replay = builds.reference.replay(episode);
-            builds.reference.observe(ofReference::add);
-            Catalog catalog = new Catalog(builds.system, builds.tested, builds.reference);
-            return new ScheduleTrials(builds.tested, builds.reference, catalog, 1, () -> true, () -> false, () -> true)
-                    .compare(Hit.of(episode, episode.violations().get(0)), replay, trial -> false);
+            return shrinkAndPlay(
+                    builds.system,
+                    builds.tested,
+                    builds.reference,
+                    Hit.of(episode, episode.violations().get(0)));
         }
     }
 
-    private ScheduleTrials.Result compareBuilds(String flaw, String referenceFlaw, String... steps) throws IOException {
+    private Result compareBuilds(String flaw, String referenceFlaw, String... steps) throws IOException {
         PrimaryBackup system = store(flaw);
         try (EpisodePool tested = new EpisodePool(system, Optional.empty(), 1);
                 Reference reference = new Reference(store(referenceFlaw), Optional.empty(), Map.of(), Map.of())) {
@@ -106,12 +94,18 @@ class ScheduleTrialsTest {
                     Stepper.Script.of(Stream.of(steps).map(ScheduleStep::parse).toList()));
             Hit hit = Hit.of(
                     episode, episode.violations().get(episode.violations().size() - 1));
-            Reference.ReferenceReplay replay = reference.replay(episode);
-            reference.observe(ofReference::add);
-            Catalog catalog = new Catalog(system, tested, reference);
-            return new ScheduleTrials(tested, reference, catalog, 1, () -> true, () -> true, () -> true)
-                    .compare(hit, replay, trial -> false);
+            return shrinkAndPlay(system, tested, reference, hit);
         }
+    }
+
+    private Result shrinkAndPlay(ToyStore system, EpisodePool tested, Reference reference, Hit hit) throws IOException {
+        reference.observe(ofReference::add);
+        Catalog catalog = new Catalog(system, tested, reference);
+        Deadline never = new Deadline(() -> true);
+        Hit shrunk = new FailureShrinker(tested, reference, catalog, new ReferenceFailures(reference, catalog), never)
+                .shrink(hit, never);
+        ReferenceEvidence trials = new ScheduleTrials(tested, reference, catalog, never).play(shrunk, 1, never);
+        return new Result(shrunk, StatusRule.of(trials) == Status.NEW);
     }
 
     private static PrimaryBackup store(String flaw) {

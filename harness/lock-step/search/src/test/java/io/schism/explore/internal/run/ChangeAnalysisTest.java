@@ -107,7 +107,7 @@ class ChangeAnalysisTest {
         assertThat(result.outcome().verdict().verdict()).isEqualTo(Verdict.INVALID);
         assertThat(result.outcome().verdict().reason()).contains("Behavior differs");
         assertThat(result.totals().episodes()).isOne();
-        assertThat(result.difference().orElseThrow().file()).exists().hasFileName("reproducer.schedule");
+        assertThat(result.reproducer().orElseThrow().file()).exists().hasFileName("reproducer.schedule");
     }
 
     @Test

@@ -48,9 +48,9 @@ class FailedSetupTest {
         Exploration.Result result = search(flaw, true);
 
         assertThat(result.outcome().verdict().verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(result.found().orElseThrow().reproducer().file()).content().contains("check-setup");
-        assertThat(result.found().orElseThrow().replays()).containsOnly(true);
-        assertThat(result.found().orElseThrow().reproducer().story().events())
+        assertThat(result.reproducer().orElseThrow().file()).content().contains("check-setup");
+        assertThat(result.replays()).containsOnly(true);
+        assertThat(result.reproducer().orElseThrow().story().events())
                 .containsExactly("A cluster of 1 voter was forming.");
     }
 
