@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * A reason for which a checker does not apply a guarantee to a case. Declare each rule as a constant next to the code
- * that applies it, and list it in {@code docs/concepts/verdicts.md}. Immutable.
+ * that applies it, and list it in {@code docs/tolerances.md}. Immutable.
  *
  * @param id a stable id in lower case with hyphens, such as {@code clock-skew}
  * @param description a clause that completes "excused because", such as "a clock was skewed during the TTL"

@@ -31,11 +31,12 @@ class ExemptionRulesTest {
             }
         }
 
-        List<String> documented = Files.readAllLines(ROOT.resolve("docs/concepts/verdicts.md")).stream()
-                .dropWhile(line -> !line.startsWith("| Rule | A case is excused"))
-                .skip(2)
-                .takeWhile(line -> line.startsWith("|"))
-                .map(row -> row.replaceFirst("[^|]+\\|$", ""))
+        List<String> documented = Files.readAllLines(ROOT.resolve("docs/tolerances.md")).stream()
+                .dropWhile(line -> !line.equals("## Named exemptions"))
+                .skip(1)
+                .takeWhile(line -> !line.startsWith("## "))
+                .filter(line -> line.startsWith("| `"))
+                .map(row -> row.replace("` † |", "` |").replaceFirst("[^|]+\\|$", ""))
                 .toList();
 
         assertThat(documented).isNotEmpty().hasSameElementsAs(declared);
