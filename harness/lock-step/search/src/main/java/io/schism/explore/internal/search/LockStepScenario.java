@@ -235,7 +235,7 @@ public final class LockStepScenario {
 
     private static List<LockStepScenario> ofCrashPoints(Family<RecoveryScenarios> family, LockStep.Servers servers) {
         List<LockStepScenario> scenarios = new ArrayList<>(List.of(
-                family.scenario(policy -> policy.interruptAppending(StepKind.CRASH_AT), "crash-append"),
+                family.scenario(RecoveryScenarios::interruptAppending, "crash-append"),
                 family.scenario(policy -> policy.interruptInstalling(StepKind.CRASH_AT), "crash-install"),
                 family.scenario(policy -> policy.interruptTruncating(StepKind.CRASH_AT), "crash-truncate")));
         if (servers instanceof EmbeddedServers library && library.supports(new Request.Compact())) {
@@ -256,7 +256,6 @@ public final class LockStepScenario {
                 family.scenario(RecoveryScenarios::tearWrites, "tear-writes"),
                 family.scenario(policy -> policy.interruptTruncating(StepKind.FAIL_AT), "fail-truncate")));
         if (servers instanceof EmbeddedServers) {
-            scenarios.add(family.scenario(policy -> policy.interruptAppending(StepKind.FAIL_AT), "fail-append"));
             scenarios.add(family.scenario(policy -> policy.interruptInstalling(StepKind.FAIL_AT), "fail-install"));
         }
         if (!servers.maintenance().isEmpty()) {

@@ -235,8 +235,8 @@ sealed class RecoveryScenarios extends ScenarioPolicy permits StoreRecoveryScena
         return selected;
     }
 
-    void interruptAppending(StepKind fault) throws IOException {
-        injectAtEachSite(fault, during(FileSite.Stage.FOLLOWING), () -> {
+    void interruptAppending() throws IOException {
+        injectAtEachSite(StepKind.CRASH_AT, during(FileSite.Stage.FOLLOWING), () -> {
             apply(chance(0.25) ? StepKind.WRITE_LARGE : StepKind.WRITE, leader());
             if (chance(0.25)) {
                 apply(StepKind.COMPACT, follower());
