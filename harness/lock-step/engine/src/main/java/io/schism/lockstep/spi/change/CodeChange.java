@@ -12,8 +12,10 @@ import java.util.Set;
 
 /** The executable lines that the tested build adds or modifies. Each has an id, counted from 0. Thread-safe. */
 public sealed interface CodeChange permits JavaChange, GoChange, CodeChange.Unmeasured {
-    /** The change of a build that is not compared with another. */
-    CodeChange NONE = new Unmeasured("there is no other build; pass one to --against");
+    /** Returns the change of a build that is not compared with another. */
+    static CodeChange none() {
+        return new Unmeasured("there is no other build; pass one to --against");
+    }
 
     /**
      * Finds the changed lines. If the builds do not allow that, the {@link #coverage} says why.

@@ -25,7 +25,7 @@ public final class Workspace implements AutoCloseable {
     private static final List<Node> NODES = ClusterShape.nodes(ScheduleStep.MAX_NODES);
 
     final NodeLoaders loaders = new NodeLoaders();
-    CodeChange change = CodeChange.NONE;
+    CodeChange change = CodeChange.none();
 
     private final Path root;
     private final boolean embedded;

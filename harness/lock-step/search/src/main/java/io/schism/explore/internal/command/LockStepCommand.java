@@ -51,8 +51,9 @@ abstract class LockStepCommand extends Subcommand {
                     .filter(other -> LockStep.of(other).isPresent())
                     .map(DatabaseProvider::name)
                     .toList();
-            throw new UsageException(system.name() + " cannot run in lock-step; use schism test"
-                    + (able.isEmpty() ? "" : ", or --system " + String.join(" or ", able)));
+            throw new UsageException(system.name()
+                    + " cannot run in lock-step, because no driver for it is installed; add one with --plugin, or use schism test"
+                    + (able.isEmpty() ? "" : " or --system " + String.join(" or ", able)));
         }
     }
 
