@@ -3,9 +3,7 @@ package io.schism.distribution.bugs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.SystemFailure;
-import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.spi.run.Incident;
-import io.schism.results.spi.run.NodeEvent;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

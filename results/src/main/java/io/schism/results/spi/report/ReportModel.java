@@ -106,14 +106,12 @@ record ReportModel(
     }
 
     record CheckSections(GuaranteeSummary guarantees, List<ProtocolSection> protocol, List<CheckerSection> checkers) {
-        @Nullable
-        String notTested() {
+        @Nullable String notTested() {
             return guarantees.notTested().orElse(null);
         }
 
         /** Counts the broken rules of Raft that leave the verdict alone; null if there are none. */
-        @Nullable
-        String brokenRules() {
+        @Nullable String brokenRules() {
             return protocol.isEmpty() ? null : Formats.count(protocol.size(), "rule");
         }
     }

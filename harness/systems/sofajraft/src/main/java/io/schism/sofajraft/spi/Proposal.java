@@ -82,8 +82,7 @@ final class Proposal implements TaskClosure {
     }
 
     /** Returns the application's closure. */
-    @Nullable
-    Closure closure() {
+    @Nullable Closure closure() {
         return closure;
     }
 

@@ -21,8 +21,7 @@ final class FileFaults {
     private final boolean supported;
 
     /** See {@link Stepper#failWhere}. */
-    @Nullable
-    Function<FileSite, Optional<StepKind>> chooser;
+    @Nullable Function<FileSite, Optional<StepKind>> chooser;
 
     FileFaults(SteppedCluster cluster, Workspace workspace, boolean onDisks) {
         this.cluster = cluster;

@@ -23,12 +23,10 @@ final class NodeThreads {
     private final SteppedCluster cluster;
 
     /** See {@link Stepper#parkWhere}. */
-    @Nullable
-    Function<SteppedNode, Preemption.Chooser> choosers;
+    @Nullable Function<SteppedNode, Preemption.Chooser> choosers;
 
     /** Set if the steps name the sites of another build. */
-    @Nullable
-    ParkTranslation translation;
+    @Nullable ParkTranslation translation;
 
     NodeThreads(SteppedCluster cluster) {
         this.cluster = cluster;

@@ -26,8 +26,7 @@ public final class SteppedNode {
     final FileTrigger trigger = new FileTrigger();
     final FileActivity files = new FileActivity();
 
-    @Nullable
-    ControlledProcess process;
+    @Nullable ControlledProcess process;
 
     /** The reading of its clocks, in nanoseconds since the epoch. */
     long clock;

@@ -150,8 +150,7 @@ final class CallRewriter {
     }
 
     /** Returns a new marker for the class with an internal name, or null if its threads are never parked. */
-    @Nullable
-    SiteMarker siteMarker(String type) {
+    @Nullable SiteMarker siteMarker(String type) {
         return instrumented.isPreempted(type)
                 ? new SiteMarker(type, instrumented::isPreempted, this::isVolatile)
                 : null;

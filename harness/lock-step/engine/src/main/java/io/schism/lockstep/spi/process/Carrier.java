@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** A pooled thread that runs one {@link Strand} at a time, from its beginning to its end. */
 final class Carrier extends Thread {
     /** Published by {@link #hasTurn}. */
-    @Nullable
-    Strand strand;
+    @Nullable Strand strand;
 
     private final CarrierPool pool;
     private volatile boolean hasTurn;

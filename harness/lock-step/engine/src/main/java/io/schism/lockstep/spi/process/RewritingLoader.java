@@ -67,8 +67,7 @@ public final class RewritingLoader extends ClassLoader implements AutoCloseable 
             rewriter = new CallRewriter(source.nodeClass(), source.instrumented(), this::classFile);
         }
 
-        @Nullable
-        URL resource(String name) {
+        @Nullable URL resource(String name) {
             URL url = preferred.findResource(name);
             return url == null ? fallback.getResource(name) : url;
         }

@@ -36,15 +36,13 @@ final class Strand {
     final List<Object> monitors = new ArrayList<>();
 
     /** The monitor that it has released to wait for a notification. */
-    @Nullable
-    Object released;
+    @Nullable Object released;
 
     /** The reentrant locks that it holds, once for each acquisition. */
     final List<Lock> locks = new ArrayList<>();
 
     /** Accepts the holders of the monitor or lock that it waits for without a timeout. */
-    @Nullable
-    Predicate<Strand> blockedBy;
+    @Nullable Predicate<Strand> blockedBy;
 
     /** The weight of its access to shared state since its last site, or 0; see {@link Preemption#beforeCall}. */
     double lastAccess = Preemption.READ;
@@ -130,8 +128,7 @@ final class Strand {
     }
 
     /** Runs the task to its end, and returns the strand whose turn it is then. */
-    @Nullable
-    Strand run(Carrier on) {
+    @Nullable Strand run(Carrier on) {
         carrier = on;
         try {
             task.run();

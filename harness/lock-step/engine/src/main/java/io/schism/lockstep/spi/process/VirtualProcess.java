@@ -65,8 +65,7 @@ public final class VirtualProcess implements ControlledProcess {
     /** The channels and descriptors of the files that it has opened outside its disk. Empty if it has no disk. */
     final Set<Object> outsideDisk = new HashSet<>();
 
-    @Nullable
-    InProcessDisk disk;
+    @Nullable InProcessDisk disk;
 
     /** See {@link #setApplicationClasses}. */
     List<String> applicationClasses = List.of();
@@ -232,8 +231,7 @@ public final class VirtualProcess implements ControlledProcess {
         this.node = node;
     }
 
-    @Nullable
-    Object node() {
+    @Nullable Object node() {
         return node;
     }
 
@@ -280,8 +278,7 @@ public final class VirtualProcess implements ControlledProcess {
     }
 
     /** Removes and returns the strand whose turn it is, or returns null if it is the engine's. */
-    @Nullable
-    Strand next() {
+    @Nullable Strand next() {
         if (unwinding()) {
             waiting.removeIf(strand -> !strand.begun());
             // Latest first: a strand that crashed in a file operation may hold the real lock of a stream.

@@ -46,8 +46,7 @@ public final class ChangeGuide implements SearchGuide {
         int returns;
 
         /** The latest way to the line that has no violation. */
-        @Nullable
-        Proposal way;
+        @Nullable Proposal way;
     }
 
     /** Creates a guide for a change with this many lines. With none, it proposes nothing. */

@@ -46,8 +46,7 @@ final class RaftHttpConnection implements RaftProtocol.ConnectionDecoder {
     private static final class Half {
         final EmbeddedChannel http;
 
-        @Nullable
-        FrameBuffer body;
+        @Nullable FrameBuffer body;
 
         /** Whether the rest of the current request or response holds no message. */
         boolean skipped;

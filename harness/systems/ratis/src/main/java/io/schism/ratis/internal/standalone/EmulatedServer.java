@@ -154,8 +154,7 @@ final class EmulatedServer {
     }
 
     private interface Getter {
-        @Nullable
-        Object get();
+        @Nullable Object get();
     }
 
     private <T> T emulate(Class<T> type, Map<String, Getter> getters) {

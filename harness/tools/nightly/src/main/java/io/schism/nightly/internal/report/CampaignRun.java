@@ -64,8 +64,7 @@ public record CampaignRun(
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Failure.Card> cards,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> obstacles,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            ReferenceComparison search,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ReferenceComparison search,
 
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean referenceInconclusive) {
         public static final Explanation NONE = new Explanation("", "", "", "", "", List.of());
