@@ -1,6 +1,5 @@
 package io.schism.lockstep.spi.change;
 
-import io.schism.lockstep.spi.golang.GoExecutable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -1,6 +1,6 @@
 package io.schism.lockstep.spi.change;
 
-import static io.schism.lockstep.spi.golang.GoExecutable.varint;
+import static io.schism.lockstep.spi.change.GoExecutable.varint;
 
 import io.schism.api.spi.file.ScratchFiles;
 import io.schism.api.spi.process.Subprocess;

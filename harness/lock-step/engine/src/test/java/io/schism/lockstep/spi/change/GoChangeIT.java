@@ -3,7 +3,6 @@ package io.schism.lockstep.spi.change;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.environment.LaunchSpec;
-import io.schism.lockstep.spi.golang.GoBuilds;
 import io.schism.lockstep.spi.step.SteppedProcess;
 import io.schism.results.spi.comparison.ChangeCoverage;
 import java.io.IOException;

@@ -3,8 +3,8 @@ package io.schism.lockstep.spi.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.environment.LaunchSpec;
+import io.schism.lockstep.spi.change.GoBuilds;
 import io.schism.lockstep.spi.change.GoChanges;
-import io.schism.lockstep.spi.golang.GoBuilds;
 import io.schism.lockstep.spi.step.SteppedProcess;
 import java.io.IOException;
 import java.nio.file.Files;

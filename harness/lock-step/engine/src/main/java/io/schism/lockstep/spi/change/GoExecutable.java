@@ -1,4 +1,4 @@
-package io.schism.lockstep.spi.golang;
+package io.schism.lockstep.spi.change;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The sections of a Go program in the 64-bit ELF format, which may be stripped. Thread-safe. */
-public final class GoExecutable {
+final class GoExecutable {
     /** The index in the {@link #moduleData} of the address of the first coverage counter. Their end follows it. */
-    public static final int COUNTERS = 10;
+    static final int COUNTERS = 10;
 
     private static final int ZEROED = 8;
     private static final int ELF_MAGIC = 0x464c457f;
@@ -49,7 +49,7 @@ public final class GoExecutable {
     }
 
     /** Maps a program into memory; empty if it has another format, or is position-independent. */
-    public static Optional<GoExecutable> open(Path program) throws IOException {
+    static Optional<GoExecutable> open(Path program) throws IOException {
         try (FileChannel channel = FileChannel.open(program)) {
             ByteBuffer file = channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size())
                     .order(ByteOrder.LITTLE_ENDIAN);
@@ -66,7 +66,7 @@ public final class GoExecutable {
      * found. They are recognized by the bounds of the section {@code .noptrbss}, which precede those of the coverage
      * counters at {@link #COUNTERS}.
      */
-    public Optional<LongBuffer> moduleData() {
+    Optional<LongBuffer> moduleData() {
         Section zeroed = sections.get(".noptrbss");
         Section module = sections.get(sections.containsKey(".go.module") ? ".go.module" : ".noptrdata");
         if (zeroed == null || module == null) {
@@ -101,7 +101,7 @@ public final class GoExecutable {
     }
 
     /** Reads an unsigned integer in the variable-length encoding of Go's tables, and advances the buffer. */
-    public static int varint(ByteBuffer data) {
+    static int varint(ByteBuffer data) {
         int value = 0;
         for (int shift = 0; ; shift += 7) {
             byte next = data.get();

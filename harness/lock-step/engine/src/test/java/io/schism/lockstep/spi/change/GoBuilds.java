@@ -1,4 +1,4 @@
-package io.schism.lockstep.spi.golang;
+package io.schism.lockstep.spi.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -11,9 +11,6 @@ import java.time.Duration;
 
 /** Builds small Go programs as etcd's releases are built. */
 public final class GoBuilds {
-    /** The build flag that selects the external linker, which Go uses for programs with cgo. */
-    public static final String EXTERNAL_LINKER = "-ldflags=-s -w -linkmode=external";
-
     private GoBuilds() {}
 
     /** Skips the test unless this machine can build and step such a program. */
@@ -30,7 +27,7 @@ public final class GoBuilds {
     public static Path build(Path directory, String flag) throws IOException {
         ProcessBuilder go = new ProcessBuilder(
                 "go", "build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w", flag, "-o", "server");
-        go.environment().put("CGO_ENABLED", flag.equals(EXTERNAL_LINKER) ? "1" : "0");
+        go.environment().put("CGO_ENABLED", "0");
         Subprocess.Result result = Subprocess.run(
                 Duration.ofMinutes(5), go.directory(directory.toFile()).redirectErrorStream(true));
         assertThat(result.exitCode()).as(result.output()).isZero();
