@@ -111,15 +111,16 @@ public final class BuildComparison {
     }
 
     /**
-     * Takes the next episode of the search, and returns a failure that has turned out to be new. Only a failure that
-     * the reference has never shown is examined at once. The others are probably old, and wait for {@link #finish}.
+     * Takes the next episode of the search, and returns a failure that has turned out to be new. A failure is
+     * examined at once, unless the reference is known to have it and could not take its steps. Such a failure is
+     * probably old, and waits for {@link #finish}.
      *
      * @param violations those of its violations that no baseline accepts, in order
      */
     public Optional<Suspect> add(Episode episode, List<Occurrence> violations) throws IOException {
         searchEpisode++;
         for (Suspect suspect : replayOnReference(episode, violations)) {
-            if (!isOnReference(suspect)) {
+            if (!isOnReference(suspect) || hasFollowedSchedule(suspect)) {
                 examine(suspect);
             }
         }
@@ -127,7 +128,8 @@ public final class BuildComparison {
     }
 
     /**
-     * Examines all suspects after the search, and repeats that until each is decided or the budget is spent. Returns a
+     * Examines all suspects after the search, and repeats that until each is decided or the budget is spent. A schedule
+     * that the reference has followed and passed gets its trials even then, because it may show a new bug. Returns a
      * failure that has turned out to be new.
      */
     public Optional<Suspect> finish() throws IOException {
@@ -135,7 +137,9 @@ public final class BuildComparison {
             for (Suspect suspect : openSuspects()) {
                 examine(suspect);
             }
-        } while (limits.budget().getAsBoolean() && !isOver() && !openSuspects().isEmpty());
+        } while (!isOver()
+                && openSuspects().stream()
+                        .anyMatch(open -> limits.budget().getAsBoolean() || hasFollowedSchedule(open)));
         finished = limits.running().getAsBoolean();
         return takeNew();
     }
@@ -146,7 +150,9 @@ public final class BuildComparison {
         tested.suspendQueued();
         try {
             if (!isOver() && suspect.hasSchedule(isOnReference(suspect))) {
-                shrinkAndPlaySchedule(suspect);
+                do {
+                    shrinkAndPlaySchedule(suspect);
+                } while (!isOver() && hasFollowedSchedule(suspect));
             }
             playRandomEpisodes(suspect);
             playMutations(suspect);
@@ -214,11 +220,18 @@ public final class BuildComparison {
         boolean followed = suspect.referenceFollowedSchedule();
         Hit original = suspect.takeSchedule();
         shrinkListener.accept(original);
-        // Steps that the reference could not follow say less about the change, so they get less time.
-        Deadline deadline = limits.shrinking().within(limits.perShrink().dividedBy(followed ? 1 : 3));
+        // A failure that is probably old gets less time.
+        Deadline deadline =
+                limits.shrinking().within(limits.perShrink().dividedBy(followed && !wasOnReference ? 1 : 3));
 
         Hit shrunk = shrinker.shrink(original, deadline);
         ReferenceEvidence evidence = scheduleTrials.play(shrunk, suspect.ordinal(), deadline);
+        if (wasOnReference && StatusRule.of(evidence) == Status.NEW && !deadline.getAsBoolean()) {
+            // Shrinking ran out of time, and a long schedule has too few variants to rule out a harmless change.
+            deadline = limits.running().within(limits.perShrink());
+            shrunk = shrinker.shrink(shrunk, deadline);
+            evidence = scheduleTrials.play(shrunk, suspect.ordinal(), deadline);
+        }
         Optional<Hit> unrolled = StatusRule.of(evidence) == Status.NEW ? shrinker.unroll(shrunk) : Optional.empty();
         if (unrolled.isPresent()) {
             shrunk = shrinker.shrink(unrolled.get(), deadline);
@@ -352,6 +365,10 @@ public final class BuildComparison {
 
     private boolean isOnReference(Suspect suspect) {
         return onReference.contains(suspect.symptom());
+    }
+
+    private boolean hasFollowedSchedule(Suspect suspect) {
+        return suspect.referenceFollowedSchedule() && suspect.hasSchedule(isOnReference(suspect));
     }
 
     private boolean isUndecided(Suspect suspect) {

@@ -42,6 +42,7 @@ class BuildComparisonTest {
     private final List<ListedFailures> outcomes = new ArrayList<>();
     private String system = "toy-store";
     private boolean stopped;
+    private int budgetEpisodes = BUDGET_EPISODES;
 
     /** How many episodes the latest search took. */
     private int searched;
@@ -93,7 +94,7 @@ class BuildComparisonTest {
             revealing.open(Optional.empty());
             reference.open(1);
             ScriptedSource source = new ScriptedSource();
-            Deadline budget = new Deadline(() -> !stopped && source.played.get() < BUDGET_EPISODES);
+            Deadline budget = new Deadline(() -> !stopped && source.played.get() < budgetEpisodes);
             BuildComparison comparison = new BuildComparison(
                     tested,
                     reference,
@@ -365,14 +366,35 @@ class BuildComparisonTest {
     }
 
     @Test
-    void aFailureThatTheReferenceHasElsewhereIsExaminedOnlyAfterTheSearch() throws IOException {
+    void aFailureThatTheReferencePassesInTheSameStepsIsExaminedAtOnce() throws IOException {
         assertThat(classify("amnesia_stale", "amnesia", LOST_WRITE, "write write write read", "read"))
                 .isPresent();
-        assertThat(searched).isEqualTo(3);
+        assertThat(searched).isEqualTo(2);
 
         assertThat(classify("stale", "none", LOST_WRITE, "write write write read", "read"))
                 .isPresent();
         assertThat(searched).isEqualTo(2);
+    }
+
+    /** Both builds lose their log at half of their starts, which the shorter episode shows on only one of them. */
+    @ParameterizedTest
+    @CsvSource({"heads, tails", "tails, heads"})
+    void aShorterScheduleOfAnOldBugDoesNotDisplaceThatOfANewOne(String tested, String reference) throws IOException {
+        String[] episodes = {"write crash read", "write crash read", "write write write read"};
+
+        assertThat(classify(tested + "_stale", reference, episodes)).isPresent();
+        assertThat(classify(tested, reference, episodes)).isEmpty();
+    }
+
+    @Test
+    void aRiseInAScheduleThatHadNoTimeToShrinkIsConfirmedOnAShrunkOne() throws IOException {
+        budgetEpisodes = 0;
+
+        assertThat(classify("amnesia_stale", "amnesia", LOST_WRITE, "tick write tick write tick write tick read")
+                        .orElseThrow()
+                        .steps())
+                .map(ScheduleStep::toString)
+                .containsExactly("write n1", "write n1", "write n1", "read n1");
     }
 
     /**
