@@ -22,7 +22,6 @@ import java.util.Optional;
  * <caption>Optional interfaces of a provider</caption>
  * <tr><th>interface</th><th>declares</th></tr>
  * <tr><td>{@link TestDefaults}</td><td>the default cluster size, faults, timeouts and concurrency</td></tr>
- * <tr><td>{@link VariedSettings}</td><td>the settings that vary with the seed</td></tr>
  * <tr><td>{@link SystemWorkloads}</td><td>its own workloads, or weaker guarantees</td></tr>
  * <tr><td>{@link Binaries}</td><td>the versions that {@code --binary} can select</td></tr>
  * <tr><td>{@link io.schism.api.environment.provider.OwnEnvironment}</td><td>an environment that replaces

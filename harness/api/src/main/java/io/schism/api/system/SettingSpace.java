@@ -21,8 +21,6 @@ import java.util.stream.Stream;
  *
  * <p>Each draw first decides how many of the optional settings it uses, from none to half of them, as in swarm testing
  * (Groce et al., ISSTA 2012). A feature that hides a bug is thus often off.
- *
- * @see VariedSettings
  */
 public final class SettingSpace {
 

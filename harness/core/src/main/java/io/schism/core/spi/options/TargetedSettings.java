@@ -1,8 +1,8 @@
 package io.schism.core.spi.options;
 
+import io.schism.api.spi.system.VariedSettings;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.TestDefaults;
-import io.schism.api.system.VariedSettings;
 import io.schism.core.internal.supervisor.MachineLoad;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.store.RunStore;

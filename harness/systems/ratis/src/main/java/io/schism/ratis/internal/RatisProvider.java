@@ -1,6 +1,7 @@
 package io.schism.ratis.internal;
 
 import io.schism.api.spi.system.Documented;
+import io.schism.api.spi.system.VariedSettings;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.BuildFiles;
 import io.schism.api.system.Database;
@@ -8,7 +9,6 @@ import io.schism.api.system.Packaging;
 import io.schism.api.system.SettingSpace;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.TestDefaults;
-import io.schism.api.system.VariedSettings;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Tunable;
 import io.schism.nemesis.plan.Parameter;

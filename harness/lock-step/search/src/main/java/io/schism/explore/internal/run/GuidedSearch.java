@@ -1,9 +1,9 @@
 package io.schism.explore.internal.run;
 
+import io.schism.api.spi.system.VariedSettings;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SettingSpace;
 import io.schism.api.system.TestDefaults;
-import io.schism.api.system.VariedSettings;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.run.LockStepService;

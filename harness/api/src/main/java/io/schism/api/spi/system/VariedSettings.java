@@ -1,5 +1,7 @@
-package io.schism.api.system;
+package io.schism.api.spi.system;
 
+import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.SettingSpace;
 import java.util.Map;
 
 /**
