@@ -36,6 +36,7 @@ class TimedFailoversIT {
                                         "logged"),
                                 Collections.nCopies(3, Collections.nCopies(3, Duration.ofMillis(5))),
                                 Duration.ofMillis(pauseMillis),
+                                /* unevenLogs= */ false,
                                 3,
                                 Duration.ofMinutes(2),
                                 1));

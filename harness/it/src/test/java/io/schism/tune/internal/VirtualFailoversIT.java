@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -50,10 +49,12 @@ class VirtualFailoversIT {
         assertThat(measured.outages().median()).isCloseTo(simulated, simulated.dividedBy(3));
     }
 
-    @Test
-    void addsNoSplitVotesToANarrowRangeOfTimeouts() throws IOException {
-        Conditions conditions = conditions("ratis", 80);
-        Timeouts timeouts = new Timeouts(Duration.ofMillis(800), Duration.ofSeconds(2));
+    /** A narrow range of timeouts would show extra split votes, and a wide one followers whose logs never differ. */
+    @ParameterizedTest
+    @CsvSource({"80, 800", "2, 500"})
+    void agreesWithTheSimulatedTailOfRatis(int roundTrip, int heartbeat) throws IOException {
+        Conditions conditions = conditions("ratis", roundTrip);
+        Timeouts timeouts = new Timeouts(Duration.ofMillis(heartbeat), Duration.ofSeconds(2));
 
         Measurement measured = new FailoverTrials(conditions, timeouts, Way.PAUSE, Duration.ZERO, Duration.ZERO, 1)
                 .measureVirtually(150, Duration.ofMinutes(5));

@@ -101,6 +101,8 @@ public interface LockStepService {
      *
      * @param latencies the one-way latency from each node to each other
      * @param pause the length of a leader pause before every fifth failover; zero for none
+     * @param unevenLogs whether the last write before every second failover reaches only a bare majority, as it does
+     *     when a busy leader with one sender thread per follower fails
      * @param budget the real time after which no failover starts
      */
     record FailoverPlan(
@@ -108,6 +110,7 @@ public interface LockStepService {
             Map<String, String> settings,
             List<List<Duration>> latencies,
             Duration pause,
+            boolean unevenLogs,
             int failovers,
             Duration budget,
             long seed) {}

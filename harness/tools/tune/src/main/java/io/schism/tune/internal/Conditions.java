@@ -182,6 +182,11 @@ public record Conditions(
         return followersSleep();
     }
 
+    /** Returns whether a leader sends to each follower on its own, so that its failure often leaves their logs uneven. */
+    boolean replicatesUnevenly() {
+        return followersSleep();
+    }
+
     /** Returns a copy in which trials can block fsyncs. */
     public Conditions withFsyncStalls() {
         return new Conditions(system, topology, jitter, loss, diskDelay, true, settings, program, machines, plugins);

@@ -128,6 +128,7 @@ public record FailoverTrials(
                                 conditions.settings(timeouts),
                                 latencies,
                                 silence(),
+                                conditions.replicatesUnevenly(),
                                 maxFailovers,
                                 budget,
                                 seed));

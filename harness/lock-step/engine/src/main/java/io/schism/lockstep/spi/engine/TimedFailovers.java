@@ -12,10 +12,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -95,8 +97,11 @@ public final class TimedFailovers implements Stepper.Script {
         private final Queue<Arrival> network = new PriorityQueue<>(
                 Comparator.comparingLong(Arrival::time).thenComparingLong(arrival -> arrival.held.id()));
 
-        /** The messages that wait for the frozen node. */
+        /** The messages that wait for the frozen node, or on a delayed link. */
         private final List<Arrival> backlog = new ArrayList<>();
+
+        /** The links, each as its sender and its receiver, that deliver nothing until the frozen node thaws. */
+        private final Set<List<Node>> delayed = new HashSet<>();
 
         /** An embedded node fires its timers at their exact times if its clock moves by at most a quarter of a tick. */
         private final long resolution = ticking ? heartbeat : heartbeat / 4;
@@ -119,7 +124,8 @@ public final class TimedFailovers implements Stepper.Script {
         }
 
         void pauseLeader() throws IOException {
-            freezeLeader();
+            runToRandomPhase();
+            frozen = leader;
             long before = term;
             runFor(plan.pause().toNanos());
             catchUp(frozen);
@@ -131,7 +137,11 @@ public final class TimedFailovers implements Stepper.Script {
         }
 
         void failLeader() throws IOException {
-            freezeLeader();
+            runToRandomPhase();
+            if (plan.unevenLogs() && outages.size() % 2 == 1) {
+                writeToBareMajority();
+            }
+            frozen = leader;
             long start = now;
             write();
             if (!stuck) {
@@ -143,14 +153,27 @@ public final class TimedFailovers implements Stepper.Script {
         }
 
         /** Hits a random phase of the followers' timers, just after a write, as in a busy cluster. */
-        private void freezeLeader() throws IOException {
+        private void runToRandomPhase() throws IOException {
             runFor(random.nextLong(ticking ? heartbeat : 2 * timeout));
             write();
-            frozen = leader;
+        }
+
+        /**
+         * Leaves a random minority one write behind, so that its members cannot win the next election. This never
+         * happens by itself, because in virtual time a leader sends to all followers at the same instant.
+         */
+        private void writeToBareMajority() throws IOException {
+            random.ints(0, nodes.size())
+                    .filter(node -> node != leader)
+                    .distinct()
+                    .limit((nodes.size() - 1) / 2)
+                    .forEach(node -> delayed.add(List.of(names.get(leader), names.get(node))));
+            write();
         }
 
         private void thaw() throws IOException {
             frozen = NONE;
+            delayed.clear();
             network.addAll(backlog);
             backlog.clear();
             runFor(heartbeat);
@@ -216,8 +239,10 @@ public final class TimedFailovers implements Stepper.Script {
         }
 
         private void deliver(Arrival arrival) throws IOException {
-            int receiver = names.indexOf(arrival.held.message().to());
-            if (receiver == frozen) {
+            Node to = arrival.held.message().to();
+            int receiver = names.indexOf(to);
+            if (receiver == frozen
+                    || delayed.contains(List.of(arrival.held.message().from(), to))) {
                 backlog.add(arrival);
                 return;
             }
