@@ -11,8 +11,7 @@ import java.util.Optional;
  * A decision on the timeouts, with the simulated evidence for it. Immutable.
  *
  * @param current the setting in use
- * @param proposed the setting to change to, or that was rejected for {@link Reason#WAITING_COSTS_MORE} or
- *     {@link Reason#SHARED_STALLS}; otherwise {@code current}
+ * @param proposed the setting that the cluster has if the advice is followed; its evaluation is the verdict
  * @param stall the longest stall that the decision provides for
  * @param evaluations the evaluation of each setting in the grid
  */
@@ -21,14 +20,13 @@ public record Advice(
         Forecast current,
         Forecast proposed,
         Duration stall,
-
         Grid grid,
         Map<Timeouts, Evaluation> evaluations) {
-    /** What the user should do, unless the evaluation of the {@link Advice#subject} is unknown. */
+    /** What the user should do, unless the evaluation of the proposed setting is unknown. */
     public enum Decision {
         KEEP,
         CHANGE,
-        /** No acceptable setting meets the requirements, so the deployment must change. */
+        /** No setting meets the requirements, so the deployment must change. */
         FIX
     }
 
@@ -44,18 +42,10 @@ public record Advice(
         GAIN_NOT_CONFIRMED(Decision.KEEP),
         /** The proposed setting tolerates stalls that now trigger elections. */
         FEWER_ELECTIONS(Decision.CHANGE),
-        /** As {@link #FEWER_ELECTIONS}, except for a few stalls that no acceptable setting tolerates. */
-        FEWER_ELECTIONS_BUT_OUTLIERS(Decision.CHANGE),
-        /** The proposed setting tolerates the stalls too, and fails over much faster or within the limit. */
+        /** The proposed setting fails over much faster, or within the limit. */
         FASTER_FAILOVER(Decision.CHANGE),
-        /** A setting that tolerates the stalls blocks writes for longer than the elections do. */
-        WAITING_COSTS_MORE(Decision.FIX),
-        /** The members stall together, so writes are blocked for most of the time with any setting. */
-        SHARED_STALLS(Decision.FIX),
-        /** Every setting that tolerates the stalls fails over too slowly. */
+        /** No setting tolerates the stalls, or none that does fails over within the limit. */
         STALLS_TOO_LONG(Decision.FIX),
-        /** Only a shorter timeout meets the limits, and the longest stall or the round trip is not known. */
-        UNSAFE_TO_SHORTEN(Decision.FIX),
         /** No setting meets the limits on failover, write latency and the loss of a zone together with the others. */
         LIMITS_UNMET(Decision.FIX);
 
@@ -77,17 +67,11 @@ public record Advice(
     public record Option(Forecast forecast, Optional<StallForecast> outlook, Optional<StallForecast> ifCoinciding) {}
 
     public Advice {
-
         evaluations = Map.copyOf(evaluations);
     }
 
     public Decision decision() {
         return reason.decision;
-    }
-
-    /** Returns the setting that the cluster has if the advice is followed. Its evaluation is the verdict. */
-    public Forecast subject() {
-        return decision() == Decision.CHANGE ? proposed : current;
     }
 
     /** Returns the evaluation of a setting in the grid. */

@@ -12,7 +12,6 @@ import io.schism.tune.internal.Advice.Reason;
 import io.schism.tune.internal.observation.ClusterLogs;
 import io.schism.tune.internal.observation.Observations;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,18 +19,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Searches for a setting that the {@link Evaluator} passes. A change has to be rolled out to every member, so the
- * current setting stays unless it fails a requirement, or a safe setting fails over much faster. A longer
- * timeout must not add to the time in which writes are blocked. Deterministic for a given seed, and thread-safe.
+ * Searches for a setting that the {@link Evaluator} passes. The requirements alone decide between KEEP, CHANGE and FIX,
+ * and the {@link SearchPreferences} only choose among the settings that meet them. A change has to be rolled out to
+ * every member, so a current setting that passes stays, unless a safe one fails over much faster. Deterministic for a
+ * given seed, and thread-safe.
  */
 public final class Advisor {
-    /** Without a stated limit, no new setting fails over more slowly than the lease of Kubernetes controllers lasts. */
-    private static final Duration DEFAULT_MAX_OUTAGE = Duration.ofSeconds(15);
+    /** Without a stated limit, a failover is long if it outlasts the lease of Kubernetes controllers. */
+    private static final Duration LONG_OUTAGE = Duration.ofSeconds(15);
 
     /** A timeout below this is advised only for a known round trip. */
     private static final Duration ANY_NETWORK_TIMEOUT = Duration.ofSeconds(1);
@@ -39,9 +38,6 @@ public final class Advisor {
     public static final double NEGLIGIBLE_ELECTIONS = 1 / 7.0;
     /** A faster setting is worth a change if its median failover time is at most this fraction of the current one. */
     private static final double WORTHWHILE_FAILOVER = 2 / 3.0;
-
-    /** Two downtimes count as equal if they differ by less than this factor. */
-    private static final double EQUAL_DOWNTIME = 1.02;
 
     private static final int MAX_OPTIONS = 6;
     private static final int FAILOVERS = 300;
@@ -85,9 +81,9 @@ public final class Advisor {
         return preferences;
     }
 
-    /** Returns the highest p90 failover time of a new setting. */
+    /** Returns the p90 failover time that a new setting exceeds only if no other meets the requirements. */
     public Duration maxOutage() {
-        return deployment.limits().failover().orElse(DEFAULT_MAX_OUTAGE);
+        return deployment.limits().failover().orElse(LONG_OUTAGE);
     }
 
     /**
@@ -100,7 +96,7 @@ public final class Advisor {
         Grid grid = new Grid(preferences.candidates(deployment).parallelStream()
                 .map(this::simulate)
                 .toList());
-        return evaluate(current).verdict() == Verdict.INVALID ? replace(current, grid) : keepOrShorten(current, grid);
+        return expectedVerdict(current) == Verdict.INVALID ? replace(current, grid) : keepOrShorten(current, grid);
     }
 
     private Evaluation evaluate(Forecast setting) {
@@ -108,12 +104,12 @@ public final class Advisor {
                 setting.timeouts(), Optional.ofNullable(measured.get(setting.timeouts())), Optional.empty());
     }
 
-    /** Returns whether a setting passes, or would if its measurement had been conclusive. */
-    private boolean passes(Forecast setting) {
+    /** Returns the verdict that guides the search: that of the simulation, if a measurement was inconclusive. */
+    private Verdict expectedVerdict(Forecast setting) {
         Verdict verdict = evaluate(setting).verdict();
-        return verdict == Verdict.VALID
-                || (verdict == Verdict.UNKNOWN
-                        && evaluator.evaluate(setting.timeouts()).verdict() == Verdict.VALID);
+        return verdict == Verdict.UNKNOWN
+                ? evaluator.evaluate(setting.timeouts()).verdict()
+                : verdict;
     }
 
     private Advice keepOrShorten(Forecast current, Grid grid) {
@@ -124,7 +120,7 @@ public final class Advisor {
         Grid faster =
                 grid.filter(each -> each.median().toNanos() <= current.median().toNanos() * WORTHWHILE_FAILOVER
                         && each.p90().compareTo(current.p90()) <= 0
-                        && passes(each));
+                        && expectedVerdict(each) == Verdict.VALID);
         Duration required = preferences.required(deployment, stall);
         Optional<Forecast> best = faster.filter(this::needsNoAssumption).best(required);
         if (best.isEmpty()) {
@@ -146,70 +142,51 @@ public final class Advisor {
                         && (!conditions.roundTrip().isZero() || timeout.compareTo(ANY_NETWORK_TIMEOUT) >= 0));
     }
 
-    /** Searches first among the settings that pass, and then among those that a measurement may show to pass. */
+    /** Chooses among the settings that pass, or else among those that a measurement may show to pass. */
     private Advice replace(Forecast current, Grid grid) {
-        Duration longest = deployment.stalls().longest();
-        Grid possible = grid.filter(each -> evaluate(each).verdict() != Verdict.INVALID
-                && (deployment.limits().failover().isPresent() || each.p90().compareTo(DEFAULT_MAX_OUTAGE) <= 0));
-        Grid safe = possible.filter(this::needsNoAssumption);
-        Map<Forecast, Duration> proposals = new LinkedHashMap<>();
-        for (Grid candidates : List.of(safe.filter(this::passes), safe)) {
-            for (Duration stall : stallsToProvideFor(current)) {
-                fastest(candidates, stall, hasFewChoices(grid)).ifPresent(found -> proposals.putIfAbsent(found, stall));
-            }
+        Grid possible = grid.filter(each -> expectedVerdict(each) != Verdict.INVALID
+                && !deployment.stalls().mayOutlast(each.timeouts().election()));
+        if (possible.settings().isEmpty()) {
+            return fix(current, grid);
         }
-        for (Map.Entry<Forecast, Duration> proposal : proposals.entrySet()) {
-            Forecast proposed = proposal.getKey();
-            if (drawback(current, proposed).isEmpty()) {
-                Reason reason = current.works() && proposed.toleratedPause().compareTo(current.toleratedPause()) < 0
-                        ? Reason.FASTER_FAILOVER
-                        : proposal.getValue().equals(longest)
-                                ? Reason.FEWER_ELECTIONS
-                                : Reason.FEWER_ELECTIONS_BUT_OUTLIERS;
-                return advice(reason, current, proposed, proposal.getValue(), grid);
-            }
-        }
-        return proposals.entrySet().stream()
-                .findFirst()
-                .map(first -> advice(
-                        drawback(current, first.getKey()).orElseThrow(),
-                        current,
-                        first.getKey(),
-                        first.getValue(),
-                        grid))
-                .orElseGet(() -> withoutProposal(current, possible, grid));
+        Grid passing =
+                possible.prefer(each -> expectedVerdict(each) == Verdict.VALID).prefer(this::needsNoAssumption);
+        Forecast fastest = passing.best(Duration.ZERO).orElseThrow();
+        Grid candidates = passing.filter(each -> each.equals(fastest) || isFastEnough(each));
+        // Failing over beats waiting for a stall that outlasts a failover, so only the other objective provides for
+        // one.
+        Duration stall = longestStallWithin(
+                preferences.objective() == SearchPreferences.Objective.DOWNTIME
+                        ? fastest.median()
+                        : candidates.longestToleratedPause());
+        // If the limits force a shorter timeout although the stalls are not known, shorten it as little as possible.
+        Duration wanted = needsNoAssumption(fastest)
+                ? Grid.min(preferences.required(deployment, stall), candidates.longestToleratedPause())
+                : candidates.longestToleratedPause();
+        Forecast proposed = easiestToRollOut(candidates, wanted);
+        Reason reason = current.works() && proposed.toleratedPause().compareTo(current.toleratedPause()) < 0
+                ? Reason.FASTER_FAILOVER
+                : Reason.FEWER_ELECTIONS;
+        return advice(reason, current, proposed, stall, grid);
     }
 
-    private Advice withoutProposal(Forecast current, Grid possible, Grid grid) {
+    private Advice fix(Forecast current, Grid grid) {
         Duration longest = deployment.stalls().longest();
         if (!evaluate(current).unmet().equals(List.of(Requirement.ELECTIONS))) {
-            boolean lacksFacts = possible.filter(each -> !needsNoAssumption(each))
-                    .best(longest)
-                    .isPresent();
-            return advice(lacksFacts ? Reason.UNSAFE_TO_SHORTEN : Reason.LIMITS_UNMET, current, current, longest, grid);
+            return advice(Reason.LIMITS_UNMET, current, current, longest, grid);
         }
-        Grid fastEnough = grid.filter(each -> each.p90().compareTo(maxOutage()) <= 0);
-        Duration tolerable = deployment.stalls().lengths().stream()
-                .filter(stall -> fastest(fastEnough, stall, hasFewChoices(grid)).isPresent())
-                .findFirst()
-                .orElse(longest);
-        return advice(Reason.STALLS_TOO_LONG, current, current, tolerable, grid);
+        Duration tolerable = longestStallWithin(grid.filter(this::isFastEnough).longestToleratedPause());
+        return advice(Reason.STALLS_TOO_LONG, current, current, tolerable.isZero() ? longest : tolerable, grid);
     }
 
-    /** Returns the stalls to which the margin may apply, longest first. Longer ones count against the weekly limit. */
-    private List<Duration> stallsToProvideFor(Forecast current) {
-        List<Duration> lengths = deployment.stalls().lengths();
-        Predicate<Duration> harmful = stall -> stall.compareTo(current.toleratedPause()) > 0;
-        List<Duration> stalls = new ArrayList<>(lengths.stream().filter(harmful).toList());
-        boolean acceptsElections = deployment
-                .limits()
-                .elections()
-                .filter(limit -> limit <= TunedDeployment.Limits.DEFAULT_ELECTIONS)
-                .isEmpty();
-        if (stalls.isEmpty() || acceptsElections || !evaluate(current).unmet().contains(Requirement.ELECTIONS)) {
-            stalls.add(lengths.stream().filter(harmful.negate()).findFirst().orElse(Duration.ZERO));
-        }
-        return stalls;
+    private boolean isFastEnough(Forecast setting) {
+        return setting.p90().compareTo(maxOutage()) <= 0;
+    }
+
+    private Duration longestStallWithin(Duration limit) {
+        return deployment.stalls().lengths().stream()
+                .filter(stall -> stall.compareTo(limit) <= 0)
+                .reduce(Duration.ZERO, Grid::max);
     }
 
     /** Returns whether this many events in a period are fewer than one per week. */
@@ -217,40 +194,8 @@ public final class Advisor {
         return events < period.toDays() * NEGLIGIBLE_ELECTIONS;
     }
 
-    /** Objects to a longer timeout if waiting out the stalls and crashes costs more than failing over does now. */
-    private Optional<Reason> drawback(Forecast current, Forecast proposed) {
-        // Stalls that both settings tolerate cost both the same, and would only hide the difference.
-        Duration harmless = current.toleratedPause();
-        Optional<StallTimeline> harmful = deployment
-                .stalls()
-                .timeline()
-                .map(all -> all.longerThan(harmless))
-                .filter(rest -> !rest.undated().isEmpty()
-                        || rest.dated().stream().anyMatch(stall -> stall.length() * 1e9 > harmless.toNanos()));
-        if (preferences.objective() == SearchPreferences.Objective.ELECTIONS
-                || !current.works()
-                || harmful.isEmpty()
-                || proposed.toleratedPause().compareTo(harmless) < 0) {
-            return Optional.empty();
-        }
-        double now = downtime(harmful.get(), current);
-        double then = downtime(harmful.get(), proposed);
-        if (deployment.stalls().observed().hasSharedStalls() && 2 * then >= now) {
-            return Optional.of(Reason.SHARED_STALLS);
-        }
-        return then > now * EQUAL_DOWNTIME ? Optional.of(Reason.WAITING_COSTS_MORE) : Optional.empty();
-    }
-
     private static StallForecast.Estimate widen(StallForecast.Estimate estimate, double upwards) {
         return new StallForecast.Estimate(estimate.mean(), estimate.low(), estimate.high() + upwards);
-    }
-
-    private double downtime(StallTimeline timeline, Forecast setting) {
-        StallProfile stalls = deployment.stalls();
-        return replay(timeline, setting.timeouts(), stalls.horizon())
-                        .unavailableSeconds()
-                        .mean()
-                + stalls.failoverSeconds(deployment.current(), setting);
     }
 
     /** Forecasts the effect of the stalls, and adds a failover for each expected failure of the leader. */
@@ -281,20 +226,16 @@ public final class Advisor {
     }
 
     /**
-     * Returns the fastest setting that tolerates the stall with the margin.
-     * Prefers one whose heartbeats are frequent enough for members that still have the current timeout.
+     * Returns the fastest setting that tolerates the pause. Prefers one whose heartbeats are frequent enough for
+     * members that still have the current timeout.
      */
-    private Optional<Forecast> fastest(Grid candidates, Duration stall, boolean fewChoices) {
-        Optional<Forecast> best = candidates.best(preferences.required(deployment, stall));
-        return best.map(fastest -> candidates
-                        .filter(each -> canFollow(deployment.current(), each.timeouts())
-                                && each.timeouts()
-                                        .election()
-                                        .equals(fastest.timeouts().election()))
-                        .best(preferences.required(deployment, stall))
-                        .orElse(fastest))
-                // Among a few given settings, one without the margin is better than none.
-                .or(() -> candidates.best(stall).filter(any -> fewChoices));
+    private Forecast easiestToRollOut(Grid candidates, Duration pause) {
+        Forecast fastest = candidates.best(pause).orElseThrow();
+        return candidates
+                .filter(each -> canFollow(deployment.current(), each.timeouts())
+                        && each.timeouts().election().equals(fastest.timeouts().election()))
+                .best(pause)
+                .orElse(fastest);
     }
 
     private boolean hasFewChoices(Grid grid) {

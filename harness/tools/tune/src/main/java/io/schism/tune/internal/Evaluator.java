@@ -52,8 +52,7 @@ public final class Evaluator {
     }
 
     /**
-     * Returns one row per requirement. Once failovers are measured, the simulation can still fail their row, but no
-     * longer pass it.
+     * Returns one row per requirement. The simulation neither passes nor fails a row that was measured.
      *
      * @param measured trials with real servers; required for a system that cannot be simulated
      * @param leases the lease expirations of real servers
@@ -140,16 +139,18 @@ public final class Evaluator {
                 forecast.p90(),
                 forecast.p90Interval(),
                 Requirement.SIMULATED);
-        if (!forecast.works()) {
-            return simulated.and(Verdict.INVALID, "In the simulation, elections do not converge.");
-        }
+        Requirement predicted = forecast.works()
+                ? simulated
+                : simulated.and(Verdict.INVALID, "In the simulation, elections do not converge.");
         if (measured.isEmpty()) {
-            return simulated;
+            return predicted;
         }
         Requirement real = measuredFailover(measured.get());
-        boolean incomplete =
-                real.verdict() == Verdict.UNKNOWN || conditions.lossIsSimulated() || conditions.diskIsSimulated();
-        return incomplete ? real.orWorse(simulated) : real;
+        return predicted.verdict() != Verdict.VALID && (conditions.lossIsSimulated() || conditions.diskIsSimulated())
+                ? real.and(
+                        Verdict.UNKNOWN,
+                        "This machine cannot inject the packet loss or the disk delay, with which the simulation does not pass.")
+                : real;
     }
 
     private Requirement measuredFailover(Measurement measured) {

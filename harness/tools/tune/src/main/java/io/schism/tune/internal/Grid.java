@@ -3,7 +3,6 @@ package io.schism.tune.internal;
 import io.schism.api.system.timeouts.Timeouts;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,16 +29,20 @@ public record Grid(List<Forecast> settings) {
     /**
      * Returns the settings to simulate: the current one, the system's default, and election timeouts from well below
      * to well above the minimum that the network latency and the leader pause require.
+     *
+     * @param maxOutage the limit on the failover time, which may call for still shorter timeouts
      */
-    static List<Timeouts> candidates(Conditions conditions, Duration pause, Timeouts current) {
+    static List<Timeouts> candidates(
+            Conditions conditions, Duration pause, Timeouts current, Optional<Duration> maxOutage) {
         Duration roundTrip = conditions.meanRoundTrip();
         // A sleeping follower waits at least two heartbeat intervals, so tolerating a pause needs a long interval.
         boolean sleeping = conditions.followersSleep();
         Duration upperBound =
                 max(Duration.ofMillis(600), max(roundTrip.multipliedBy(10), pause.multipliedBy(sleeping ? 4 : 3)));
-        Duration lowerBound = max(
-                max(roundTrip.multipliedBy(4), Duration.ofMillis(50)),
-                Collections.min(List.of(pause, current.election())).dividedBy(3));
+        Duration shortest = min(
+                min(pause, current.election()).dividedBy(3),
+                maxOutage.orElse(MAX_ELECTION_TIMEOUT).dividedBy(4));
+        Duration lowerBound = max(max(roundTrip.multipliedBy(4), Duration.ofMillis(50)), shortest);
         int[] percents = sleeping ? new int[] {10, 20, 30, 40} : new int[] {5, 10, 20};
         Set<Timeouts> candidates = new LinkedHashSet<>();
         for (Duration election : elections(lowerBound, upperBound)) {
@@ -87,6 +90,20 @@ public record Grid(List<Forecast> settings) {
     /** Returns the settings that meet a condition. */
     public Grid filter(Predicate<Forecast> condition) {
         return new Grid(settings.stream().filter(condition).toList());
+    }
+
+    /** Returns the settings that meet a condition, or all if none does. */
+    Grid prefer(Predicate<Forecast> condition) {
+        Grid preferred = filter(condition);
+        return preferred.settings.isEmpty() ? this : preferred;
+    }
+
+    /** Returns the longest leader pause that any setting tolerates. */
+    Duration longestToleratedPause() {
+        return settings.stream()
+                .filter(Forecast::works)
+                .map(Forecast::toleratedPause)
+                .reduce(Duration.ZERO, Grid::max);
     }
 
     /** Returns the Pareto front of failover time and tolerated pause, fastest first. */

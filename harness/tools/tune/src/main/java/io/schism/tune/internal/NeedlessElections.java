@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apache.commons.statistics.distribution.GammaDistribution;
 
 /**
  * Evaluates the elections that stalls cause. A stall of unknown frequency must cause none, and the others must stay
@@ -29,8 +30,10 @@ final class NeedlessElections {
     private static final Duration DAY = Duration.ofDays(1);
     private static final int DAYS_PER_WEEK = 7;
 
+    private static final double SIGNIFICANCE = 0.01;
+
     /** The upper bound of the expected number of events, with 99% confidence, in a period that had none. */
-    private static final double UNSEEN_EVENTS = -Math.log(0.01);
+    private static final double UNSEEN_EVENTS = -Math.log(SIGNIFICANCE);
 
     /** No follower waits for this many election timeouts, so a longer stall would show nothing more. */
     private static final int MAX_INJECTED_TIMEOUTS = 3;
@@ -61,7 +64,10 @@ final class NeedlessElections {
         stalls = deployment.stalls();
     }
 
-    /** Trials can refute the prediction. They are too few to meet every timing, so they cannot improve on it. */
+    /**
+     * Trials can refute a predicted pass, and confirm a predicted failure. They are too few to meet every timing, so
+     * they cannot turn a predicted failure into a pass.
+     */
     Requirement evaluate(Forecast setting, Optional<Measurement> measured) {
         Requirement predicted = predictions.computeIfAbsent(setting, this::predict);
         if (measured.isEmpty() || predicted.onlyReports()) {
@@ -103,6 +109,11 @@ final class NeedlessElections {
         }
         Requirement row = predicted.withSource(predicted.source() + "; "
                 + Formats.count(all.stream().mapToInt(InjectedStall::trials).sum(), "injected stall"));
+        if (predicted.verdict() == Verdict.INVALID
+                && predicted.source().equals(Requirement.SIMULATED)
+                && all.stream().allMatch(stall -> stall.elections() == 0)) {
+            return row.undecided("No injected stall caused an election, but the simulation fails: " + row.finding());
+        }
         boolean onlyInRealTime = !virtual.isEmpty() && virtual.stream().allMatch(stall -> stall.elections() == 0);
         for (InjectedStall stall : all) {
             if (stall.elections() > 0) {
@@ -185,19 +196,57 @@ final class NeedlessElections {
         if (simulated.verdict() != Verdict.VALID && survivedEveryStall(setting, model, timeline)) {
             return survived(simulated);
         }
+        if (deployment.spikes().stream().allMatch(spike -> spike.longest().compareTo(setting.toleratedPause()) <= 0)) {
+            simulated = unlessChance(simulated, daily.mean(), stalls.countLongerThan(setting.toleratedPause()));
+        }
         if (simulated.verdict() == Verdict.VALID && restsOnData) {
             Requirement unseen = noneInTheData(".");
             simulated = daily.mean() == 0 ? unseen : simulated.orWorse(unseen);
         }
-        int seen = stalls.observed().elections(ClusterLogs.Cause.STALL).size();
-        if (seen == 0
-                || setting.timeouts().election().compareTo(deployment.current().election()) > 0) {
+        long seen = stalls.observed().elections(ClusterLogs.Cause.STALL).stream()
+                .filter(election -> wouldRecur(election, setting))
+                .count();
+        if (seen == 0) {
             return simulated;
         }
         // The elections come from the logs, which may cover far less time than the metrics.
         long seconds = Math.max(1, stalls.observed().logs().orElseThrow().span().toSeconds());
         double observed = (double) seen * DAY.toSeconds() / seconds;
-        return simulated.orWorse(weekly(observed, observed, observed, "observed"));
+        return simulated.orWorse(unlessChance(weekly(observed, observed, observed, "observed"), observed, seen));
+    }
+
+    /**
+     * Returns whether an election in the logs counts against a setting. The simulation misses those that follow a stall
+     * of all members, so a longer timeout must then tolerate the stall.
+     */
+    private boolean wouldRecur(ClusterLogs.Election election, Forecast setting) {
+        return setting.timeouts().election().compareTo(deployment.current().election()) <= 0
+                || (stalls.observed().hasSharedStalls()
+                        && election.stall().orElseThrow().length().compareTo(setting.toleratedPause()) > 0);
+    }
+
+    /**
+     * Withdraws a failure if its daily rate is scaled from so few stalls that, by the 99% confidence bound of a Poisson
+     * count, the true rate may be within the limit.
+     */
+    private Requirement unlessChance(Requirement row, double daily, long events) {
+        if (row.verdict() != Verdict.INVALID || events == 0) {
+            return row;
+        }
+        double least = GammaDistribution.of((double) events, daily / events).inverseCumulativeProbability(SIGNIFICANCE);
+        if (least * DAYS_PER_WEEK > deployment.limits().elections().orElseThrow()) {
+            return row;
+        }
+        return new Requirement(
+                row.name(),
+                row.limit(),
+                "",
+                "at least " + number(least * DAYS_PER_WEEK),
+                row.source(),
+                Verdict.UNKNOWN,
+                "The data has only " + Formats.count(events, "stall")
+                        + " that can cause an election, too few for a weekly rate."
+                        + " Collect more data, or state the longest stall that must be tolerated with --pause.");
     }
 
     /**
@@ -244,12 +293,14 @@ final class NeedlessElections {
             return row;
         }
         if (!deployment.limits().electionsStated()) {
+            // A query for seven days returns slightly less.
+            boolean coversAWeek = stalls.observed().span().plusHours(12).toDays() >= DAYS_PER_WEEK;
             return new Requirement(
                     Requirement.ELECTIONS,
                     "0 in the data",
                     "0",
-                    "",
-                    row.source() + "; too short for a weekly rate",
+                    row.interval() + " per week",
+                    row.source() + (coversAWeek ? "" : "; too short for a weekly rate"),
                     Verdict.VALID,
                     "");
         }

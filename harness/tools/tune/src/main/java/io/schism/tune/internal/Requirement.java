@@ -42,7 +42,9 @@ public record Requirement(
         String finding =
                 switch (verdict) {
                     case VALID -> "";
-                    case INVALID -> subject + " is " + format(value) + "; the limit is " + most + ".";
+                    case INVALID ->
+                        subject + " is " + (interval.high().isPresent() ? format(value) : interval) + "; the limit is "
+                                + most + ".";
                     case UNKNOWN -> subject + " is " + interval + ", so it may exceed the limit of " + most + ".";
                 };
         return new Requirement(name, most, format(value), interval.toString(), source, verdict, finding);
@@ -56,6 +58,11 @@ public record Requirement(
 
     Requirement withSource(String other) {
         return new Requirement(name, limit, value, interval, other, verdict, finding);
+    }
+
+    /** Returns a copy whose verdict is unknown, for the reason given. */
+    Requirement undecided(String reason) {
+        return new Requirement(name, limit, value, interval, source, Verdict.UNKNOWN, reason);
     }
 
     /** Returns the row with the worse verdict; this one if they are equal. */

@@ -10,15 +10,16 @@ import java.util.stream.Stream;
 /**
  * How the {@link Advisor} chooses among the settings that meet the requirements. Immutable.
  *
- * @param margin the factor by which a new setting must exceed the longest stall; at least 1
+ * @param margin the factor by which a new setting should exceed the longest stall, if the limits allow it; at least 1
  * @param choices the only settings to consider besides the current one; empty for any
  * @param profile the product whose configuration must be able to express a new setting
  */
 public record SearchPreferences(double margin, Objective objective, List<Timeouts> choices, DeploymentProfile profile) {
-    /** What a change must reduce. */
+    /** What to reduce beyond the requirements. */
     public enum Objective {
-        /** The time in which writes are blocked. Elections are avoided only if that costs no time. */
+        /** The failover time. Stalls may cause as many elections as the limit allows. */
         DOWNTIME,
+        /** The elections, even those that the limit allows. */
         ELECTIONS
     }
 
@@ -34,17 +35,22 @@ public record SearchPreferences(double margin, Objective objective, List<Timeout
         choices = List.copyOf(choices);
     }
 
-    /** Returns the settings to evaluate, including the current one. They do not depend on the limits. */
+    /** Returns the settings to evaluate, including the current one. */
     List<Timeouts> candidates(TunedDeployment deployment) {
         Duration pause = required(deployment, deployment.stalls().longest());
         Stream<Timeouts> others = choices.isEmpty()
-                ? Grid.candidates(deployment.conditions(), pause, deployment.current()).stream()
+                ? Grid.candidates(
+                                deployment.conditions(),
+                                pause,
+                                deployment.current(),
+                                deployment.limits().failover())
+                        .stream()
                         .map(profile::nearest)
                 : choices.stream();
         return Stream.concat(others, Stream.of(deployment.current())).distinct().toList();
     }
 
-    /** Returns the leader stall that a new setting must tolerate, given the longest that it provides for. */
+    /** Returns the leader stall that a new setting should tolerate, given the longest that it provides for. */
     public Duration required(TunedDeployment deployment, Duration stall) {
         // A leader does not report stalls that are shorter than its heartbeat interval.
         Duration unseen = deployment.stalls().observed().isEmpty()

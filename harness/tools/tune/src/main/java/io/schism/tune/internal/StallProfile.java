@@ -361,6 +361,35 @@ public record StallProfile(
         return lengths.isEmpty() ? Duration.ZERO : lengths.get(0);
     }
 
+    /** Returns the bucket of the longest stall, if only a histogram shows it. */
+    public Optional<Histogram.Bucket> longestBucket() {
+        return observed.measured().stream()
+                .flatMap(member -> member.logSyncs().last().stream())
+                .filter(bucket -> bucket.high().equals(longest()))
+                .findFirst();
+    }
+
+    /** Returns whether a timeout lies in a {@code +Inf} bucket with stalls, which may be longer by any amount. */
+    boolean mayOutlast(Duration timeout) {
+        return longestBucket()
+                .filter(bucket -> bucket.open() && bucket.low().compareTo(timeout) < 0)
+                .isPresent();
+    }
+
+    /** Returns how many stalls in the data may be longer than this. Logs and metrics can show the same ones. */
+    long countLongerThan(Duration length) {
+        long logged = observed.logs().stream()
+                .flatMap(logs -> logs.stalls().stream())
+                .filter(stall -> stall.length().compareTo(length) > 0)
+                .count();
+        long measured = observed.measuredInFull().stream()
+                .flatMap(member -> member.logSyncs().buckets().stream())
+                .filter(bucket -> bucket.high().compareTo(length) > 0)
+                .mapToLong(Histogram.Bucket::count)
+                .sum();
+        return Math.max(logged, measured);
+    }
+
     /** Returns whether the frequency of the stalls is known. */
     public boolean hasRates() {
         return timeline.isPresent();

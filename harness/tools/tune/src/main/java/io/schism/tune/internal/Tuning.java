@@ -95,9 +95,9 @@ public final class Tuning {
         Advice advice = advisor.advise();
         Timeouts next = advice.current().works() && evaluator.obstacle(current).isEmpty()
                 ? current
-                : advice.subject().timeouts();
+                : advice.proposed().timeouts();
         while (!measured.containsKey(next) && evaluator.obstacle(next).isEmpty()) {
-            boolean advised = next.equals(advice.subject().timeouts());
+            boolean advised = next.equals(advice.proposed().timeouts());
             measure(advised ? "confirming" : "measuring", next, advised ? 0.8 : 0.4);
             Optional<Measurement> violation = measured.values().stream()
                     .filter(Measurement::violatesConsistency)
@@ -109,9 +109,9 @@ public final class Tuning {
                         List.copyOf(measured.values()));
             }
             advice = advisor.with(measured).advise();
-            next = advice.subject().timeouts();
+            next = advice.proposed().timeouts();
         }
-        Evaluation evaluation = advice.evaluation(advice.subject());
+        Evaluation evaluation = advice.evaluation(advice.proposed());
         return new Recommendation(
                 rollOut(current, advice)
                         .map(run -> evaluation.with(

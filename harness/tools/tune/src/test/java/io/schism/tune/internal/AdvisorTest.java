@@ -31,10 +31,10 @@ class AdvisorTest {
     @CsvSource({
         "300ms/10s, TOLERATES_STALLS",
         "1200ms/1h, FEWER_ELECTIONS",
-        "2500ms/1h, WAITING_COSTS_MORE",
+        "2500ms/1h, FEWER_ELECTIONS",
         "1100ms/2000h, RARE_ELECTIONS",
-        "12s/1h, STALLS_TOO_LONG",
-        "1200ms/1m 40s/240h, FEWER_ELECTIONS_BUT_OUTLIERS"
+        "60s/1h, STALLS_TOO_LONG",
+        "1200ms/1m 40s/240h, FEWER_ELECTIONS"
     })
     void decidesFromTheStalls(String spikes, Advice.Reason expected) {
         Advice advice = advisor(evaluator(ETCD, 0, 0, spikes.split(" "))).advise();
@@ -44,9 +44,20 @@ class AdvisorTest {
             assertThat(advice.proposed().toleratedPause())
                     .isGreaterThanOrEqualTo(advice.stall().multipliedBy(2));
             assertThat(advice.proposed().p90()).isLessThanOrEqualTo(Duration.ofSeconds(15));
-        } else if (expected != Advice.Reason.WAITING_COSTS_MORE) {
+        } else {
             assertThat(advice.proposed()).isEqualTo(advice.current());
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1200, 8000, 1200ms/24h, 3000", "1500, 5000, 5ms/1h, 2500"})
+    void changesToASettingThatMeetsTheRequirementsWhateverThePreferences(
+            int pause, int maxOutage, String spike, int election) {
+        Advice advice = advisor(evaluator(ETCD, pause, maxOutage, spike)).advise();
+
+        assertThat(advice.decision()).isEqualTo(Advice.Decision.CHANGE);
+        assertThat(advice.evaluation(advice.proposed()).verdict()).isEqualTo(Verdict.VALID);
+        assertThat(advice.proposed().timeouts().election()).hasMillis(election);
     }
 
     @Test

@@ -29,6 +29,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DeploymentPropertiesTest {
     private static final int FEW = Boolean.getBoolean("schism.quick") ? 4 : 36;
 
+    private static final List<Integer> ELECTION_MILLIS = List.of(500, 1000, 2000, 5000);
+
     /** Deployments share their networks, and with them the cached simulations. */
     private static final List<Conditions> NETWORKS = Stream.of(
                     "70ms 3", "a:b=12ms,a:c=70ms,b:c=60ms 3", "1ms,20ms 5", "1ms 3", "a:b=5ms,a:c=150ms,b:c=140ms 5")
@@ -92,10 +94,12 @@ class DeploymentPropertiesTest {
         assertThat(advice.decision() == Advice.Decision.FIX).isEqualTo(verdict == Verdict.INVALID);
 
         if (verdict == Verdict.VALID) {
-            assertThat(check(deployment, advice.subject().timeouts()).unmet())
+            assertThat(check(deployment, advice.proposed().timeouts()).unmet())
                     .as("the advice passes a check: %s", deployment)
                     .isEmpty();
         }
+
+        assertRequirementsOutrankPreferences(deployment, advice);
 
         List<Spike> more = Stream.concat(deployment.spikes().stream(), Stream.of(Spike.parse("5ms/10s")))
                 .toList();
@@ -115,12 +119,49 @@ class DeploymentPropertiesTest {
         }
 
         if (advice.decision() == Advice.Decision.CHANGE && deployment.pause().isEmpty()) {
-            assertThat(advice.evaluation(advice.current()).unmet())
-                    .as("a stated reason: %s", deployment)
-                    .isNotEmpty();
-            assertThat(advice.proposed().timeouts().election())
-                    .isGreaterThanOrEqualTo(deployment.current().election());
+            List<String> unmet = advice.evaluation(advice.current()).unmet();
+            assertThat(unmet).as("a stated reason: %s", deployment).isNotEmpty();
+            if (unmet.equals(List.of(Requirement.ELECTIONS))) {
+                assertThat(advice.proposed().timeouts().election())
+                        .isGreaterThanOrEqualTo(deployment.current().election());
+            }
         }
+    }
+
+    private static void assertRequirementsOutrankPreferences(TunedDeployment deployment, Advice advice) {
+        List<Recommendation> others = ELECTION_MILLIS.stream()
+                .map(millis -> advise(with(deployment, setting(deployment.conditions(), millis))))
+                .toList();
+        if (others.stream().anyMatch(DeploymentPropertiesTest::keeps)) {
+            assertThat(others)
+                    .as("no FIX beside a setting that is kept: %s", deployment)
+                    .allMatch(other -> other.evaluation().verdict() != Verdict.INVALID);
+        }
+
+        Verdict verdict = advice.evaluation(advice.proposed()).verdict();
+        if (verdict == Verdict.VALID) {
+            assertThat(advise(with(deployment, advice.proposed().timeouts())))
+                    .as("the advice is kept once it is current: %s", deployment)
+                    .matches(DeploymentPropertiesTest::keeps);
+        }
+
+        Evaluator evaluator = new Evaluator(deployment, 1);
+        SearchPreferences cautious = new SearchPreferences(
+                3,
+                SearchPreferences.Objective.ELECTIONS,
+                List.of(),
+                advisor(evaluator).preferences().profile());
+        assertThat(Recommendation.simulated(new Advisor(evaluator, cautious))
+                                .evaluation()
+                                .verdict()
+                        == Verdict.INVALID)
+                .as("preferences do not decide on FIX: %s", deployment)
+                .isEqualTo(verdict == Verdict.INVALID);
+    }
+
+    private static boolean keeps(Recommendation result) {
+        return result.evaluation().verdict() == Verdict.VALID
+                && result.advice().orElseThrow().decision() == Advice.Decision.KEEP;
     }
 
     /** Checks a setting, with failovers from another seed in place of real servers. */
@@ -171,11 +212,20 @@ class DeploymentPropertiesTest {
                 base.conditions(), base.current(), Observations.NONE, base.pause(), spikes, base.way(), limits);
     }
 
+    private static TunedDeployment with(TunedDeployment base, Timeouts current) {
+        return TunedDeployment.of(
+                base.conditions(), current, Observations.NONE, base.pause(), base.spikes(), base.way(), base.limits());
+    }
+
+    private static Timeouts setting(Conditions conditions, int electionMillis) {
+        Duration election = Duration.ofMillis(electionMillis);
+        return new Timeouts(election.dividedBy(conditions.syncsInBackground() ? 4 : 10), election);
+    }
+
     private static TunedDeployment generate(int seed, List<Conditions> networks) {
         SplittableRandom random = new SplittableRandom(seed);
         Conditions conditions = oneOf(random, networks);
-        Duration election = Duration.ofMillis(oneOf(random, List.of(500, 1000, 2000, 5000)));
-        Timeouts current = new Timeouts(election.dividedBy(conditions.syncsInBackground() ? 4 : 10), election);
+        Timeouts current = setting(conditions, oneOf(random, ELECTION_MILLIS));
         List<Spike> spikes = Stream.of("300ms/10m", "1200ms/1h", "1s-3s/1h", "4s/2000h")
                 .filter(any -> random.nextInt(5) == 0)
                 .map(Spike::parse)

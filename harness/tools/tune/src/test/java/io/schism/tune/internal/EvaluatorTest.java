@@ -39,13 +39,15 @@ class EvaluatorTest {
     @CsvSource(textBlock = """
             every requirement is met,               500, 5000, 60, 1300, 0, VALID,   VALID
             a pause caused an election,             500, 5000, 60, 1300, 1, VALID,   INVALID
-            only the simulated pause does,         1100, 5000, 60, 1300, 0, VALID,   INVALID
+            only the simulated pause does,         1100, 5000, 60, 1300, 0, VALID,   UNKNOWN
+            both do,                               1100, 5000, 60, 1300, 9, VALID,   INVALID
             failover is too slow,                   500, 5000,  6, 6000, 0, VALID,   INVALID
             ten failovers do not bound the p90,     500, 5000, 10, 1300, 0, VALID,   UNKNOWN
             but suffice without a limit,            500,    0, 10, 1300, 0, VALID,   VALID
             four do not,                            500,    0,  4, 1300, 0, VALID,   UNKNOWN
-            the simulation fails what is undecided, 500,  800,  1, 1300, 0, VALID,   INVALID
-            but passes nothing,                     500, 5000,  0, 1300, 0, VALID,   UNKNOWN
+            the simulation fails nothing undecided, 500,  800,  1, 1300, 0, VALID,   UNKNOWN
+            nor what was measured to pass,          500,  800, 60,  600, 0, VALID,   VALID
+            and passes nothing,                     500, 5000,  0, 1300, 0, VALID,   UNKNOWN
             the history is not linearizable,        500, 5000, 60, 1300, 0, INVALID, INVALID
             the history could not be checked,       500, 5000, 60, 1300, 0, UNKNOWN, UNKNOWN
             """)

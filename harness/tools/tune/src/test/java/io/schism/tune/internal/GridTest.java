@@ -35,7 +35,7 @@ class GridTest {
             Conditions conditions = SampleConditions.of(system, 3, Duration.ZERO, Duration.ZERO, 0, Duration.ZERO);
 
             Timeouts current = new Timeouts(Duration.ofMillis(333), Duration.ofMillis(7777));
-            assertThat(Grid.candidates(conditions, Duration.ofMillis(10), current))
+            assertThat(Grid.candidates(conditions, Duration.ofMillis(10), current, Optional.empty()))
                     .contains(conditions.defaultTimeouts(), current);
         }
     }

@@ -5,7 +5,6 @@ import static io.schism.tune.internal.command.Diagnosis.number;
 
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
-import io.schism.checkers.Verdict;
 import io.schism.simulation.StallForecast;
 import io.schism.tune.internal.Advice;
 import io.schism.tune.internal.Advice.Decision;
@@ -76,29 +75,52 @@ final class AdviceText {
         return switch (advice.decision()) {
             case KEEP ->
                 "Keep the " + (isDefault ? "default, " : "current setting, ") + name(advice.current())
-                        + (assumed && !isDefault ? " (assumed)." : ".");
+                        + (assumed && !isDefault ? " (assumed)." : ".") + longOutage();
             case CHANGE ->
                 assumed
                         ? "Use " + name(advice.proposed())
                                 + " for a new cluster. For a running one, state its setting with --current."
-                        : "Change to " + name(advice.proposed()) + "." + tradeOff();
+                                + longOutage()
+                        : "Change to " + name(advice.proposed()) + "." + tradeOff() + longOutage();
             case FIX -> remedy();
         };
     }
 
     private String remedy() {
-        String unmet = String.join(", ", advice.evaluation(advice.current()).unmet());
-        return switch (advice.reason()) {
-            case UNSAFE_TO_SHORTEN -> name(advice.current()) + " fails on " + unmet + ".";
-            case LIMITS_UNMET ->
-                "No setting meets every requirement" + (withoutMargin().isPresent() ? " with the margin. " : ". ")
-                        + name(advice.current()) + " fails on " + unmet + ".";
-            default ->
-                "No timeout fixes this: fix the " + (advice.reason() == Reason.SHARED_STALLS ? "shared " : "")
-                        + (stalls.disk() ? "disk" : "pauses")
-                        + stalls.slowNode().map(node -> " of " + node).orElse("") + "."
-                        + (advice.reason() == Reason.STALLS_TOO_LONG ? "" : tradeOff());
-        };
+        boolean given = !advisor.preferences().choices().isEmpty();
+        if (advice.reason() == Reason.STALLS_TOO_LONG && !given) {
+            return "No timeout fixes this: fix the " + cause() + ".";
+        }
+        return "No setting " + (given ? "in --try " : "") + "meets every requirement. " + name(advice.current())
+                + " fails on "
+                + String.join(", ", advice.evaluation(advice.current()).unmet()) + ".";
+    }
+
+    private String cause() {
+        return (stalls.observed().hasSharedStalls() ? "shared " : "")
+                + (stalls.disk() ? "disk" : "pauses")
+                + stalls.slowNode().map(node -> " of " + node).orElse("");
+    }
+
+    /** Names the failover time if it is long, or far longer than the known stalls need. Otherwise returns "". */
+    private String longOutage() {
+        Duration outage = advice.proposed().p90();
+        if (advice.reason() != Reason.TOO_LITTLE_TO_SHORTEN && outage.compareTo(advisor.maxOutage()) <= 0) {
+            return "";
+        }
+        boolean limited = advisor.evaluator().deployment().limits().failover().isPresent();
+        return " A leader failure blocks writes for " + format(outage) + " (p90)"
+                + advice.grid()
+                        .best(required())
+                        .filter(faster -> faster.p90().compareTo(outage) < 0)
+                        .map(faster -> ", but only for " + format(faster.p90()) + " with " + name(faster))
+                        .orElse("")
+                + (limited ? "." : "; state your limit with --max-outage.");
+    }
+
+    /** Returns the leader stall that a setting with the full margin tolerates. */
+    private Duration required() {
+        return advisor.preferences().required(advisor.evaluator().deployment(), advice.stall());
     }
 
     /** Asks for the fact that a shorter timeout would depend on. */
@@ -111,25 +133,14 @@ final class AdviceText {
                 : "the data could have missed stalls. To rule them out, pass a day of logs from every member with --from-logs.";
     }
 
-    /** Names a setting that meets the requirements but not the margin, if there is one. */
-    private Optional<String> withoutMargin() {
-        return advice.grid()
-                .filter(each -> advice.evaluation(each).verdict() == Verdict.VALID
-                        && each.p90().compareTo(advisor.maxOutage()) <= 0)
-                .best(stalls.longest())
-                .map(tight -> name(tight) + " tolerates it with less to spare; to consider that, add --margin 1x.");
-    }
-
     private String tradeOff() {
         Forecast current = advice.current();
         Forecast other = advice.proposed();
         return outlook(current)
-                .map(now -> (advice.decision() == Decision.CHANGE
-                                ? " Writes are then"
-                                : " With " + name(other) + ", writes would be")
-                        + " blocked for " + compare(outlook(other).orElseThrow(), now)
-                        + ", and for " + format(other.median()) + " instead of " + format(current.median())
-                        + " per leader crash.")
+                .map(now ->
+                        " Writes are then blocked for " + compare(outlook(other).orElseThrow(), now)
+                                + ", and for " + format(other.median()) + " instead of " + format(current.median())
+                                + " per leader crash.")
                 .orElse("");
     }
 
@@ -165,21 +176,15 @@ final class AdviceText {
     }
 
     private String longestStall() {
-        return stalls.observed().measured().stream()
-                .flatMap(member -> member.logSyncs().last().stream())
-                .filter(bucket -> bucket.high().equals(stalls.longest()))
-                .map(Diagnosis::range)
-                .findFirst()
-                .orElse(format(stalls.longest()));
+        return stalls.longestBucket().map(Diagnosis::range).orElse(format(stalls.longest()));
     }
 
     /**
      * Returns the sentences that justify the decision.
      *
-     * @param changeable whether the data would support a change
      * @param command the command that tunes the same cluster if {@code --pause} is added
      */
-    List<String> reasons(boolean changeable, String command) {
+    List<String> reasons(String command) {
         Forecast current = advice.current();
         Forecast proposed = advice.proposed();
         String tolerates = name(current) + " tolerates leader stalls of up to " + format(current.toleratedPause());
@@ -188,43 +193,27 @@ final class AdviceText {
                 : ", and the longest is " + longestStall() + ".";
         List<String> reasons = new ArrayList<>();
         reasons.add(current.works() ? tolerates + longest : "With " + name(current) + ", elections do not converge.");
-        String required =
-                format(advisor.preferences().required(advisor.evaluator().deployment(), advice.stall()));
         switch (advice.reason()) {
-            case TOLERATES_STALLS -> reasons.add("No setting that tolerates " + required + " fails over much faster.");
+            case TOLERATES_STALLS ->
+                reasons.add("No setting that tolerates " + format(required()) + " fails over much faster.");
             case RARE_ELECTIONS ->
                 reasons.add("Such a stall can trigger an election; see the row on needless elections.");
-            case TOO_LITTLE_TO_SHORTEN, UNSAFE_TO_SHORTEN ->
-                reasons.add("A shorter timeout would fail over faster, but " + missingFact());
+            case TOO_LITTLE_TO_SHORTEN -> reasons.add("A shorter timeout would fail over faster, but " + missingFact());
             case LIMITS_UNMET -> {
                 if (advice.evaluation(current).unmet().contains(Requirement.FAILOVER)) {
                     advice.grid()
-                            .best(advisor.preferences()
-                                    .required(advisor.evaluator().deployment(), advice.stall()))
-                            .ifPresent(fastest -> reasons.add(
-                                    "The fastest setting that tolerates " + required + " (--pause, --margin) is "
-                                            + name(fastest) + ", with a p90 of " + format(fastest.p90()) + "."));
+                            .best(advice.stall())
+                            .ifPresent(fastest -> reasons.add("The fastest setting that tolerates the stalls is "
+                                    + name(fastest) + ", with a p90 of " + format(fastest.p90()) + "."));
                 }
-                withoutMargin().filter(any -> changeable).ifPresent(reasons::add);
             }
-            case WAITING_COSTS_MORE, SHARED_STALLS ->
-                reasons.add("Until then, keep " + name(current)
-                        + (advice.reason() == Reason.SHARED_STALLS
-                                ? ", although no member can take over while they all stall."
-                                : stalls.mayCoincide()
-                                        ? ": failing over is faster than waiting, unless the members stall together."
-                                        : ": failing over is faster than waiting.")
-                        + (changeable
-                                ? " If elections hurt you more than blocked writes, --minimize elections changes to "
-                                        + name(proposed) + "."
-                                : ""));
             case GAIN_NOT_CONFIRMED ->
                 reasons.add("A shorter timeout was not both safe and significantly faster on the real cluster.");
             case FASTER_FAILOVER ->
                 reasons.add(name(proposed) + " still tolerates " + format(proposed.toleratedPause())
                         + ", and fails over in " + format(proposed.median()) + " instead of "
                         + format(current.median()) + ".");
-            case FEWER_ELECTIONS, FEWER_ELECTIONS_BUT_OUTLIERS -> {
+            case FEWER_ELECTIONS -> {
                 reasons.add(name(proposed) + " tolerates " + format(proposed.toleratedPause())
                         + outlook(current)
                                 .filter(outlook -> outlook.elections().mean() > 0)
@@ -241,23 +230,35 @@ final class AdviceText {
                         && stalls.observed().elections(ClusterLogs.Cause.STALL).isEmpty()) {
                     reasons.add("This is a precaution: in the logs, no stall is seen to cause an election.");
                 }
-                if (advice.reason() == Reason.FEWER_ELECTIONS_BUT_OUTLIERS) {
-                    reasons.add("The few stalls above " + format(advice.stall())
+                if (stalls.longest().compareTo(proposed.toleratedPause()) > 0) {
+                    reasons.add("The few stalls above " + format(proposed.toleratedPause())
                             + " may still trigger one; find their cause.");
                 }
+                reasons.add("Writes still wait for a stalled leader, so also fix the " + cause() + "."
+                        + (stalls.hasRates()
+                                        && advisor.evaluator()
+                                                .deployment()
+                                                .pause()
+                                                .isEmpty()
+                                ? " To accept the elections instead, raise --max-elections."
+                                : ""));
             }
             case STALLS_TOO_LONG -> {
-                reasons.add(
-                        "No setting tolerates " + number(advisor.preferences().margin())
-                                + " times that and fails over within "
-                                + format(advisor.maxOutage())
-                                + " (--margin, --max-outage).");
-                withoutMargin().filter(any -> changeable).ifPresent(reasons::add);
+                advisor.evaluator()
+                        .deployment()
+                        .limits()
+                        .failover()
+                        .ifPresent(limit -> reasons.add("No setting tolerates that and fails over within "
+                                + format(limit) + " (--max-outage)."));
                 if (advice.stall().compareTo(stalls.longest()) < 0) {
                     reasons.add("To accept an election for the longest stalls, tune for the next one: " + command
                             + " --pause " + advice.stall().plusNanos(999_999).toMillis() + "ms");
                 }
             }
+        }
+        if (advice.decision() == Decision.CHANGE && proposed.toleratedPause().compareTo(required()) < 0) {
+            reasons.add("It lacks the margin: no setting that tolerates " + format(required())
+                    + " is known to fail over within " + format(advisor.maxOutage()) + " (--margin, --max-outage).");
         }
         ifCoinciding().ifPresent(reasons::add);
         conditions.timeouts().pauseWarning(stalls.longest()).ifPresent(reasons::add);
@@ -266,7 +267,6 @@ final class AdviceText {
 
     /** Returns what the change costs. */
     List<String> costs() {
-
         Forecast current = advice.current();
         Forecast proposed = advice.proposed();
         List<String> costs = new ArrayList<>();
@@ -277,11 +277,6 @@ final class AdviceText {
                         : "A leader stall above " + format(proposed.toleratedPause())
                                 + " can trigger an election; with " + name(current) + ", it takes "
                                 + format(current.toleratedPause()) + ".");
-        if (advice.reason() != Reason.FASTER_FAILOVER) {
-            costs.add("Writes still wait for a stalled leader. Only "
-                    + (stalls.disk() ? "a faster disk" : "fewer pauses")
-                    + stalls.slowNode().map(node -> " on " + node).orElse("") + " can change that.");
-        }
         if (assumed) {
             return costs; // a new cluster needs no rollout
         }

@@ -12,7 +12,7 @@ final class LimitOptions {
     @Option(
             names = "--max-outage",
             paramLabel = "TIME",
-            description = "The highest acceptable p90 failover time (default: none, but 15s for a new setting).")
+            description = "The highest acceptable p90 failover time (default: none).")
     private @Nullable Duration failover;
 
     @Option(

@@ -15,6 +15,9 @@ import java.util.stream.Stream;
 
 /** Describes the trials with real servers. */
 record MeasurementText(TunedDeployment deployment, Recommendation result) {
+    /** The p90 of fewer failovers is merely their maximum. */
+    private static final int MIN_FAILOVERS_FOR_P90 = 10;
+
     /** Returns the measurements that have any failover. */
     List<Measurement> measurements() {
         return result.measured().stream().filter(each -> !each.isEmpty()).toList();
@@ -80,7 +83,9 @@ record MeasurementText(TunedDeployment deployment, Recommendation result) {
                 clock,
                 Formats.count(outages.count()),
                 format(outages.median()) + " (" + outages.interval(50) + ")",
-                format(outages.percentile(90)),
+                outages.count() < MIN_FAILOVERS_FOR_P90
+                        ? "too few (max " + format(outages.max()) + ")"
+                        : format(outages.percentile(90)),
                 measured.pauses() == 0
                         ? "not tested"
                         : measured.stalls().stream()

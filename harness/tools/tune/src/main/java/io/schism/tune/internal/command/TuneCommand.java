@@ -116,13 +116,13 @@ public final class TuneCommand extends Subcommand {
     @Option(
             names = "--margin",
             paramLabel = "FACTOR",
-            description = "A new setting must tolerate this many times the longest stall (default: 2x).")
+            description = "Prefer a setting that tolerates this many times the longest stall (default: 2x).")
     private @Nullable String margin;
 
     @Option(
             names = "--minimize",
             paramLabel = "GOAL",
-            description = "downtime (default), or elections even if writes are then blocked for longer.")
+            description = "downtime (default), or elections even below --max-elections.")
     private SearchPreferences.Objective objective = SearchPreferences.Objective.DOWNTIME;
 
     @Option(

@@ -152,9 +152,7 @@ final class TuneReport {
         reasons.addAll(conclusion.evaluation().findings());
         reasons.remove(headline());
         if (conclusion.decided().isPresent()) {
-            boolean changeable =
-                    objections.stream().allMatch(objection -> objection.reach() == Objection.Reach.PRECISION);
-            reasons.addAll(adviceText.orElseThrow().reasons(changeable, provenance.command()));
+            reasons.addAll(adviceText.orElseThrow().reasons(provenance.command()));
         }
         health.flatMap(Health::worst)
                 .filter(any -> verdict() == Verdict.VALID && !changes())
@@ -364,7 +362,7 @@ final class TuneReport {
     private void addSearch(Map<String, @Nullable Object> data, Advice advice) {
         data.put("pauseMs", TuneJson.millis(advice.stall()));
         data.put("current", TuneJson.of(advice.current()));
-        data.put("chosen", verdict() == Verdict.VALID ? TuneJson.of(advice.subject()) : null);
+        data.put("chosen", verdict() == Verdict.VALID ? TuneJson.of(advice.proposed()) : null);
         data.put("horizonSeconds", deployment.stalls().horizon().toSeconds());
         data.put(
                 "options",

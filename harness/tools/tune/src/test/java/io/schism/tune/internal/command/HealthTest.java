@@ -27,7 +27,7 @@ class HealthTest {
 
     @ParameterizedTest(name = "{1}")
     @CsvSource(delimiter = '|', textBlock = """
-            logs | shared-storage | 1 | UNHEALTHY & none can take over: cp1 (8 times), cp2 (8 times), cp3 (8 times) & FIX & 91 s per day as now | faster than waiting & cannot show
+            logs | shared-storage | 0 | UNHEALTHY & none can take over: cp1 (8 times), cp2 (8 times), cp3 (8 times) & CHANGE & fix the shared disk & 91 s per day as now | faster than waiting & cannot show
             logs | follower-without-pre-vote | 2 | UNHEALTHY & deposed a working leader: cp3 (3 times). Enable pre-vote & cp1.log:12 | Include the logs & To collect
             logs | terms-climb-on-an-isolated-member.log | 2 | UNHEALTHY & cp3 campaigned in vain (4 times) & No pre-vote | info level & No setting can be approved: the logs do not
             logs | entrypoint-banner | 0 | HEALTHY & KEEP | Not understood
@@ -64,7 +64,7 @@ class HealthTest {
 
     @ParameterizedTest(name = "{1}")
     @CsvSource(delimiter = '|', textBlock = """
-            logs | wrong-member-is-blamed | 1 | UNHEALTHY & above 1 s: cp2 (8 times). & briefly isolated: cp1. | pauses of cp2
+            logs | wrong-member-is-blamed | 0 | UNHEALTHY & above 1 s: cp2 (8 times). & briefly isolated: cp1. | pauses of cp2
             logs | rotated-ratis-logs | 2 | UNHEALTHY & --current | FIX
             logs | journal-of-an-earlier-year.log | 2 | UNHEALTHY & in 50 min & Slow disk | Tolerable
             """)
@@ -201,7 +201,7 @@ class HealthTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"01, FIX", "50, UNKNOWN  No setting can be approved: the simulation disagrees with the logs"})
+    @CsvSource({"01, CHANGE", "50, UNKNOWN  No setting can be approved: the simulation disagrees with the logs"})
     void advisesOnlyIfTheReplayAgreesWithTheOutage(String second, String advice) throws IOException {
         Path log = log(
                 "n1",

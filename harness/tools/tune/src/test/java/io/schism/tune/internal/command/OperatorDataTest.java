@@ -30,7 +30,9 @@ class OperatorDataTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
-            --from-logs @journal-starts-with-systemd.log --current 100ms/1s | 1 | FIX & in 60 min & changes to 300 ms/6 s
+            --from-logs @journal-starts-with-systemd.log --current 100ms/1s | 0 | in 60 min & Change to 300 ms/6 s
+            --from-logs @leader-steps-down --current 100ms/1s | 2 | only 1 stall that can cause an election, too few for a weekly rate
+            --from-logs @leader-steps-down --current 100ms/1s --pause 1300ms | 0 | CHANGE
             --from-logs @crash-loop.log | 0 | KEEP & no logged shutdown: cp1 (6 times)
             --from-logs @logged-heartbeat-is-500ms.log | 0 | KEEP  Keep the current setting, 500 ms/5 s
             --from-logs @logged-heartbeat-is-500ms.log --current election-timeout=9000 | 2 | a member last logged
@@ -62,18 +64,18 @@ class OperatorDataTest {
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
             --from-logs @journal-starts-with-systemd.log --current 100ms/1s --minimize elections | 0 | CHANGE  Change to 300 ms/6 s
-            --from-logs @loki-response.json --current 100ms/1s | 1 | 4 stalls logged & 1 election in 60 min & changes to 400 ms/8 s
-            --from-logs @grafana-csv-export.csv --current 100ms/1s | 1 | 3 stalls logged, the longest first: 3.3 s
-            --from-logs @members-merged-by-kubectl.log --current 100ms/1s | 1 | 3 on etcd-cp1, 3 on etcd-cp2, 3 on etcd-cp3 & simulation: 9 in 60 min
-            --from-logs @newest-line-first.log --current 100ms/1s | 1 | 1 election in 60 min & 4 stalls logged & simulation: 2.
-            --from-metrics @one-range-query-per-day --current 100ms/1s | 1 | 19 leader changes and 60 WAL fsyncs above 1 s in 48 h
-            --from-metrics @federated-metrics.prom --current 100ms/1s | 1 | fix the disk of cp3:2381 & Cluster: 3 members,
+            --from-logs @loki-response.json --current 100ms/1s | 0 | 4 stalls logged & 1 election in 60 min & Change to 400 ms/8 s
+            --from-logs @grafana-csv-export.csv --current 100ms/1s | 0 | 3 stalls logged, the longest first: 3.3 s
+            --from-logs @members-merged-by-kubectl.log --current 100ms/1s | 0 | 3 on etcd-cp1, 3 on etcd-cp2, 3 on etcd-cp3 & simulation: 9 in 60 min
+            --from-logs @newest-line-first.log --current 100ms/1s | 0 | 1 election in 60 min & 4 stalls logged & simulation: 2.
+            --from-metrics @one-range-query-per-day --current 100ms/1s | 0 | 19 leader changes and 60 WAL fsyncs above 1 s in 48 h
+            --from-metrics @federated-metrics.prom --current 100ms/1s | 0 | fix the disk of cp3:2381 & Cluster: 3 members,
             --from-metrics @fsyncs-beyond-the-last-bucket.prom | 1 | FIX & the longest is above 8.19 s
             --from-logs @setting-of-ozone/logs --current @setting-of-ozone/ozone-site.xml | 0 | KEEP & min 5 s/max 5.2 s
             --from-logs @six-leader-pauses --minimize elections --try 200ms/2s,300ms/3s | 0 | Change to 300 ms/3 s & 200 ms/2 s
             --from-logs @six-leader-pauses --minimize elections --pause 2300ms | 0 | CHANGE & the longest is 2.3 s
             --from-logs @managers-and-datanodes --group 1E1F | 0 | KEEP & min 5 s/max 5.2 s (as logged)
-            --from-logs @loki-response.json --current @manifest-with-defaults.yaml | 1 | FIX & (the default of etcd)
+            --from-logs @loki-response.json --current @manifest-with-defaults.yaml | 0 | CHANGE & (the default of etcd)
             --pause 1s --no-confirm --system ratis --deployment ozone-om --current 500ms/700ms | 0 | CHANGE & <name>ozone.om.ratis.minimum.timeout
             """)
     @Tag("slow")
@@ -265,6 +267,17 @@ class OperatorDataTest {
 
         assertThat(CommandRun.of(("tune " + arguments).split(" ")).out())
                 .contains("USE", "5 nodes", "round trip 20 ms", "extraArgs");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"04, true", "10, false"})
+    void callsOnlyLessThanAWeekTooShortForAWeeklyRate(String lastDay, boolean tooShort) throws IOException {
+        String out = tuneLog(
+                "2026-02-03 08:00:00 finished scheduled compaction",
+                "2026-02-" + lastDay + " 07:55:00 finished scheduled compaction");
+
+        assertThat(out).contains("\n\nKEEP").containsPattern("0 to [\\d.]+ per week");
+        assertThat(out.contains("too short for a weekly rate")).isEqualTo(tooShort);
     }
 
     @Test

@@ -28,11 +28,16 @@ class PlannedDeploymentTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
-            --rtt 70ms --disk-delay 5ms --fsync-spikes 1s-3s/1h --current 100ms/1s | 1 | FIX & keep 100 ms/1 s
-            --rtt 70ms --disk-delay 5ms --fsync-spikes 300ms/10s,1s-3s/1h --current 100ms/1s | 1 | FIX & keep 100 ms/1 s
+            --rtt 70ms --disk-delay 5ms --fsync-spikes 1s-3s/1h --current 100ms/1s | 0 | CHANGE & so also fix the disk & raise --max-elections
+            --rtt 70ms --disk-delay 5ms --fsync-spikes 300ms/10s,1s-3s/1h --current 100ms/1s | 0 | CHANGE & so also fix the disk & raise --max-elections
             --rtt 70ms --current 500ms/5s --pause 2s --max-outage 3s | 1 | No setting meets & the limit is 3 s
             --rtt 70ms --current 500ms/5s --pause 300ms --max-outage 3s | 0 | CHANGE & The current setting fails
-            --rtt 70ms --current 500ms/5s --max-outage 3s | 1 | FIX & State it with --pause
+            --rtt 70ms --current 500ms/5s --max-outage 3s | 0 | CHANGE & add your longest with --pause
+            --rtt 10ms --current 100ms/1s --pause 1200ms --fsync-spikes 1200ms/24h --max-outage 8s --max-elections 1 | 0 | Change to 300 ms/3 s
+            --rtt 2ms --current 100ms/1s --pause 1500ms --max-outage 5s | 0 | CHANGE & It lacks the margin
+            --rtt 2ms --current 100ms/1s --pause 10s | 0 | CHANGE & state your limit with --max-outage
+            --rtt 2ms --current 100ms/1s --pause 3s --try 200ms/2s | 1 | No setting in --try meets
+            --rtt 2ms --current 1s/20s --fsync-spikes 1300ms/6h | 0 | KEEP & blocks writes for 3 & state your limit with --max-outage
             --rtt 70ms --current 100ms/1s --pause 500ms --max-outage 2s | 2 | UNKNOWN & may exceed the limit & --confirm
             --rtt 70ms --pause 500ms --max-write-latency 20ms | 1 | fails on write latency p99
             --rtt 70ms --deployment k3s --current 500ms/5s | 0 | KEEP & State it with --pause
@@ -70,7 +75,7 @@ class PlannedDeploymentTest {
             --current 100ms/1s --pause 100ms | 0 | KEEP & State it with --rtt
             --zones a,a,a,b,b --rtt 1ms,20ms --pause 500ms | 0 | zone a leaves no quorum & slower under a leader in zone b
             --zones a,a,a,b,b --rtt 1ms,20ms --pause 500ms --survive-zone-loss | 1 | fails on loss of zone a.
-            --from-logs @entrypoint-banner --rtt 70ms --current 100ms/1s --fsync-spikes 1s-3s/1h | 1 | FIX
+            --from-logs @entrypoint-banner --rtt 70ms --current 100ms/1s --fsync-spikes 1s-3s/1h | 0 | CHANGE
             ../../../examples/three-regions.yaml | 0 | KEEP & loss of zone west
             """)
     @Tag("slow")
@@ -99,7 +104,7 @@ class PlannedDeploymentTest {
     @Test
     @Tag("slow")
     void everyKeyChangesTheResultOrIsNamedAsIgnored() throws IOException {
-        String base = "rtt: 70ms\nfsync-spikes: 2s/6h\n";
+        String base = "rtt: 70ms\nfsync-spikes: [1200ms/6h, 4s/2000h]\n";
         List<String> lines = List.of(
                 "system: ratis",
                 "binary: etcd",

@@ -115,7 +115,7 @@ class RecordedClustersTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"stalls, FIX", "harmless, UNKNOWN", "crashes, KEEP", "rolling, KEEP", "mix, FIX"})
+    @CsvSource({"stalls, CHANGE", "harmless, UNKNOWN", "crashes, KEEP", "rolling, KEEP", "mix, CHANGE"})
     @Tag("ci")
     void attributesEachElectionToTheInjectedFault(String recording, String decision) throws IOException {
         Map<String, Cause> causes = Map.of(

@@ -79,7 +79,7 @@ class TuneCommandTest {
                 "--json | 2 | \"verdict\":\"unknown\"",
                 "--check=session-timeout=20s | 2 | term 8 (",
                 "--check=heartbeat=500ms,election-timeout=5s | 2 | 1 election that no logged pause explains",
-                "--check=heartbeat=100ms,election-timeout=1s | 1 | INVALID  Stalls cause"
+                "--check=heartbeat=100ms,election-timeout=1s | 2 | too few for a weekly rate"
             })
     void approvesNothingWhileAnElectionIsUnexplained(String option, int exit, String text, @TempDir Path directory)
             throws IOException {

@@ -32,6 +32,7 @@ class TuneReportTest {
     @CsvSource(delimiter = '|', textBlock = """
             60 | 1300 | VALID   | 100 ms/1 s meets the requirements | failures="0" errors="0" skipped="1"
             10 | 1300 | UNKNOWN | Too few failovers were measured   | failures="0" errors="1"
+             6 | 2500 | INVALID | too few (max 2.5                  | failures="1" errors="0"
             60 | 2500 | INVALID | the limit is 2 s                  | failures="1" errors="0"
             """)
     void everyFileOfACheckHasTheSameVerdict(
