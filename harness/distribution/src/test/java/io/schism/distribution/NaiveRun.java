@@ -71,6 +71,13 @@ final class NaiveRun {
             return keys;
         }
 
+        boolean wrote() {
+            return ok()
+                    && (!f().matches("txn|delete")
+                            || keysWritten() > 0
+                            || response.path("value").toString().matches(".*\"deleted\":[1-9].*"));
+        }
+
         boolean serializable() {
             return request.path("value").path("serializable").asBoolean();
         }
@@ -143,13 +150,14 @@ final class NaiveRun {
     }
 
     /**
-     * Returns the longest time between two responses. {@code withMajority} excludes the time in which the run's power
-     * failure had all nodes down.
+     * Returns the longest time between two responses to reads, or two writes that took effect. {@code withMajority}
+     * excludes the time in which the run's power failure had all nodes down.
      */
     double unavailability(String kind, boolean withMajority) {
         List<Double> times = new ArrayList<>();
         ops.stream()
                 .filter(op -> op.is(kind, "ok|precondition") && !op.serializable())
+                .filter(op -> kind.equals("read") || op.wrote())
                 .forEach(op -> times.add(op.end())); // sorted
         List<JsonNode> power = nemesis.stream()
                 .filter(line -> line.path("f").asText().equals("power"))

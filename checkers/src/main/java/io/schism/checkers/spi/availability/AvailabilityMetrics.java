@@ -45,7 +45,7 @@ public record AvailabilityMetrics(
      * The downtime and recovery time for one fault.
      *
      * @param downtimeMs the longest unavailability that overlaps the fault, including any part after healing
-     * @param recoveryMs the time from healing to the next response
+     * @param recoveryMs the time from healing until reads and writes were served again
      */
     public record Downtime(
             Injection fault,

@@ -12,8 +12,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -44,8 +46,7 @@ final class CompletionTimes {
     private final Map<String, EventTimes> byNode = new TreeMap<>();
     private final Map<String, EventTimes> byF = new TreeMap<>();
     private final ErrorRate errors = new ErrorRate();
-    private final List<Unavailability.Tracker> kinds =
-            List.of(new Unavailability.Tracker(OperationKind.READ), new Unavailability.Tracker(OperationKind.WRITE));
+    private final List<Unavailability.Tracker> kinds;
     private long first = -1;
     private long last = -1;
     private long latest;
@@ -56,6 +57,10 @@ final class CompletionTimes {
     /** Creates an empty collection. {@code nodes} maps a process to its node, or to null if that is unknown. */
     CompletionTimes(IntFunction<@Nullable String> nodes) {
         this.nodes = nodes;
+        Function<Operation, String> nodeOf = event -> Objects.requireNonNullElse(nodes.apply(event.process()), "");
+        this.kinds = List.of(
+                new Unavailability.Tracker(OperationKind.READ, nodeOf),
+                new Unavailability.Tracker(OperationKind.WRITE, nodeOf));
     }
 
     /** Consumes the next operation. */
@@ -76,7 +81,7 @@ final class CompletionTimes {
         }
         add(invocation, operation);
         if (!OperationKind.isLocalRead(invocation)) {
-            kinds.forEach(tracker -> tracker.accept(operation, kind, first));
+            kinds.forEach(tracker -> tracker.accept(invocation, operation, kind, first));
         }
         if (++operations % OPERATIONS_BETWEEN_CLEANUPS == 0) {
             thinOut(latest - HORIZON_NANOS);

@@ -7,12 +7,13 @@ import io.schism.checkers.spi.history.OperationKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
- * The periods in which no node served reads, or no node served writes. Each period lasts from one response to the next.
- * Times are in nanoseconds.
+ * The periods in which no node served reads, or no node served writes. Times are in nanoseconds.
  *
- * <p>A failed precondition counts as a response. A serializable read is ignored, because it needs no quorum.
+ * <p>Any response serves a read, but a serializable read is ignored, because it needs no quorum. {@link ServedWrites}
+ * decides which writes were served.
  *
  * @param responses when operations of this kind were served
  * @param run the interval from the first to the last event of a read or write
@@ -25,21 +26,30 @@ record Unavailability(OperationKind kind, EventTimes responses, Interval run, Li
         final EventTimes responses = new EventTimes();
         private final OperationKind kind;
         private final List<Interval> idle = new ArrayList<>();
+        private final ServedWrites writes;
         private boolean invoked;
         private int pendingCount;
         private long quietSince = -1;
         private boolean otherKindServed;
 
-        Tracker(OperationKind kind) {
+        Tracker(OperationKind kind, Function<Operation, String> nodeOf) {
             this.kind = kind;
+            this.writes = new ServedWrites(nodeOf, responses::add);
         }
 
         /** Consumes an event of a read or write that needs a quorum, in a run that began at {@code runStart}. */
-        void accept(Operation event, OperationKind eventKind, long runStart) {
+        void accept(Operation invocation, Operation event, OperationKind eventKind, long runStart) {
             quietSince = quietSince < 0 ? runStart : quietSince;
             if (eventKind != kind) {
                 otherKindServed |= isResponse(event);
-            } else if (event.type() == Operation.Type.INVOKE) {
+                return;
+            }
+            if (kind == OperationKind.WRITE) {
+                writes.accept(invocation, event);
+            } else if (isResponse(event)) {
+                responses.add(event.time());
+            }
+            if (event.type() == Operation.Type.INVOKE) {
                 if (isIdleUntil(event.time())) {
                     idle.add(new Interval(quietSince, event.time()));
                 }
@@ -49,9 +59,6 @@ record Unavailability(OperationKind kind, EventTimes responses, Interval run, Li
                 pendingCount--;
                 quietSince = event.time();
                 otherKindServed = false;
-                if (isResponse(event)) {
-                    responses.add(event.time());
-                }
             }
         }
 
@@ -61,6 +68,7 @@ record Unavailability(OperationKind kind, EventTimes responses, Interval run, Li
 
         /** Returns empty if there was no operation of this kind. {@code allIdle} is when no client was active. */
         Optional<Unavailability> result(Interval run, List<Interval> allIdle) {
+            writes.endOutage(run.to());
             List<Interval> pauses = new ArrayList<>(allIdle);
             pauses.addAll(idle);
             if (isIdleUntil(run.to())) {

@@ -6,7 +6,10 @@ import io.schism.checkers.spi.history.GeneratedCall;
 import io.schism.checkers.spi.history.OperationKind;
 import io.schism.checkers.spi.stats.UnexpectedErrors;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -104,6 +107,50 @@ public record Attempt(Operation invocation, @Nullable Operation completion, long
     public boolean basic() {
         String f = invocation.f();
         return f.equals("read") || f.equals("get") || f.equals("txn") || OperationKind.isUnconditionalWrite(invocation);
+    }
+
+    /**
+     * Returns whether the data made a write do nothing, as in a failed compare-and-set, a transaction whose branch has
+     * no write, or an attempt at a lock that is held. A node may decide that from a stale copy, without a quorum.
+     */
+    public boolean declined() {
+        if (completion == null || OperationKind.of(invocation) != OperationKind.WRITE) {
+            return false;
+        }
+        return ok()
+                ? wroteNothing(invocation.f(), invocation.value(), completion.value())
+                : completion.error() != null
+                        && !completion.unserved()
+                        && !completion.unasked()
+                        && !completion.unexpected();
+    }
+
+    /** Returns whether a successful response says that its request, or step of a transaction, changed nothing. */
+    private static boolean wroteNothing(String f, @Nullable Object request, @Nullable Object response) {
+        return switch (f) {
+            case "cas" -> Boolean.FALSE.equals(response);
+            case "dequeue" -> response == null;
+            case "delete" -> response instanceof Map<?, ?> fields && Objects.equals(fields.get("deleted"), 0L);
+            case "txn" ->
+                request instanceof Map<?, ?> txn
+                        && response instanceof Map<?, ?> result
+                        && branchWroteNothing(txn, result);
+            default -> false;
+        };
+    }
+
+    private static boolean branchWroteNothing(Map<?, ?> txn, Map<?, ?> result) {
+        if (!(result.get("succeeded") instanceof Boolean succeeded)) {
+            return false;
+        }
+        List<?> steps = txn.get(succeeded ? "then" : "else") instanceof List<?> list ? list : List.of();
+        List<?> responses = result.get("responses") instanceof List<?> list ? list : List.of();
+        return IntStream.range(0, steps.size())
+                .allMatch(i -> OperationKind.isReadStep(steps.get(i))
+                        || (steps.get(i) instanceof List<?> step
+                                && step.size() > 1
+                                && i < responses.size()
+                                && wroteNothing(String.valueOf(step.get(0)), step.get(1), responses.get(i))));
     }
 
     /** Returns whether a node processed the request, even if a precondition failed. */

@@ -2,6 +2,7 @@ package io.schism.checkers.spi.liveness;
 
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.PendingInvocations;
+import io.schism.checkers.spi.history.OperationKind;
 import io.schism.checkers.spi.progress.Liveness;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -15,7 +16,8 @@ import java.util.function.IntFunction;
 /**
  * Finds the requests to which no node has responded lately, whether or not a fault is active. {@link Liveness} cannot
  * tell such an outage from the effect of frequent faults, so a run tries these requests again after healing. A
- * rejection counts as a response, and requests that block by design are ignored. Thread-safe.
+ * rejection counts as a response, except that a {@linkplain Attempt#declined declined} conditional write does not stand
+ * in for the workload's unconditional ones. Requests that block by design are ignored. Thread-safe.
  */
 public final class Outages {
     private static final int MIN_FAILURES = 5;
@@ -24,6 +26,7 @@ public final class Outages {
     private final PendingInvocations pending = new PendingInvocations();
     private final Set<Requests> served = EnumSet.noneOf(Requests.class);
     private final Map<Requests, Streak> streaks = new EnumMap<>(Requests.class);
+    private boolean hasUnconditionalWrites;
 
     /** A class of requests, from the widest to the narrowest. */
     public enum Requests {
@@ -68,6 +71,13 @@ public final class Outages {
         this.nodeOf = nodeOf;
     }
 
+    /** Returns an empty record for more requests of the same workload. */
+    public synchronized Outages forProbe() {
+        Outages probe = new Outages(nodeOf);
+        probe.hasUnconditionalWrites = hasUnconditionalWrites;
+        return probe;
+    }
+
     /** Consumes the next operation of the history. */
     public synchronized void accept(Operation operation) {
         if (!operation.ofClient()) {
@@ -80,7 +90,11 @@ public final class Outages {
         }
         add(Requests.ALL, attempt);
         if (attempt.writes()) {
-            add(Requests.WRITES, attempt);
+            boolean unconditional = OperationKind.isUnconditionalWrite(invocation);
+            hasUnconditionalWrites |= unconditional;
+            if (unconditional || !hasUnconditionalWrites || !attempt.declined()) {
+                add(Requests.WRITES, attempt);
+            }
         } else if (attempt.reads()) {
             add(Requests.READS, attempt);
         }

@@ -222,7 +222,7 @@ class AvailabilityTest {
     }
 
     @Test
-    void failedPreconditionIsAResponse() {
+    void heldLockIsNoOutage() {
         calls(1, "acquire", Type.OK, 0, 0, 10);
         for (long time = 10; time < 4_000; time += 10) {
             add(1, "acquire", Type.INVOKE, time);

@@ -4,6 +4,7 @@ import io.schism.api.spi.event.EventStream;
 import io.schism.api.spi.event.RunEvent.OperationRecorded;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.OperationKind;
+import io.schism.checkers.spi.liveness.Attempt;
 import io.schism.core.internal.coverage.CoverageCheck;
 import io.schism.core.spi.engine.Engine;
 import io.schism.core.spi.recording.NodeFiles;
@@ -24,7 +25,7 @@ public final class CoverageFeedback implements FaultSource.Feedback {
     private final Engine clients;
     private final Consumer<BooleanSupplier> replicas;
     /** When each process invoked its pending write. */
-    private final Map<Integer, Long> pendingWrites = new ConcurrentHashMap<>();
+    private final Map<Integer, Operation> pendingWrites = new ConcurrentHashMap<>();
     /** The latest time at which a write was invoked that has succeeded. */
     private final AtomicLong latestWrite = new AtomicLong(-1);
     /** The latest time at which any write was invoked. */
@@ -46,12 +47,14 @@ public final class CoverageFeedback implements FaultSource.Feedback {
 
     private void trackWrite(Operation operation) {
         if (operation.type() != Operation.Type.INVOKE) {
-            Long invoked = pendingWrites.remove(operation.process());
-            if (invoked != null && operation.type() == Operation.Type.OK) {
-                latestWrite.accumulateAndGet(invoked, Math::max);
+            Operation invocation = pendingWrites.remove(operation.process());
+            if (invocation != null
+                    && operation.type() == Operation.Type.OK
+                    && !new Attempt(invocation, operation, operation.time()).declined()) {
+                latestWrite.accumulateAndGet(invocation.time(), Math::max);
             }
         } else if (operation.ofClient() && OperationKind.of(operation) == OperationKind.WRITE) {
-            pendingWrites.put(operation.process(), operation.time());
+            pendingWrites.put(operation.process(), operation);
             latestAttempt = operation.time();
         }
     }

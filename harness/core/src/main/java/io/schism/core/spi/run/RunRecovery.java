@@ -216,7 +216,7 @@ final class RunRecovery implements RecoveryCheck.Run {
         if (suspects.isEmpty() || !demandsProgress()) {
             return;
         }
-        Outages probed = new Outages(recording.info::nodeOf);
+        Outages probed = recorded.forProbe();
         Duration waited = send(probe, probed::accept, () -> suspects.stream().allMatch(probed::everServed));
         suspects.stream()
                 .filter(requests -> !probed.everServed(requests))
