@@ -96,14 +96,18 @@ final class EtcdReport {
                         Fields.of(fields.get("Request")),
                         fields.list("Responses").stream().map(Fields::of).toList());
                 // Validate now, while the line number is known.
-                addPolls(watch, 0, new ReportedLog(List.of(), List.of(watch), true), new TimedOperations());
+                addPolls(watch, 0, new ReportedLog(List.of(), List.of(watch)), new TimedOperations());
                 watches.add(watch);
             }
         });
     }
 
     private void add(ReportedRequest request, String file) {
-        requests.add(request);
+        Optional<String> absent = request.absentField();
+        absent.ifPresent(field -> schema.report(new Unmodeled(
+                field, "a response in " + file + " has no " + field + ", and counted as indeterminate", false)));
+        requests.add(absent.map(field -> request.withUnknownOutcome("the response has no " + field))
+                .orElse(request));
         if (!request.rejection().isEmpty() && !request.rejectedAsCompacted() && !request.rejectedAsFuture()) {
             schema.report(Unmodeled.field("ClientError", "'" + request.rejection() + "' in " + file));
         }
@@ -157,7 +161,7 @@ final class EtcdReport {
      * @throws MalformedHistoryException if requests of one client overlap
      */
     RecordedHistory history() {
-        ReportedLog log = new ReportedLog(requests, watches, schema.hasVersions());
+        ReportedLog log = new ReportedLog(requests, watches);
         TimedOperations moments = new TimedOperations();
         ReportedCompactions compactions = new ReportedCompactions(requests);
         int nextProcess = 0;
@@ -227,6 +231,8 @@ final class EtcdReport {
         // Revision 1 is the empty store, so a watch from revision 2 misses no change and also covers revision 1.
         long next = watch.from() == 2 ? 1 : watch.from();
         long reported = 0;
+        // Without times, only the end of the history is certain not to be too early.
+        boolean timed = watch.responses().stream().allMatch(response -> response.get("Time") != null);
         for (Fields response : watch.responses()) {
             List<Entry> changes = log.events(response);
             long last = changes.isEmpty()
@@ -237,7 +243,7 @@ final class EtcdReport {
             }
             long from =
                     next == 0 ? changes.isEmpty() ? last + 1 : changes.get(0).modRevision() : next;
-            long time = response.number("Time", 0);
+            long time = timed ? response.number("Time") : moments.end;
             if (watch.ofAllKeys()) {
                 moments.addCall(time, process, new Changes(from, false), new WatchResponse(last, changes));
             }

@@ -73,7 +73,6 @@ final class ReportSchema {
     private static final Set<String> UNSET = Set.of("Persisted", "PersistedRevision", "PartialResponse");
 
     private final Map<String, Unmodeled> unmodeled = new LinkedHashMap<>();
-    private boolean versions;
 
     /** Inspects a request or a watch. Returns false if it has an unknown type, and therefore cannot be imported. */
     boolean accept(@Nullable Object json, String file) {
@@ -96,7 +95,6 @@ final class ReportSchema {
             for (Map.Entry<?, ?> field : object.entrySet()) {
                 String name = String.valueOf(field.getKey());
                 Object value = field.getValue();
-                versions |= name.equals("Version") || name.equals("ExpectedVersion");
                 if (FIELDS.getOrDefault(holder, Set.of()).contains(name)) {
                     importable &= inspect(holder.equals("Output") ? "Output." + name : name, value, file);
                 } else if (value != null
@@ -116,10 +114,5 @@ final class ReportSchema {
     /** Returns the first occurrence of everything that is not modeled. */
     List<Unmodeled> unmodeled() {
         return List.copyOf(unmodeled.values());
-    }
-
-    /** Returns whether the report records the versions of keys, which older reports do not. */
-    boolean hasVersions() {
-        return versions;
     }
 }

@@ -26,6 +26,7 @@ import io.schism.checkers.store.StoreResponse.PutResult;
 import io.schism.checkers.store.StoreResponse.TxnResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -78,11 +79,75 @@ record ReportedRequest(
                         ? Operation.Type.OK
                         : clientError.isEmpty() && !input.readOnly() ? Operation.Type.INFO : Operation.Type.FAIL,
                 ok ? null : clientError + error);
-        if (ok) {
+        if (ok && request.absentField().isEmpty()) {
             // Validate now, while the line number is known.
-            request.response(new ReportedLog(List.of(), List.of(), true));
+            request.response(new ReportedLog(List.of(), List.of()));
         }
         return request;
+    }
+
+    /**
+     * Returns the first field that a successful response needs, but lacks. etcd writes every field, even a zero, so an
+     * absent one was not recorded.
+     */
+    Optional<String> absentField() {
+        if (outcome != Operation.Type.OK || input instanceof Compact) {
+            return Optional.empty();
+        } else if (output.get("Revision") == null) {
+            return Optional.of("Revision");
+        } else if (input instanceof Grant || input instanceof Revoke) {
+            return Optional.empty();
+        }
+        String holder = input instanceof Get ? "Range" : "Txn";
+        if (output.get(holder) == null) {
+            return Optional.of(holder);
+        } else if (!steps().isEmpty() && results().isEmpty() && !hasField(output.get(holder), "Results")) {
+            return Optional.of("Results");
+        }
+        for (int i = 0; i < Math.min(steps().size(), results().size()); i++) {
+            Fields result = results().get(i);
+            List<?> entries = result.list("KVs");
+            if (steps().get(i) instanceof Delete && result.get("Deleted") == null) {
+                return Optional.of("Deleted");
+            } else if (steps().get(i) instanceof Get get
+                    && result.get("Count") == null
+                    && get.limit() > 0
+                    && entries.size() >= get.limit()) {
+                return Optional.of("Count");
+            } else if (!entries.stream().allMatch(entry -> hasField(entry, "ModRevision"))) {
+                return Optional.of("ModRevision");
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean hasField(@Nullable Object json, String name) {
+        return json instanceof Map<?, ?> object && object.containsKey(name);
+    }
+
+    /** Returns this request as if its response had been lost. */
+    ReportedRequest withUnknownOutcome(String reason) {
+        Operation.Type unknown = input.readOnly() ? Operation.Type.FAIL : Operation.Type.INFO;
+        return new ReportedRequest(client, call, end, input, lease, output, unknown, reason);
+    }
+
+    /** Returns the steps that a successful request executed. Any request but a transaction is its only step. */
+    List<StoreRequest> steps() {
+        return input instanceof Txn txn
+                ? Fields.of(output.get("Txn")).flag("Failure") ? txn.otherwise() : txn.then()
+                : List.of(input);
+    }
+
+    /** Returns the results of the {@link #steps} of a successful range or transaction. */
+    List<Fields> results() {
+        if (input instanceof Get) {
+            return List.of(Fields.of(output.get("Range")));
+        }
+        return output.get("Txn") == null
+                ? List.of()
+                : Fields.of(output.get("Txn")).list("Results").stream()
+                        .map(Fields::of)
+                        .toList();
     }
 
     /** Returns the revision of the response, or 0 if it has none. */
@@ -113,7 +178,7 @@ record ReportedRequest(
         if (failure && !(input instanceof Txn)) {
             return Optional.of("has no comparison, but reported that one failed");
         }
-        int steps = input instanceof Txn txn ? (failure ? txn.otherwise() : txn.then()).size() : 1;
+        int steps = steps().size();
         int results = response.list("Results").size();
         return results > steps
                 ? Optional.of("returned " + Formats.count(results, "result") + " for " + Formats.count(steps, "step"))
@@ -158,13 +223,13 @@ record ReportedRequest(
                     Operator.EQUAL,
                     version > 0 ? version : condition.number("ExpectedRevision", 0)));
         }
-        List<StoreRequest> then = steps(txn.list("OperationsOnSuccess"));
-        List<StoreRequest> otherwise = steps(txn.list("OperationsOnFailure"));
+        List<StoreRequest> then = branch(txn.list("OperationsOnSuccess"));
+        List<StoreRequest> otherwise = branch(txn.list("OperationsOnFailure"));
         boolean single = conditions.isEmpty() && otherwise.isEmpty() && then.size() == 1;
         return single && !then.get(0).readOnly() ? then.get(0) : new Txn(conditions, then, otherwise);
     }
 
-    private static List<StoreRequest> steps(List<?> operations) {
+    private static List<StoreRequest> branch(List<?> operations) {
         List<StoreRequest> steps = new ArrayList<>(operations.size());
         for (Object each : operations) {
             Fields operation = Fields.of(each);
@@ -210,11 +275,11 @@ record ReportedRequest(
         }
         Fields txn = Fields.of(output.get("Txn"));
         List<?> results = txn.list("Results");
-        if (!(input instanceof Txn txnRequest)) {
+        if (!(input instanceof Txn)) {
             return step(input, revision, Fields.of(results.isEmpty() ? null : results.get(0)), log);
         }
         boolean succeeded = !txn.flag("Failure");
-        List<StoreRequest> steps = succeeded ? txnRequest.then() : txnRequest.otherwise();
+        List<StoreRequest> steps = steps();
         List<StoreResponse> responses = new ArrayList<>();
         for (int i = 0; i < Math.min(steps.size(), results.size()); i++) {
             responses.add(step(steps.get(i), 0, Fields.of(results.get(i)), log));
@@ -227,7 +292,7 @@ record ReportedRequest(
             return found(get, revision, result, log);
         }
         return step instanceof Delete
-                ? new DeleteResult(revision, result.number("Deleted", 0), List.of())
+                ? new DeleteResult(revision, result.number("Deleted"), List.of())
                 : new PutResult(revision, null);
     }
 
@@ -235,13 +300,9 @@ record ReportedRequest(
         List<Entry> entries = new ArrayList<>();
         for (Object each : result.list("KVs")) {
             Fields entry = Fields.of(each);
-            entries.add(log.entry(
-                    entry.text("Key"),
-                    entry.number("ModRevision", 0),
-                    text(entry.get("Value")),
-                    entry.number("Version", 0)));
+            entries.add(log.entry(entry.text("Key"), entry));
         }
-        long count = result.number("Count", 0);
+        long count = result.number("Count", entries.size());
         return new GetResult(revision, count, get.limit() > 0 && count > entries.size(), entries);
     }
 }

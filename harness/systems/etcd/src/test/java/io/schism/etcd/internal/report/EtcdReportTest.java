@@ -17,6 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class EtcdReportTest {
     private static String operation(int client, long call, String input, String output) {
@@ -153,6 +154,52 @@ class EtcdReportTest {
                 .isEqualTo(Verdict.VALID);
         assertThat(check(WRITES, watch(events, event("k3", "d", 5, true))).reason())
                 .contains("which no client wrote");
+    }
+
+    private static String timedOut(String request) {
+        return request.replaceAll("\"Output\":.*,\"Return\"", "\"Output\":{\"Error\":\"timeout\"},\"Return\"");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"b, 3, 2, VALID", "x, 3, 2, INVALID", "b, 3, 1, INVALID", "a, 3, 2, INVALID"})
+    void checksAReadOfATimedOutPutThatNoWatchDelivered(String value, long revision, long version, Verdict expected)
+            throws IOException {
+        String requests = put(0, 10, "k1", "a", 2)
+                + timedOut(put(0, 30, "k1", "b", 3))
+                + get(1, 50, 0, 3, entry("k1", value, revision, version));
+
+        CheckResult result = check(requests, watch(event("k1", "a", 2, true)));
+
+        assertThat(result.verdict()).as(result.reason()).isEqualTo(expected);
+    }
+
+    @Test
+    void derivesNothingAfterAnUnknownRevision() throws IOException {
+        String writes = put(0, 10, "k1", "a", 2) + timedOut(put(2, 30, "k1", "b", 3)) + put(0, 50, "k1", "c", 4);
+        String watch = watchOfK1(event("k1", "c", 4, false)).replace("\"Revision\":2", "\"Revision\":4");
+
+        assertThat(check(writes + get(1, 70, 0, 4, entry("k1", "c", 4, 3)), watch)
+                        .verdict())
+                .isNotEqualTo(Verdict.INVALID);
+        assertThat(check(writes + get(1, 70, 0, 4, entry("k1", "a", 2, 1))).verdict())
+                .isEqualTo(Verdict.INVALID);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Version", "ModRevision", "Count", "IsCreate", "Time", "Deleted", "Failure"})
+    void absentFieldIsNoViolationAndHidesNone(String field) throws IOException {
+        String pattern = ",\"%1$s\":\\w+|\"%1$s\":\\w+,?".formatted(field);
+        String read = get(1, 70, 0, 4, entry("k1", "b", 3, 2), entry("k2", "c", 4, 1));
+        String a = event("k1", "a", 2, true);
+        String c = event("k2", "c", 4, true);
+        String requests = (WRITES + read).replaceAll(pattern, "");
+
+        CheckResult correct =
+                check(requests, watch(a, event("k1", "b", 3, false), c).replaceAll(pattern, ""));
+        CheckResult missed = check(requests, watch(a, c).replaceAll(pattern, ""));
+
+        assertThat(correct.verdict()).as(correct.reason()).isEqualTo(Verdict.VALID);
+        assertThat(missed.verdict()).isEqualTo(Verdict.INVALID);
     }
 
     @Test
