@@ -64,6 +64,15 @@ final class PeerBody {
             }
         }
         type = RaftVocabulary.normalize(type());
+        // Early editions of Kleppmann's lecture notes call the prefix of a LogRequest its logLength and logTerm.
+        if (type.startsWith("logreq")
+                && fields.containsKey("loglength")
+                && fields.containsKey("logterm")
+                && !vocabulary.maps(MappingKey.PREV_LOG_INDEX)
+                && number(MappingKey.PREV_LOG_INDEX).isEmpty()) {
+            fields.put("prefixlen", fields.get("loglength"));
+            fields.putIfAbsent("prefixterm", fields.get("logterm"));
+        }
     }
 
     String type() {

@@ -26,6 +26,15 @@ import org.jspecify.annotations.Nullable;
  * up on a message whose meaning is in doubt. Not thread-safe.
  */
 final class RaftTranslator {
+    /** The fields of the messages that follow a vote request. */
+    private static final List<MappingKey> LATER_FIELDS = List.of(
+            MappingKey.VOTE_GRANTED,
+            MappingKey.PREV_LOG_INDEX,
+            MappingKey.PREV_LOG_TERM,
+            MappingKey.ENTRIES,
+            MappingKey.LEADER_COMMIT,
+            MappingKey.SUCCESS);
+
     private final RaftVocabulary vocabulary;
     private final Map<Route, OpenRequests> open = new HashMap<>();
     /** The furthest acknowledgement on each route, in its latest term. */
@@ -320,8 +329,17 @@ final class RaftTranslator {
         return keys.map(key -> key.id + " = FIELD").collect(joining("; "));
     }
 
-    private static NotUnderstoodException mapping(String from, PeerBody body, String lines) {
+    /** Asks for these lines. Before the first append, also asks for the fields that only later messages will show. */
+    private NotUnderstoodException mapping(String from, PeerBody body, String lines) {
+        String later = seen.contains(MappingKey.PREV_LOG_INDEX) || accepted.contains(Rpc.APPEND)
+                ? ""
+                : lines(LATER_FIELDS.stream()
+                        .filter(key -> !vocabulary.maps(key) && !seen.contains(key) && !lines.contains(key.id + " ="))
+                        .filter(key -> key != MappingKey.VOTE_GRANTED || !accepted.contains(Rpc.VOTE)));
         return new NotUnderstoodException(
-                from, body, "which is not understood; add to a --mapping file, one per line: " + lines);
+                from,
+                body,
+                "which is not understood; add to a --mapping file, one per line: " + lines
+                        + (later.isEmpty() ? "" : "; and, if your other messages have other names for them: " + later));
     }
 }

@@ -33,29 +33,43 @@ public final class RaftVocabulary {
         APPEND_ENTRIES("AppendEntries", ""),
         APPEND_ENTRIES_RESPONSE("AppendEntriesResponse", ""),
         IGNORE("Ignore", ""),
-        TERM("term", "currentterm curterm currterm candidateterm leaderterm followerterm voterterm termid termnumber"),
-        LAST_LOG_INDEX("lastLogIndex", "lastlogidx lastindex lastidx last logindex loglength loglen logsize"),
-        LAST_LOG_TERM("lastLogTerm", "lastterm logterm"),
-        VOTE_GRANTED("voteGranted", "granted grant grantvote grantedvote voted vote"),
-        PREV_LOG_INDEX(
-                "prevLogIndex",
-                "prevlogidx previndex previdx prev previouslogindex previousindex prefixlen prefixlength"),
-        PREV_LOG_TERM("prevLogTerm", "prevterm previouslogterm previousterm prefixterm"),
-        ENTRIES("entries", "logentries newentries suffix logs log entry"),
-        LEADER_COMMIT(
-                "leaderCommit",
-                "leadercommitindex leadercommitidx commitindex commitidx commitlength commit committed"),
+        TERM(
+                "term",
+                "{current,cur,curr,c,cand,candidate,l,leader,follower,voter,sender,node,my}term term{id,number,num}"),
+        LAST_LOG_INDEX(
+                "lastLogIndex", "{,c,cand,candidate}{lastlog,last,log,lastentry}{index,idx,length,len,size} last"),
+        LAST_LOG_TERM("lastLogTerm", "{,c,cand,candidate}{lastlog,last,log,lastentry}term"),
+        VOTE_GRANTED("voteGranted", "{,is}granted grant grantvote grantedvote voted vote"),
+        PREV_LOG_INDEX("prevLogIndex", "{prev,previous,prefix}{log,,entry}{index,idx,length,len,size} prev"),
+        PREV_LOG_TERM("prevLogTerm", "{prev,previous,prefix}{log,,entry}term"),
+        ENTRIES("entries", "logentries newentries {,log}suffix logs log entry"),
+        LEADER_COMMIT("leaderCommit", "{leader,}{commit,committed}{index,idx,length,len,}"),
         SUCCESS("success", "ok succeeded successful succ accepted accept result"),
-        MATCH_INDEX("matchIndex", "matchidx matchedindex match matched ack");
+        MATCH_INDEX("matchIndex", "{match,matched,ack,acked}{index,idx,length,len,}");
 
         final String id;
 
-        @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
+        @SuppressWarnings("ImmutableEnumChecker") // the list is unmodifiable
         private final List<String> common;
 
         MappingKey(String id, String synonyms) {
             this.id = id;
-            this.common = synonyms.isEmpty() ? List.of() : List.of((normalize(id) + " " + synonyms).split(" "));
+            this.common = synonyms.isEmpty()
+                    ? List.of()
+                    : Stream.of((normalize(id) + " " + synonyms).split(" "))
+                            .flatMap(MappingKey::expand)
+                            .distinct()
+                            .toList();
+        }
+
+        /** Expands braces as a shell does: {@code {,c}term} stands for {@code term} and {@code cterm}. */
+        private static Stream<String> expand(String name) {
+            int open = name.indexOf('{');
+            int close = name.indexOf('}');
+            return open < 0
+                    ? Stream.of(name)
+                    : Stream.of(name.substring(open + 1, close).split(",", -1))
+                            .flatMap(part -> expand(name.substring(0, open) + part + name.substring(close + 1)));
         }
     }
 

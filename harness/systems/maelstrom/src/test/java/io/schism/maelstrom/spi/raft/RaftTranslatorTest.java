@@ -70,6 +70,14 @@ class RaftTranslatorTest {
                 > {type:'LogRequest', term:1, prefixLen:1, prefixTerm:1, suffix:[], commitLength:1}
                 < {type:'VoteRequest', term:2, logLength:1, lastTerm:1}
                 """;
+        String lectureNotes = """
+                > {type:'VoteRequest', cId:'n0', cTerm:1, cLogLength:0, cLogTerm:0}
+                < {type:'VoteResponse', voterId:'n1', term:1, granted:true}
+                > {type:'LogRequest', leaderId:'n0', term:1, %1$s:0, %2$s:0, leaderCommit:0, suffix:[{term:1}]}
+                < {type:'LogResponse', follower:'n1', term:1, ack:1, success:true}
+                > {type:'LogRequest', leaderId:'n0', term:1, %1$s:1, %2$s:1, leaderCommit:1, suffix:[]}
+                < {type:'VoteRequest', cId:'n1', cTerm:2, cLogLength:1, cLogTerm:1}
+                """;
         String oneStructForAll = """
                 > {type:'request_vote', term:1, last_log_index:0, last_log_term:0, prev_log_index:0, success:false}
                 < {type:'request_vote_ok', term:1, last_log_term:0, prev_log_index:0, vote_granted:true, success:false}
@@ -94,6 +102,10 @@ class RaftTranslatorTest {
                 fromZeroWithZeroForEmpty,
                 nestedWithoutZeroesAndWithTheOldTerm,
                 lengths,
+                lengths.replace("logLength", "candidate_log_len").replace("commitLength", "committed_len"),
+                lectureNotes.formatted("prefixLen", "prefixTerm"),
+                lectureNotes.formatted("prev_log_length", "previous_log_term"),
+                lectureNotes.formatted("logLength", "logTerm"),
                 oneStructForAll);
     }
 
@@ -204,7 +216,9 @@ class RaftTranslatorTest {
 
         assertThatThrownBy(() -> translate(transcript))
                 .isInstanceOf(NotUnderstoodException.class)
-                .hasMessageContainingAll("n0 sent", "ask_vote", "lastLogIndex = FIELD; lastLogTerm = FIELD");
+                .hasMessageContainingAll("n0 sent", "ask_vote", "lastLogIndex = FIELD; lastLogTerm = FIELD")
+                .hasMessageEndingWith("voteGranted = FIELD; prevLogIndex = FIELD; prevLogTerm = FIELD; entries = FIELD;"
+                        + " leaderCommit = FIELD; success = FIELD");
         assertThat(translate(transcript, "lastLogIndex = tip # a comment", "last_log_term: tip_era"))
                 .containsExactly("vote 1 at 0/0");
     }
@@ -225,7 +239,7 @@ class RaftTranslatorTest {
         String transcript =
                 ELECTION + "> {type:'append_entries', term:1, %s:1, prev_log_term:1, leader_commit:0}".formatted(name);
 
-        assertThatThrownBy(() -> translate(transcript)).hasMessageEndingWith(": prevLogIndex = FIELD");
+        assertThatThrownBy(() -> translate(transcript)).hasMessageContaining("line: prevLogIndex = FIELD; and,");
         assertThat(translate(transcript, "prevLogIndex = " + name)).endsWith("append 1 at 1/1");
         assertThat(translate(transcript, "Ignore = " + name)).endsWith("append 1 at 0/0");
     }
