@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine.ParseResult;
 
 class SpellingsTest {
 
@@ -64,6 +65,18 @@ class SpellingsTest {
 
         assertThat(run.exit()).isEqualTo(64);
         assertThat(run.err().lines()).singleElement().asString().contains(hint);
+    }
+
+    @Test
+    void lastValueOfAMaelstromOptionWins() {
+        String arguments = "maelstrom test --bin x --node-count 3 --nemesis kill --log-stderr"
+                + " --node-count=1 --nemesis partition --log-stderr -w echo --workload g-set";
+        ParseResult test =
+                Main.commandLine().parseArgs(arguments.split(" ")).subcommand().subcommand();
+
+        assertThat(Stream.of("--node-count", "--nemesis", "--log-stderr", "-w")
+                        .map(name -> test.matchedOption(name).<Object>getValue()))
+                .containsExactly(1, "partition", true, "g-set");
     }
 
     @Test

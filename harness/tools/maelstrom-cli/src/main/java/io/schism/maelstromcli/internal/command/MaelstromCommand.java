@@ -13,8 +13,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Stack;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IParameterPreprocessor;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -22,6 +26,7 @@ import picocli.CommandLine.Parameters;
 /** {@code schism maelstrom}: a drop-in replacement for Maelstrom's command line. */
 @Command(
         name = "maelstrom",
+        preprocessor = MaelstromCommand.LastValueWins.class,
         description = {
             "Test your own nodes using Maelstrom's command line, as in Gossip Glomers.",
             "For example: ${sys:schism.launcher:-./schism} maelstrom test -w echo --bin ./echo.py"
@@ -35,6 +40,16 @@ public final class MaelstromCommand extends Subcommand {
     @Override
     public Integer call() {
         throw new ParameterException(spec.commandLine(), "no command given; use test, raft or serve");
+    }
+
+    /** Lets a repeated option replace its value, as in Maelstrom, so that scripts can append to their defaults. */
+    static final class LastValueWins implements IParameterPreprocessor {
+        @Override
+        public boolean preprocess(
+                Stack<String> arguments, CommandSpec command, ArgSpec option, Map<String, Object> info) {
+            command.subcommands().values().forEach(subcommand -> subcommand.setOverwrittenOptionsAllowed(true));
+            return false;
+        }
     }
 
     /** {@code schism maelstrom test}: runs a test. Option names and defaults match Maelstrom's. */
@@ -82,10 +97,9 @@ public final class MaelstromCommand extends Subcommand {
 
         @Option(
                 names = "--nemesis",
-                split = ",",
                 paramLabel = "FAULTS",
                 description = "Comma-separated faults: partition, kill, pause (default: none).")
-        private List<String> faults = List.of();
+        private String faults = "";
 
         @Option(
                 names = "--nemesis-interval",
@@ -165,12 +179,8 @@ public final class MaelstromCommand extends Subcommand {
                 description = "Node name; only the number of names is used.")
         private List<String> node = List.of();
 
-        @Option(
-                names = "--nodes",
-                split = ",",
-                hidden = true,
-                description = "Node names; only the number of names is used.")
-        private List<String> nodes = List.of();
+        @Option(names = "--nodes", hidden = true, description = "Node names; only the number of names is used.")
+        private String nodes = "";
 
         /** SSH options that Maelstrom inherits from Jepsen. Accepted and ignored. */
         @Option(
@@ -205,7 +215,9 @@ public final class MaelstromCommand extends Subcommand {
         }
 
         private RunOptions options() {
-            int number = nodeCount != null ? nodeCount : Math.max(node.size(), nodes.size());
+            int number = nodeCount != null
+                    ? nodeCount
+                    : Math.max(node.size(), nodes.isEmpty() ? 0 : nodes.split(",", -1).length);
             RunOptions options = new RunOptions()
                     .plugins(plugins())
                     .system("maelstrom")
@@ -217,7 +229,7 @@ public final class MaelstromCommand extends Subcommand {
                     .concurrency(concurrency)
                     .settings(changedSettings());
             if (!faults.isEmpty()) {
-                options.faults(String.join(",", faults));
+                options.faults(faults);
             }
             return seed == null
                     ? options.faultInterval(seconds(interval))
