@@ -2,10 +2,22 @@ package io.schism.distribution.bugs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.system.DatabaseProvider;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Guarantee;
+import io.schism.checkers.history.ExemptionRule;
+import io.schism.checkers.history.HistoryArchive;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.results.RoleChange.Role;
+import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.RunVerdict;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +45,32 @@ class StaleReadRecognitionTest extends RecognitionFixture {
                 .extracting(Failure::bug)
                 .containsExactly("ratis-linearizable-reads", "");
         assertThat(reason("ratis", RATIS)).contains("only 1 of 2 violations, and no", "returned " + value, "21.500 s");
+    }
+
+    @Test
+    void doesNotBlameOneVersionIfMembersRanTwo() {
+        staleRead("a", 2);
+        fault("upgrade", "rolling", "n1", 1, 2);
+
+        assertThat(reason("ratis", RATIS)).endsWith("so the violations may come from the other one");
+    }
+
+    @Test
+    void detectedBugIsNotListedAsNotTested() {
+        staleRead("a", 2);
+        ExemptionRule avoided = new ExemptionRule("avoided-bug", "clients avoid it");
+        CheckResult scope = CheckResult.valid("scope", "left out")
+                .withGuarantees(List.of(
+                        Guarantee.skipped("ratis-linearizable-reads", avoided), Guarantee.skipped("other", avoided)));
+        others = List.of(scope);
+        RunRecord run = record("ratis", RATIS);
+        Optional<DatabaseProvider> system = Optional.of(Plugins.installed().system("ratis"));
+
+        RunVerdict verdict = new CheckedRun(
+                        run, HistoryArchive.of(run.history()), system, List.of(checker), budget, false)
+                .verdict(Baseline.EMPTY, problem -> {});
+
+        assertThat(verdict.result().notTested()).containsExactly("other");
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.check.BudgetMeter;
+import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.internal.cause.Causes;
 import io.schism.results.spi.run.RunRecord;
@@ -121,9 +122,12 @@ public final class Recognition {
         if (!principal.bug().isEmpty()) {
             String reason =
                     run.info().software() + (first.documented() ? " documents it, and it" : " is affected, and the bug")
-                            + " explains every violation";
-            return Optional.of(new BugLabel(
-                    first.id(), true, reason + together, first.workaround(), first.standalone(), first.documented()));
+                            + " explains every violation" + together;
+            if (run.faults().stream().anyMatch(fault -> fault.is(FaultPeriod.Family.UPGRADE))) {
+                reason += "; the run changed the members' versions, so the violations may come from the other one";
+            }
+            return Optional.of(
+                    new BugLabel(first.id(), true, reason, first.workaround(), first.standalone(), first.documented()));
         }
         long total = violations.stream().mapToLong(Failure::count).sum();
         long explained = violations.stream()

@@ -8,6 +8,7 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
+import io.schism.checkers.Guarantee;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.spi.raft.ProtocolReport;
@@ -123,10 +124,31 @@ public record CheckedRun(
                 : Optional.empty();
     }
 
+    /** Returns a result that no longer lists a known bug as not tested if the run has detected it. */
+    private static CheckResult withoutDetected(CheckResult part, List<Failure> failures) {
+        List<Guarantee> guarantees = part.guarantees().stream()
+                .map(guarantee -> guarantee.skippedThroughout()
+                                && failures.stream()
+                                        .anyMatch(failure -> failure.bug().equals(guarantee.id()))
+                        ? Guarantee.of(guarantee.id(), 1)
+                        : guarantee)
+                .toList();
+        return new CheckResult(
+                part.checker(),
+                part.verdict(),
+                part.reason(),
+                part.details(),
+                part.evidence(),
+                part.parts(),
+                guarantees,
+                part.unchecked());
+    }
+
     /** Returns the result with a gap in each check that met a bug whose lasting damage can hide another. */
     private CheckResult withHidden(ApplicableBugs bugs, List<Failure> failures) {
         CheckResult result = result();
         List<CheckResult> parts = result.parts().stream()
+                .map(part -> withoutDetected(part, failures))
                 .map(part -> part.withUnchecked(failures.stream()
                         .filter(failure -> failure.checker().equals(part.checker()))
                         .flatMap(failure -> bugs.behind(failure).stream())

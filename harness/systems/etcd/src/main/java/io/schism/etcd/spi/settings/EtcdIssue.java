@@ -105,8 +105,13 @@ public enum EtcdIssue {
                 };
         return reachable.stream()
                 .filter(issue -> !checkedIssues.contains(issue))
-                .map(issue -> Guarantee.skipped("etcd-" + issue.number, AVOIDED))
+                .map(issue -> Guarantee.skipped(issue.guaranteeId(), AVOIDED))
                 .toList();
+    }
+
+    /** A bug that long runs provoke anyway has its id in the list of known bugs, so that a verdict can relate them. */
+    private String guaranteeId() {
+        return this == EMPTY_TRANSACTIONS ? "etcd-stale-empty-txn" : "etcd-" + number;
     }
 
     private boolean fixedIn(EtcdVersion version) {

@@ -42,7 +42,7 @@ class EtcdIssueTest {
                 .containsExactly(
                         "etcd-22209: 0 checked, 1 excused by avoided-bug",
                         "etcd-range-options: 0 checked, 1 excused by avoided-bug",
-                        "etcd-empty-txn: 0 checked, 1 excused by avoided-bug",
+                        "etcd-stale-empty-txn: 0 checked, 1 excused by avoided-bug",
                         "etcd-early-progress: 0 checked, 1 excused by avoided-bug");
         assertThat(EtcdIssue.avoided("register", checked)).isEmpty();
     }
