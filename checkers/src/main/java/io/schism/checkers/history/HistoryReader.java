@@ -130,9 +130,13 @@ public final class HistoryReader {
                     };
             List<Operation> operations = new ArrayList<>();
             ValueSharing sharing = new ValueSharing();
+            AbsentResults absent = new AbsentResults();
+            boolean hasFields = format != Format.ROWS && format != Format.PLUME;
             for (Operation operation = source.next(); operation != null; operation = source.next()) {
                 operations.add(sharing.deduplicate(operation));
+                absent.accept(operation, !hasFields || fields.hasValue());
             }
+            absent.resolve(operations);
             fields.timestamps().scale(operations);
             // RowSource has already applied the renames, because it needs an operation's name to interpret its row.
             HistoryOptions remainingOptions = format == Format.ROWS ? options.withRenames(Map.of()) : options;
@@ -155,6 +159,7 @@ public final class HistoryReader {
             }
             if (source != null) {
                 source.describe(assumptions);
+                AbsentResults.describe(run, assumptions);
             }
             if (!options.renames().isEmpty()) {
                 run.replaceAll(operation -> renamed(operation, options.renames()));

@@ -275,6 +275,9 @@ final class JsonBlocks implements AutoCloseable {
                             || fields.timestamps().hasFractions()) {
                         throw new MalformedHistoryException("an operation has no process or a fractional timestamp");
                     }
+                    if (!fields.hasValue() && AbsentResults.isResult(operation.type(), operation.f())) {
+                        throw new MalformedHistoryException("a read has no value, whose meaning depends on the file");
+                    }
                     add(operation);
                     int after = from + (int) parser.currentLocation().getByteOffset();
                     for (; end < after; end++) {

@@ -270,6 +270,11 @@ final class OperationFields {
                                 step instanceof List<?> list && list.size() == 3 && list.get(0) instanceof String);
     }
 
+    /** Returns whether the latest line has the field {@code value}, even if it is null. */
+    boolean hasValue() {
+        return has(6);
+    }
+
     private boolean has(int field) {
         return (presentFields & (1 << field)) != 0;
     }

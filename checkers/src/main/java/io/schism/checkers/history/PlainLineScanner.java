@@ -147,7 +147,8 @@ final class PlainLineScanner {
                 || (present & REQUIRED) != REQUIRED
                 || process > Integer.MAX_VALUE
                 || type == TYPES.length
-                || f.isEmpty()) {
+                || f.isEmpty()
+                || ((present & 1 << VALUE) == 0 && AbsentResults.isResult(TYPES[type], f))) {
             return null;
         }
         return new Operation(index, time, (int) process, TYPES[type], f, key, value, error, node, errorKind, extras);

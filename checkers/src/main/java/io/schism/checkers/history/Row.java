@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Interprets one row of a {@link RowSource}, and reports what it cannot interpret. Single use; not thread-safe. */
@@ -20,6 +23,7 @@ final class Row {
     static final List<String> RETURN = List.of(
             "return", "returntime", "returnns", "ret", "end", "endtime", "endns", "complete", "completetime", "finish");
     static final Set<String> READS = Set.of("get", "read");
+    static final Set<String> WRITES = Set.of("put", "write", "append");
 
     private static final List<String> CLIENT = List.of("clientid", "client", "process", "thread", "worker");
     private static final List<String> NAME = List.of("op", "f", "operation", "optype", "kind", "type", "method");
@@ -29,6 +33,7 @@ final class Row {
     private static final List<String> OUTPUT = List.of("output", "result");
     private static final List<String> OUTCOME = List.of("error", "err", "status", "outcome");
     private static final List<String> PRESENT = List.of("exists", "found");
+    private static final List<String> SUCCEEDED = List.of("ok", "success");
     private static final Set<String> UPDATES = Set.of("put", "write", "append", "cas", "add", "enqueue", "delete");
     private static final Set<String> SUCCESS = Set.of("", "ok", "success");
     private static final Set<String> ABSENT =
@@ -56,6 +61,7 @@ final class Row {
     private final RowFields output;
     private final boolean nested;
     private final boolean hasOutput;
+    private final boolean nullOutput;
     private final @Nullable Object plainOutput;
     private final Consumer<Unmodeled> unmodeled;
 
@@ -73,6 +79,28 @@ final class Row {
             @Nullable ErrorKind errorKind) {}
 
     /**
+     * What the rows of a file show about its writer. Go's {@code omitempty} leaves out a zero, so an absent field is
+     * zero, unless other rows spell out their zeros.
+     *
+     * @param hasCas whether any row is a compare-and-set, which explains why the other rows have its fields
+     * @param casFlags the values of the field that says whether a compare-and-set succeeded
+     */
+    record Habits(boolean hasCas, boolean zeroArguments, boolean zeroResults, Set<Boolean> casFlags) {
+        /** Inspects rows that have not been interpreted yet. */
+        static Habits of(List<Row> rows, Function<Row, String> name) {
+            List<Row> cas =
+                    rows.stream().filter(row -> name.apply(row).equals("cas")).toList();
+            return new Habits(
+                    !cas.isEmpty(),
+                    rows.stream().anyMatch(row -> row.input.hasZero(VALUE)),
+                    rows.stream()
+                            .anyMatch(row -> READS.contains(name.apply(row))
+                                    && row.resultFields().hasZero(VALUE)),
+                    cas.stream().flatMap(Row::successFlags).collect(Collectors.toSet()));
+        }
+    }
+
+    /**
      * Reads the fields that every row has.
      *
      * @throws IllegalArgumentException if the row is malformed
@@ -85,6 +113,7 @@ final class Row {
         input = nested ? row.nested(row.take("input")) : row;
         hasOutput = row.has(OUTPUT);
         Object returned = row.take(OUTPUT);
+        nullOutput = hasOutput && returned == null;
         output = row.nested(returned);
         plainOutput = returned instanceof Map<?, ?> ? null : returned;
         callTime = row.take(CALL);
@@ -149,19 +178,50 @@ final class Row {
         return !nested || (f.equals("get") ? !argument : argument || (!result && f.equals("put")));
     }
 
-    /**
-     * Interprets the row as the operation of this name.
-     *
-     * @param hasCas whether any row is a compare-and-set, which explains why the other rows have its fields
-     */
-    Call call(String f, boolean hasCas) {
+    private RowFields resultFields() {
+        return hasOutput ? output : row;
+    }
+
+    private Stream<Boolean> successFlags() {
+        return Stream.of(output, row)
+                .flatMap(fields -> SUCCEEDED.stream().map(fields::peek))
+                .filter(Boolean.class::isInstance)
+                .map(Boolean.class::cast);
+    }
+
+    private boolean isUndecidedCas(String f) {
+        return f.equals("cas")
+                && error.isEmpty()
+                && plainOutput == null
+                && successFlags().findAny().isEmpty();
+    }
+
+    /** Returns whether the row does not say what a read or a compare-and-set returned. */
+    private boolean lacksResult(String f, Habits habits) {
+        if (READS.contains(f)) {
+            return (nested && !hasOutput)
+                    || (habits.zeroResults()
+                            && plainOutput == null
+                            && !nullOutput
+                            && !resultFields().has(VALUE));
+        }
+        return isUndecidedCas(f) && (habits.casFlags().contains(false) || (nested && !hasOutput));
+    }
+
+    /** Interprets the row as the operation of this name. */
+    Call call(String f, Habits habits) {
         boolean cas = f.equals("cas");
+        boolean lacksResult = lacksResult(f, habits);
+        boolean omitsFalse = isUndecidedCas(f) && habits.casFlags().contains(true);
+        if (WRITES.contains(f) && habits.zeroArguments() && !input.has(VALUE) && !row.has(List.of("input"))) {
+            unmodeled.accept(new Unmodeled(f + ".value", "the " + f + " (" + location() + ") has no value", true));
+        }
         Object argument = row.has(List.of("input")) ? row.take("input") : input.take(cas ? NEW_VALUE : VALUE);
         if (cas && !(argument instanceof List<?>)) {
             argument = Arrays.asList(input.take(EXPECTED), argument);
         }
         input.dropZeros(VALUE);
-        if (hasCas) {
+        if (habits.hasCas()) {
             input.dropZeros(EXPECTED);
         }
         Object result = !hasOutput ? argument : plainOutput != null ? plainOutput : output.take(VALUE);
@@ -175,8 +235,12 @@ final class Row {
             row.dropZeros(PRESENT);
         }
         boolean refused =
-                takeFlag(List.of("ok", "success"), false) || (UPDATES.contains(f) && Boolean.FALSE.equals(plainOutput));
+                takeFlag(SUCCEEDED, false) || omitsFalse || (UPDATES.contains(f) && Boolean.FALSE.equals(plainOutput));
         Operation.Type outcome = outcome(SUCCESS.contains(status) || (read && ABSENT.contains(status)));
+        if (outcome == Operation.Type.OK && lacksResult && !absent) {
+            unmodeled.accept(AbsentResults.absent("result", f, location()));
+            outcome = Operation.Type.INFO;
+        }
         if (outcome == Operation.Type.OK
                 && hasOutput
                 && UPDATES.contains(f)

@@ -42,6 +42,11 @@ final class RowFields {
         return names.stream().anyMatch(values::containsKey);
     }
 
+    /** Returns whether one of these fields is present with a zero value. */
+    boolean hasZero(List<String> names) {
+        return names.stream().anyMatch(name -> values.containsKey(name) && isZero(values.get(name)));
+    }
+
     @Nullable Object peek(String name) {
         return values.get(name);
     }

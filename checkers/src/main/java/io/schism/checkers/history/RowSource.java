@@ -82,7 +82,8 @@ final class RowSource implements OperationSource {
         Set<String> names = new HashSet<>();
         rows.forEach(row -> names.add(name(row.code)));
         versioned = Set.of("get", "put").containsAll(names) && rows.stream().anyMatch(Row::versioned);
-        rows.forEach(row -> add(row, names.contains("cas")));
+        Row.Habits habits = Row.Habits.of(rows, row -> name(row.code));
+        rows.forEach(row -> add(row, habits));
         timestamps.scale(events);
         useZeroValue();
         sorted = inTimeOrder().iterator();
@@ -115,14 +116,14 @@ final class RowSource implements OperationSource {
                 && (names.contains("input") || Row.RETURN.stream().anyMatch(names::contains));
     }
 
-    private void add(Row row, boolean hasCas) {
+    private void add(Row row, Row.Habits habits) {
         String f = name(row.code);
         String code = row.code.toString();
         if (CODES.containsKey(code) && !renames.containsKey(code) && !row.fits(f)) {
             markAmbiguous("row " + row.number + ": Op " + code + " was assumed to be " + f
                     + ", which does not match its values; " + RENAME_HINT);
         }
-        Row.Call call = versioned ? row.versionedCall(f) : row.call(f, hasCas);
+        Row.Call call = versioned ? row.versionedCall(f) : row.call(f, habits);
         row.reportRemainingFields();
         int process = row.client == null ? 0 : processes.named(row.client);
         Object end = row.pending() ? row.callTime : row.returnTime;
@@ -171,7 +172,7 @@ final class RowSource implements OperationSource {
 
     /**
      * Represents a missing key by Go's zero value if any read returned that value, because Go has no null string or
-     * integer. Null reads then return the zero value, and deletes become puts of it.
+     * integer. Null reads and writes then have the zero value, and deletes become puts of it.
      */
     private void useZeroValue() {
         zero = events.stream()
@@ -184,8 +185,9 @@ final class RowSource implements OperationSource {
             return;
         }
         events.replaceAll(event -> {
-            boolean missing =
-                    Row.READS.contains(event.f()) && event.type() == Operation.Type.OK && event.value() == null;
+            boolean missing = event.value() == null
+                    && (Row.WRITES.contains(event.f())
+                            || (Row.READS.contains(event.f()) && event.type() == Operation.Type.OK));
             boolean delete = event.f().equals("delete");
             return missing || delete ? event.withCall(delete ? "put" : event.f(), zero) : event;
         });

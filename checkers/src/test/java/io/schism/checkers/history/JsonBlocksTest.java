@@ -101,8 +101,8 @@ class JsonBlocksTest {
 
     @Test
     void readsWellFormedLinesWithoutFallback() {
-        String line =
-                "{\"process\":0,\"type\":\"invoke\",\"f\":\"read\"}\n{\"process\":0,\"type\":\"ok\",\"f\":\"read\"}\n";
+        String line = "{\"process\":0,\"type\":\"invoke\",\"f\":\"read\"}\n"
+                + "{\"process\":0,\"type\":\"ok\",\"f\":\"read\",\"value\":1}\n";
         byte[] bytes = line.repeat(50).getBytes(StandardCharsets.UTF_8);
 
         assertThat(readInBlocks(bytes, 64))

@@ -90,6 +90,45 @@ class UnmodeledContentTest {
         assertCheck(file("rows.json", history), null, exit, "versioned-register");
     }
 
+    /** The calls follow a put of "a". */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            Op:0 -> {}                                                   | 1 | invalid
+            Op:0,Key:"x" -> {Value:""}; Op:0 -> {}                       | 2 | the get (row 3) has no result
+            Op:0 -> {}; Op:0 -> {Value:""}                               | 1 | invalid
+            Op:0 -> ABSENT                                               | 2 | the get (row 2) has no result
+            Op:1 -> {}; Op:0 -> {Value:""}                               | 0 | valid
+            Op:1 -> {}; Op:0,Value:"" -> {Value:"b"}                     | 2 | the put (row 2) has no value
+            Op:"cas",Old:"x",New:"b" -> ABSENT                           | 2 | the cas (row 2) has no result
+            Op:"cas",Old:"a",New:"b" -> {Ok:true}; Op:"cas",Old:"a",New:"c" -> {}  | 0 | valid
+            Op:"cas",Old:"a",New:"b" -> {Ok:true}; Op:"cas",Old:"b",New:"c" -> {}  | 1 | invalid
+            Op:"cas",Old:"x",New:"b" -> {Ok:false}; Op:"cas",Old:"x",New:"c" -> {} | 2 | the cas (row 3) has no result
+            """)
+    void absentFieldOfARowIsZeroOnlyIfTheFileOmitsZeros(String calls, int exit, String text) throws IOException {
+        String history = rows("Op:1,Value:\"a\" -> {}; " + calls).replace("\"Output\":ABSENT,", "");
+        assertCheck(file("rows.json", history), null, exit, text);
+    }
+
+    /** The calls follow a write of 1. A file that omits nulls has no other way to record that a read returned null. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            0 read nil -> ok ABSENT                                | 2 | the read (operation 3) has no value
+            0 read nil -> ok ABSENT; 0 read nil -> ok 1            | 2 | add --ignore read.value
+            0 read nil -> ok ABSENT; 0 read nil -> ok nil          | 1 | invalid
+            0 read ABSENT -> ok ABSENT                             | 2 | has no value
+            0 read ABSENT -> ok ABSENT; 0 read ABSENT -> ok 1      | 1 | invalid
+            """)
+    void absentResultIsNullOnlyIfTheFileOmitsNulls(String calls, int exit, String text) throws IOException {
+        String edn = Files.readString(edn("0 write 1 -> ok; " + calls)).replace(" :value ABSENT", "");
+        String json = edn.replaceAll(":(read|write|invoke|ok)\\b", "\"$1\"")
+                .replaceAll(":(\\w+) ", ",\"$1\":")
+                .replace("{,", "{")
+                .replace("nil", "null");
+
+        assertCheck(file("history.edn", edn), null, exit, text);
+        assertCheck(file("history.jsonl", json), null, exit, text);
+    }
+
     /** The calls lie between a put and a get of "a". */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
