@@ -59,7 +59,9 @@ class HealthTest {
                 .contains(phrases.split(" & "))
                 .doesNotContain(absent.split(" & "));
         assertThat(run.exit()).isEqualTo(exit);
-        assertThat(run.out().lines()).hasSizeLessThanOrEqualTo(40);
+        // The flags and the costs of a change may follow the first screen.
+        assertThat(run.out().lines().takeWhile(line -> !line.startsWith("etcd flags")))
+                .hasSizeLessThanOrEqualTo(40);
     }
 
     @ParameterizedTest(name = "{1}")
