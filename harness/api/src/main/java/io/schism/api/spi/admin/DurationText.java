@@ -3,20 +3,18 @@ package io.schism.api.spi.admin;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.spi.input.Durations;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Finds durations in log lines and configuration text. Thread-safe. */
+/** Finds durations in log lines and configurations. Thread-safe. */
 public final class DurationText {
     /** Separates a JSON key from its string value. A log collector may have escaped the quotes. */
     public static final String JSON_VALUE = "\\\\*\"\\s*:\\s*\\\\*\"";
 
     /** Captures a duration in a log line. */
     public static final String LOGGED = "(\\d[0-9hmsµun.,]*[hms])";
-
-    /** Separates a key from its value in a flag, a variable, YAML, XML, or a list of name and value pairs. */
-    private static final String SEPARATOR = "[\"']?(?:\\s+value:|</name>\\s*<value>|\\s*[=:]|\\s)\\s*[\"']?";
 
     /** A longer duration indicates a corrupt line, and would overflow later arithmetic. */
     private static final Duration LONGEST = Duration.ofDays(365);
@@ -44,25 +42,27 @@ public final class DurationText {
     }
 
     /**
-     * Returns the last value of a key, ignoring case and lines that are commented out. A number without a unit is in
-     * milliseconds.
+     * Returns the value of the keys that match a pattern, ignoring case. A number without a unit is in milliseconds.
      *
-     * @param key a regular expression without capture groups
-     * @throws UsageException if the value is not a positive duration
+     * @throws UsageException if a value is not a positive duration, or the values differ
      */
-    public static Optional<Duration> configured(String key, String configuration) {
-        Matcher matcher = Pattern.compile("(?i)(" + key + ")" + SEPARATOR + "([^\\s\"',<]*)")
-                .matcher(configuration.replaceAll("(?m)^\\s*#.*|(?s:<!--.*?-->)", ""));
-        Optional<Duration> last = Optional.empty();
-        while (matcher.find()) {
-            String value = matcher.group(2).replaceFirst("(?<=\\ds)ec(onds?)?$|(?<=\\dm)in(utes?)?$", "");
-            last = parse(value.matches("\\d+") ? value + "ms" : value).filter(time -> !time.isZero());
-            if (last.isEmpty()) {
-                throw new UsageException(
-                        matcher.group(1) + " (" + value + ") must be a positive number of milliseconds");
+    public static Optional<Duration> configured(String keyPattern, Map<String, String> configuration) {
+        Optional<Duration> found = Optional.empty();
+        for (Map.Entry<String, String> entry : configuration.entrySet()) {
+            if (!entry.getKey().matches("(?i)" + keyPattern)) {
+                continue;
             }
+            String value = entry.getValue().replaceFirst("(?<=\\ds)ec(onds?)?$|(?<=\\dm)in(utes?)?$", "");
+            String subject = entry.getKey() + " (" + value + ")";
+            Duration time = parse(value.matches("\\d+") ? value + "ms" : value)
+                    .filter(parsed -> !parsed.isZero())
+                    .orElseThrow(() -> new UsageException(subject + " must be a positive number of milliseconds"));
+            if (found.isPresent() && !found.get().equals(time)) {
+                throw new UsageException(subject + " differs from another key for the same timeout; keep one");
+            }
+            found = Optional.of(time);
         }
-        return last;
+        return found;
     }
 
     /** Parses a duration in Go's format, such as {@code 1m2.5s}. Also accepts the decimal comma of some JVM locales. */

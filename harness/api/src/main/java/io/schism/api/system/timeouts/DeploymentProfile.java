@@ -2,6 +2,7 @@ package io.schism.api.system.timeouts;
 
 import io.schism.checkers.UsageException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -30,12 +31,14 @@ public interface DeploymentProfile {
     String configuration(Timeouts timeouts);
 
     /**
-     * Extracts the timeouts from flags, variables or a configuration file. One that the text omits has its default.
+     * Returns the timeouts that a member's configuration sets. One that it omits has its default.
      *
-     * @return empty if the text sets no timeout
-     * @throws UsageException if a value is malformed
+     * @param configuration the values by key. A key is a variable, a flag without its leading dashes, a property, or
+     *     the path to a value in YAML or JSON, with dots.
+     * @return empty if no key sets a timeout
+     * @throws UsageException if a value is malformed, or two keys give one timeout different values
      */
-    Optional<Timeouts> parse(String configuration);
+    Optional<Timeouts> parse(Map<String, String> configuration);
 
     /** Returns whether the text contains one of the {@link #markers}. */
     default boolean isNamedIn(String text) {

@@ -6,8 +6,8 @@ import io.schism.api.system.timeouts.Timeouts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /** The ways in which etcd is run. Each names the source of its defaults and keys. */
 @SuppressWarnings("ImmutableEnumChecker") // the list is unmodifiable
@@ -18,11 +18,20 @@ enum EtcdDeployment implements DeploymentProfile {
     /** Keeps etcd's defaults; see {@code cmd/kubeadm/app/phases/etcd/local.go} in kubernetes/kubernetes. */
     KUBEADM("kubeadm ClusterConfiguration (v1beta4)", "/etc/kubernetes/pki/etcd/", "kubeadm.k"),
     /** See {@code pkg/etcd/etcd.go} in k3s-io/k3s. */
-    K3S("k3s /etc/rancher/k3s/config.yaml", " k3s[", "k3s.service", "/k3s/", "-k3s1", "etcd-arg"),
+    K3S(
+            "k3s /etc/rancher/k3s/config.yaml",
+            " k3s[",
+            "k3s.service",
+            "/k3s/",
+            "-k3s1",
+            "etcd-arg",
+            "cluster-init: ",
+            "tls-san: ",
+            "write-kubeconfig-mode: "),
     /** Starts etcd with the code of k3s. */
     RKE2("RKE2 /etc/rancher/rke2/config.yaml", " rke2[", "rke2-server", "rke2/"),
     /** See {@code cluster.etcd} in the configuration reference of Talos. */
-    TALOS("Talos machine configuration", "/system/secrets/etcd/"),
+    TALOS("Talos machine configuration", "/system/secrets/etcd/", "machine.type: "),
     /**
      * Has two profiles, and a default that depends on the platform; see {@code modules/etcd-tuning-parameters.adoc}
      * in openshift/openshift-docs.
@@ -32,7 +41,6 @@ enum EtcdDeployment implements DeploymentProfile {
     private static final Timeouts STANDARD = new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(1));
     private static final Timeouts SLOWER = new Timeouts(Duration.ofMillis(500), Duration.ofMillis(2500));
     private static final Timeouts RANCHER = new Timeouts(Duration.ofMillis(500), Duration.ofSeconds(5));
-    private static final Pattern PROFILE = Pattern.compile("controlPlaneHardwareSpeed\\W+(Standard|Slower)");
 
     private final String title;
     private final List<String> markers;
@@ -100,16 +108,14 @@ enum EtcdDeployment implements DeploymentProfile {
     }
 
     @Override
-    public Optional<Timeouts> parse(String configuration) {
+    public Optional<Timeouts> parse(Map<String, String> configuration) {
         // Other programs have keys that end in the same words.
-        String start = "(?<![a-z][-_.])(?:etcd[-_])?";
-        Optional<Duration> heartbeat = DurationText.configured(start + "heartbeat[-_]interval", configuration);
-        Optional<Duration> election = DurationText.configured(start + "election[-_]timeout", configuration);
+        String start = "(?:(?:.*\\.)?etcd[-_.]?)?";
+        Optional<Duration> heartbeat = DurationText.configured(start + "heartbeat[-_]?interval", configuration);
+        Optional<Duration> election = DurationText.configured(start + "election[-_]?timeout", configuration);
         if (heartbeat.isEmpty() && election.isEmpty()) {
-            return PROFILE.matcher(configuration)
-                    .results()
-                    .map(profile -> profile.group(1).equals("Slower") ? SLOWER : STANDARD)
-                    .findFirst();
+            return Optional.ofNullable(configuration.get("spec.controlPlaneHardwareSpeed"))
+                    .map(Map.of("Standard", STANDARD, "Slower", SLOWER)::get);
         }
         return Optional.of(new Timeouts(
                 heartbeat.orElse(defaults().heartbeat()),

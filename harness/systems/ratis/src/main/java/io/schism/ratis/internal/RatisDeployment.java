@@ -7,6 +7,7 @@ import io.schism.checkers.UsageException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -143,11 +144,11 @@ enum RatisDeployment implements DeploymentProfile {
     }
 
     @Override
-    public Optional<Timeouts> parse(String configuration) {
+    public Optional<Timeouts> parse(Map<String, String> configuration) {
         // Earlier releases have other prefixes.
         String suffix = key.replaceFirst("^hdds\\.|.*raft\\.server\\.", "");
-        Optional<Duration> min = DurationText.configured(Pattern.quote(suffix.formatted("min")), configuration);
-        Optional<Duration> max = DurationText.configured(Pattern.quote(suffix.formatted("max")), configuration);
+        Optional<Duration> min = DurationText.configured(".*" + Pattern.quote(suffix.formatted("min")), configuration);
+        Optional<Duration> max = DurationText.configured(".*" + Pattern.quote(suffix.formatted("max")), configuration);
         if (min.isEmpty() && max.isEmpty()) {
             return Optional.empty();
         }

@@ -1,8 +1,8 @@
 package io.schism.tune.internal;
 
 import io.schism.checkers.UsageException;
-import io.schism.nemesis.spi.input.Durations;
 import io.schism.simulation.StallTimeline;
+import io.schism.tune.internal.observation.Period;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -47,7 +47,7 @@ public record Spike(Duration shortest, Duration longest, Duration interval) {
     }
 
     private static Duration duration(String part, String text) {
-        return Durations.parse(part)
+        return Period.parseLength(part)
                 .filter(time -> time.compareTo(Duration.ZERO) > 0)
                 .orElseThrow(() -> malformed(text));
     }

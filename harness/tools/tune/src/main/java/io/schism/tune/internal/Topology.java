@@ -38,18 +38,18 @@ public record Topology(List<String> zones, Map<Set<String>, Duration> roundTrips
     public Topology {
         zones = List.copyOf(zones);
         roundTrips = Map.copyOf(roundTrips);
+        for (Set<String> pair : roundTrips.keySet()) {
+            if (!zones.containsAll(pair)) {
+                throw new UsageException("a round trip is given for " + String.join(":", new TreeSet<>(pair))
+                        + ", but the nodes are in " + String.join(", ", new TreeSet<>(zones)));
+            }
+        }
         for (String one : zones) {
             for (String other : zones) {
                 if (!one.equals(other) && !roundTrips.containsKey(pair(one, other))) {
                     throw new UsageException("the round trip between zones " + one + " and " + other
                             + " is missing; add one, such as " + one + ":" + other + "=20ms");
                 }
-            }
-        }
-        for (Set<String> pair : roundTrips.keySet()) {
-            if (!zones.containsAll(pair)) {
-                throw new UsageException("a round trip is given for " + String.join(":", new TreeSet<>(pair))
-                        + ", but the nodes are in " + String.join(", ", new TreeSet<>(zones)));
             }
         }
     }

@@ -79,6 +79,14 @@ final class ClusterOptions {
         return environment.equals("ssh");
     }
 
+    /** Throws a usage error unless the user named the zones, whose loss the cluster is to survive. */
+    void requireZones() {
+        if (!topology.namesZones()) {
+            throw new UsageException(
+                    "survive-zone-loss needs the zone of each member; add them, such as --zones a,b,c");
+        }
+    }
+
     /** Returns the requested conditions, with observed values for the options that were omitted. */
     Conditions conditions(
             Plugins plugins,

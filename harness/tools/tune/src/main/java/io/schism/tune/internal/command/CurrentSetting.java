@@ -4,10 +4,9 @@ import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.UsageException;
-import io.schism.tune.internal.command.simulate.TimeoutArguments;
+import io.schism.tune.internal.configuration.Configuration;
 import io.schism.tune.internal.observation.ClusterLogs;
 import io.schism.tune.internal.observation.Observations;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,26 +22,20 @@ record CurrentSetting(Timeouts timeouts, DeploymentProfile deployment, boolean a
      * Takes the setting from {@code --current}, the logs, a configuration file among them, or the defaults, in that
      * order.
      *
-     * @param selected the deployment that the user named
+     * @param given the value of {@code --current}
+     * @param known the deployment that the user or the logs name
      */
     static CurrentSetting find(
-            Optional<String> argument,
-            Optional<DeploymentProfile> selected,
+            Optional<Configuration> given,
+            Optional<DeploymentProfile> known,
             Observations observed,
-            TimeoutModel model,
-            PrintWriter notes) {
-        Optional<DeploymentProfile> known = selected.or(() -> observed.logs().flatMap(ClusterLogs::deployment));
-        Optional<TimeoutArguments.Configured> stated =
-                argument.map(text -> TimeoutArguments.current(text, model, known));
+            TimeoutModel model) {
         DeploymentProfile plain = model.deployments().get(0);
-        DeploymentProfile deployment = known.or(() -> stated.map(TimeoutArguments.Configured::deployment))
-                .orElse(plain);
-        Optional<Timeouts> given = stated.flatMap(TimeoutArguments.Configured::timeouts);
-        if (given.isPresent()) {
-            return new CurrentSetting(given.get(), deployment, false, "from --current");
+        DeploymentProfile deployment =
+                known.or(() -> given.map(Configuration::deployment)).orElse(plain);
+        if (given.isPresent() && given.get().stated()) {
+            return of(given.get(), deployment, "--current");
         }
-        argument.ifPresent(file -> notes.println("note: " + file + " sets no timeout that tune knows"));
-
         Optional<ClusterLogs.Setting> logged = observed.settings().stream().findFirst();
         if (logged.isPresent() && logged.get().complete()) {
             return new CurrentSetting(logged.get().timeouts(), deployment, false, "as logged");
@@ -63,11 +56,19 @@ record CurrentSetting(Timeouts timeouts, DeploymentProfile deployment, boolean a
                     "assumed from the logged heartbeat; see --current");
         }
         String name = deployment.equals(plain) ? model.displayName() : deployment.id();
-        if (stated.filter(TimeoutArguments.Configured::recognized).isPresent()) {
+        if (given.isPresent() && !given.get().assumed()) {
             return new CurrentSetting(deployment.defaults(), deployment, false, "the default of " + name);
         }
         return new CurrentSetting(
                 deployment.defaults(), deployment, true, "the default of " + name + " was assumed; see --current");
+    }
+
+    private static CurrentSetting of(Configuration stated, DeploymentProfile deployment, String origin) {
+        return new CurrentSetting(
+                stated.timeouts(),
+                deployment,
+                stated.assumed(),
+                "from " + origin + (stated.assumed() ? "; the timeout that it omits was assumed" : ""));
     }
 
     /** Returns this setting, which is no longer a guess if the user asks to check the same timeouts. */
@@ -86,10 +87,10 @@ record CurrentSetting(Timeouts timeouts, DeploymentProfile deployment, boolean a
         try {
             observed.logs()
                     .ifPresent(logs -> logs.others().configurations().forEach((file, text) -> {
-                        TimeoutArguments.Configured read = TimeoutArguments.configured(file, text, model, known);
-                        read.timeouts()
-                                .ifPresent(timeouts -> found.add(
-                                        new CurrentSetting(timeouts, read.deployment(), false, "from " + file)));
+                        Configuration read = Configuration.read(file, text, model, known);
+                        if (read.stated()) {
+                            found.add(of(read, read.deployment(), file));
+                        }
                     }));
         } catch (UsageException unusable) {
             return List.of();

@@ -69,13 +69,6 @@ record Diagnosis(Observations observed) {
         return lines;
     }
 
-    /** Returns what the simulation takes the size and the setting of the cluster to be, and why. */
-    String assumptions(int nodes, String setting, String source) {
-        return "Cluster: " + nodes + " members"
-                + (observed.clusterSize().equals(Optional.of(nodes)) ? "" : " (not from the data; see --nodes)") + ", "
-                + setting + " (" + source + ").";
-    }
-
     /** Returns sentences such as {@code 14 elections in 6 h; 12 followed an fsync above 1 s on n2.} */
     List<String> sentences() {
         List<String> sentences = new ArrayList<>();

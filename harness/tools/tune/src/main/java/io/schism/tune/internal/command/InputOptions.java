@@ -3,10 +3,10 @@ package io.schism.tune.internal.command;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.TimeoutModel.MetricNames;
 import io.schism.checkers.UsageException;
-import io.schism.nemesis.spi.input.Durations;
 import io.schism.tune.internal.input.PrometheusClient;
 import io.schism.tune.internal.observation.ClusterLogs;
 import io.schism.tune.internal.observation.ClusterMetrics;
+import io.schism.tune.internal.observation.Period;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -93,7 +93,7 @@ final class InputOptions {
 
     private Duration period() {
         String text = Objects.requireNonNullElse(since, "7d");
-        return (text.matches("\\d{1,4}d") ? Optional.of(Duration.parse("P" + text)) : Durations.parse(text))
+        return Period.parseLength(text)
                 .filter(time -> time.toSeconds() > 0)
                 .orElseThrow(() -> new UsageException("--since (" + text + ") must be a period, such as 12h or 7d"));
     }

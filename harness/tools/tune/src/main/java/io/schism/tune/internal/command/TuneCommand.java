@@ -20,6 +20,7 @@ import io.schism.tune.internal.SearchPreferences;
 import io.schism.tune.internal.Spike;
 import io.schism.tune.internal.TunedDeployment;
 import io.schism.tune.internal.command.simulate.TimeoutArguments;
+import io.schism.tune.internal.configuration.Configuration;
 import io.schism.tune.internal.observation.ClusterLogs;
 import io.schism.tune.internal.observation.ClusterMetrics;
 import io.schism.tune.internal.observation.Observations;
@@ -38,6 +39,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -266,12 +268,10 @@ public final class TuneCommand extends Subcommand {
                     "--fsync-spikes");
             return print(HealthReport.withoutFailover(diagnosis));
         }
+        GivenSettings given = model == null ? GivenSettings.NONE : readSettings(model, name, observed);
+        Optional<Integer> members = observed.clusterSize().or(given::members).filter(size -> size >= 3 && size <= 9);
         Conditions conditions = cluster.measured(cluster.conditions(
-                plugins(),
-                keys,
-                name,
-                observed.metrics().flatMap(ClusterMetrics::roundTrip),
-                observed.clusterSize().filter(size -> size >= 3 && size <= 9)));
+                plugins(), keys, name, observed.metrics().flatMap(ClusterMetrics::roundTrip), members));
 
         Path directory = runs.resolve("tune")
                 .resolve(LocalDateTime.now(ZoneId.systemDefault()).format(DIRECTORY_NAME));
@@ -279,7 +279,7 @@ public final class TuneCommand extends Subcommand {
             return compare(conditions, diagnosis, directory);
         }
         Instant started = Instant.now();
-        TuneRequest.Response response = request(conditions, observed).run(directory, progress);
+        TuneRequest.Response response = request(conditions, observed, given).run(directory, progress);
         TuneReport report = response.report();
         var unused =
                 Thread.interrupted(); // an interrupt has ended the lease trials early; their result is still written
@@ -332,45 +332,37 @@ public final class TuneCommand extends Subcommand {
         }
     }
 
+    private GivenSettings readSettings(TimeoutModel model, String name, Observations observed) {
+        Optional<DeploymentProfile> known = keys.interpret("deployment", () -> deployment(model))
+                .or(() -> observed.logs()
+                        .filter(logs -> logs.system().equals(name))
+                        .flatMap(ClusterLogs::deployment));
+        return GivenSettings.read(current, check, known, model, keys, progress());
+    }
+
     /** Merges the options, the file, the servers' configuration and the observations. */
-    private TuneRequest request(Conditions conditions, Observations observed) {
+    private TuneRequest request(Conditions conditions, Observations observed, GivenSettings given) {
         TimeoutModel model = conditions.timeouts();
-        TimeoutArguments.Checked argument = TimeoutArguments.check(Objects.requireNonNullElse(check, ""), model);
         boolean foreignLogs = observed.logs()
                 .filter(logs -> !logs.system().equals(conditions.system()))
                 .isPresent();
-        if (foreignLogs && argument.session().isEmpty()) {
+        if (foreignLogs && given.session().isEmpty()) {
             throw new UsageException("--from-logs names no logs of " + conditions.system() + "; omit --system");
         }
-        Optional<DeploymentProfile> profile = keys.interpret("deployment", () -> deployment(model));
-        Optional<TimeoutArguments.Configured> named =
-                argument.setting().map(text -> TimeoutArguments.checked(text, model, profile));
-        Optional<Timeouts> other =
-                named.map(found -> found.timeouts().orElse(found.deployment().defaults()));
-        CurrentSetting setting = keys.interpret(
-                        "current",
-                        () -> CurrentSetting.find(
-                                Optional.ofNullable(current),
-                                profile,
-                                foreignLogs ? Observations.NONE : observed,
-                                model,
-                                progress()))
+        Optional<Timeouts> other = given.checked().map(Configuration::timeouts);
+        CurrentSetting setting = CurrentSetting.find(
+                        given.current(), given.deployment(), foreignLogs ? Observations.NONE : observed, model)
                 .namedBy(other);
-        List<String> configurations = new ArrayList<>();
-        Optional.ofNullable(current).ifPresent(text -> configurations.add(TimeoutArguments.content("--current", text)));
-        argument.setting().ifPresent(text -> configurations.add(TimeoutArguments.content("--check", text)));
-        ServerConfiguration servers = ServerConfiguration.read(
-                configurations,
-                conditions,
-                named.filter(any -> current == null)
-                        .map(TimeoutArguments.Configured::deployment)
-                        .orElse(setting.deployment()));
-        boolean onlySession = argument.session().isPresent() && other.isEmpty() && file == null && spikes.isEmpty();
+        ServerConfiguration servers = ServerConfiguration.of(given.configurations(), conditions);
+        boolean onlySession = given.session().isPresent() && other.isEmpty() && file == null && spikes.isEmpty();
         Evaluator evaluator = evaluator(
                 servers.conditions(),
                 setting.timeouts(),
                 observed,
-                keys.interpret("max-elections", () -> limits.limits(argument.session(), onlySession)));
+                keys.interpret("max-elections", () -> limits.limits(given.session(), onlySession)));
+        if (evaluator.deployment().limits().zoneLoss()) {
+            cluster.requireZones();
+        }
         List<Timeouts> choices = TimeoutArguments.choices(candidates, model, setting.deployment());
         SearchPreferences preferences = keys.interpret(
                 "margin", () -> new SearchPreferences(margin(), objective, choices, setting.deployment()));
@@ -383,7 +375,20 @@ public final class TuneCommand extends Subcommand {
                 seed,
                 this::isGiven,
                 servers.ignored(),
+                sizeSource(conditions.nodes(), observed, given),
                 commandWithoutStalls(conditions, setting));
+    }
+
+    /** Returns how the size of the cluster is known; empty if the options or the data state it. */
+    private String sizeSource(int nodes, Observations observed, GivenSettings given) {
+        boolean stated =
+                Stream.of("--nodes", "--zones", "--topology", "--hosts").anyMatch(this::isGiven)
+                        || observed.clusterSize().equals(Optional.of(nodes));
+        return given.members()
+                .map(size -> size == nodes
+                        ? "as configured"
+                        : (stated ? "" : "assumed, ") + "but the configuration has " + size + "; see --nodes")
+                .orElse(stated ? "" : "assumed; see --nodes");
     }
 
     private Evaluator evaluator(

@@ -184,12 +184,6 @@ final class TuneReport {
         int members = observed.logged().size() + observed.measured().size();
         List<String> lines = new ArrayList<>(
                 diagnosis.input().stream().skip(verbose ? 0 : members).toList());
-        if (!observed.isEmpty()) {
-            lines.add(diagnosis.assumptions(
-                    conditions.nodes(),
-                    conditions.describe(deployment.current()),
-                    provenance.current().source()));
-        }
         provenance
                 .ignored()
                 .forEach((reason, names) -> lines.add("Ignored " + reason + ": "

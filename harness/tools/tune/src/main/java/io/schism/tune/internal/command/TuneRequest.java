@@ -29,6 +29,7 @@ import java.util.stream.Stream;
  * @param confirm whether advice is tested with real servers
  * @param given returns whether the command line or the file has an option
  * @param ignoredKeys the keys of the servers' configuration that cannot be applied
+ * @param sizeSource how the size of the cluster is known; empty if the options or the data state it
  * @param command the command that tunes the same cluster if {@code --pause} is added
  */
 record TuneRequest(
@@ -40,6 +41,7 @@ record TuneRequest(
         long seed,
         Predicate<String> given,
         List<String> ignoredKeys,
+        String sizeSource,
         String command) {
 
     /** A report, and the directory for its files. */
@@ -125,11 +127,14 @@ record TuneRequest(
     private List<String> assumptions() {
         List<String> remarks = new ArrayList<>();
         Conditions conditions = deployment().conditions();
-        if (deployment().stalls().observed().isEmpty()
-                && current.assumed()
-                && checked.map(current.timeouts()::equals).orElse(true)) {
-            remarks.add("Setting: " + conditions.describe(current.timeouts()) + " (" + current.source() + ").");
-        }
+        boolean concernsCurrent = !deployment().stalls().observed().isEmpty()
+                || checked.map(current.timeouts()::equals).orElse(true);
+        remarks.add(
+                "Cluster: " + conditions.nodes() + " members" + (sizeSource.isEmpty() ? "" : " (" + sizeSource + ")")
+                        + (concernsCurrent
+                                ? ", " + conditions.describe(current.timeouts()) + " (" + current.source() + ")"
+                                : "")
+                        + ".");
         if (conditions.roundTrip().isZero() && !given.test("--rtt")) {
             remarks.add("The round trip is taken to be zero; see --rtt.");
         }

@@ -4,8 +4,8 @@ import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.LogEvent;
 import io.schism.api.system.timeouts.LogEvent.Symptom;
 import io.schism.api.system.timeouts.TimeoutModel;
-import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
+import io.schism.tune.internal.configuration.Configuration;
 import io.schism.tune.internal.input.InputFiles;
 import io.schism.tune.internal.input.LogEnvelopes;
 import io.schism.tune.internal.observation.LogTimeline.Entry;
@@ -27,7 +27,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -37,7 +36,6 @@ import java.util.function.BinaryOperator;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Lets the systems interpret log files, and sets aside those of other programs. Single use; not thread-safe. */
 final class LogSources {
@@ -225,8 +223,7 @@ final class LogSources {
     private void readFile(String file, InputStream content) throws IOException {
         if (CONFIGURATION.matcher(file).find()) {
             String text = new String(content.readNBytes(MAX_CONFIGURATION_BYTES), StandardCharsets.UTF_8);
-            if (Stream.of("election", "ratis", "raft").anyMatch(text.toLowerCase(Locale.ROOT)::contains)
-                    && deployments.stream().anyMatch(deployment -> setsTimeouts(deployment, text))) {
+            if (Configuration.setsTimeouts(file, text, systems.values())) {
                 configurations.put(file, text);
             } else {
                 skipped.add(file);
@@ -272,14 +269,6 @@ final class LogSources {
         return foreignLines < MAX_FOREIGN_LINES
                 || HINTS.stream().anyMatch(line::contains)
                 || systems.keySet().stream().anyMatch(line::contains);
-    }
-
-    private static boolean setsTimeouts(DeploymentProfile deployment, String configuration) {
-        try {
-            return deployment.parse(configuration).isPresent();
-        } catch (UsageException template) {
-            return false; // such as a script that passes on a variable
-        }
     }
 
     /** Returns the sources of each family in which a system recognized a line. */

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.cli.CommandRun;
 import io.schism.tune.internal.Conditions;
 import io.schism.tune.internal.SampleConditions;
+import io.schism.tune.internal.configuration.Configuration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,6 +49,15 @@ class PlannedDeploymentTest {
             --from-logs @managers-and-datanodes --check 5s/6s | 64 | needs one Raft group
             --from-metrics @wal-fsync-p99-of-227ms --max-outage 3s | 2 | does not state your setting
             --from-metrics @wal-fsync-p99-of-227ms --check | 2 | does not state your setting
+            --rtt 2ms --current 100ms/1s --fsync-spikes 300ms/1d | 0 | KEEP & 3 members (assumed; see --nodes)
+            --rtt 2ms --current 100ms/1s --survive-zone-loss | 64 | needs the zone of each member
+            --rtt 1ms,70ms --current 100ms/1s --survive-zone-loss | 64 | needs the zone of each member
+            --rtt 2ms --pause 1500ms --current @../configurations/unit-with-environment-file.service | 64 | refers to /etc/etcd.env
+            --rtt 2ms --pause 500ms --current @../configurations/five-members.env | 0 | KEEP & 5 members (as configured)
+            --rtt 2ms --pause 1500ms --current @../configurations/installer-variables.yml | 0 | USE & was assumed
+            --rtt 2ms --check @../configurations/installer-variables.yml | 64 | leaves to its chart or installer
+            --from-logs @eight-seconds-of-log.log --check @../configurations/k3s-config.yaml | 2 | the default is 500 ms/5 s
+            --zones east,west,west --rtt east:wset=9ms | 64 | given for east:wset, but the nodes are in east, west
             --rtt 70ms --current 100ms/1s --max-elections 0 | 0 | without stalls: --max-elections
             --from-logs @entrypoint-banner --current 100ms/1s | 0 | KEEP & 0 in the data & too short for a weekly rate
             --from-logs @entrypoint-banner --current 100ms/1s --max-elections 1 | 2 | too short to show & Collect 33 days
@@ -89,7 +100,7 @@ class PlannedDeploymentTest {
             pause: 500            | must be a duration
             fsync-spikes: [2s]    | must be a length and a mean interval
             leader-fault: explode | must be one of kill
-            current: missing.yaml | must look like
+            current: missing.yaml | (missing.yaml): no such file
             deployment: helm      | must be one of
             max-elections: -1     | must be a number per week
             rtt: {a: {b: 1ms, c: 2ms}} | between zones b and c is missing
@@ -126,7 +137,7 @@ class PlannedDeploymentTest {
                 "max-outage: 9s",
                 "max-elections: 99",
                 "max-write-latency: 1s",
-                "survive-zone-loss: true",
+                "survive-zone-loss: true\nzones: [a, b, c]",
                 "margin: 1x",
                 "minimize: elections");
         String choices = "--try=250ms/2500ms,500ms/5s";
@@ -152,16 +163,16 @@ class PlannedDeploymentTest {
     @Test
     void passesTheConfigurationToTheServersAndNamesTheRest() {
         Conditions ratis = SampleConditions.of("ratis", 3, Duration.ZERO, Duration.ZERO, 0, Duration.ZERO);
-        ServerConfiguration read = ServerConfiguration.read(
-                List.of("""
+        ServerConfiguration read = ServerConfiguration.of(
+                List.of(Configuration.read("ratis.properties", """
                 raft.server.rpc.timeout.min=1s
                 raft.server.rpc.timeout.max = 2s
                 raft.server.leaderelection.leader.step-down.wait-time=30s
                 # raft.server.log.force.sync.num=1
                 raft.server.storage.dir=/data
-                <name>ozone.om.ha.raft.server.rpc.request.timeout</name> <value>9s</value>
-                --colour blue
-                """), ratis, ratis.timeouts().deployments().get(0));
+                product.ha.raft.server.rpc.request.timeout: 9s
+                colour blue
+                """, ratis.timeouts(), Optional.empty())), ratis);
 
         assertThat(read.conditions().settings())
                 .isEqualTo(Map.of(

@@ -66,10 +66,12 @@ class TimeoutArgumentsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "etcd | --heartbeat-intervall=200 --election-timeout=2000 | must look like",
+                "etcd | --heartbeat-intervall=200 --election-timeout=2000 | in heartbeat-intervall that tune cannot interpret",
+                "etcd | --hearbeat-timeout=200 --election-timeout=2000 | must look like",
+                "etcd | 100/1000 | must look like",
                 "etcd | --election-timeout=soon | must be a positive number",
                 "etcd | --election-timeout=2000 --pre-vote=false | disables pre-vote",
-                "etcd | missing.yaml | or be a file",
+                "etcd | missing.yaml | no such file",
                 "ratis | rpc.timeout.min=5s | must not exceed rpc.timeout.max (300 ms)"
             })
     void rejectsMistakes(String name, String text, String reason) {

@@ -5,11 +5,13 @@ import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.spi.input.Durations;
+import io.schism.tune.internal.configuration.Configuration;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,9 +29,8 @@ public final class TimeoutArguments {
     private static final String EXAMPLE = "heartbeat=100ms,election-timeout=1s";
     private static final Pattern SESSION = Pattern.compile("(?:^|,)\\s*session-timeout=([^,]*)");
     private static final Pattern OWN_SPELLING = Pattern.compile("(?:^|,)\\s*heartbeat=");
-    private static final Pattern NO_PRE_VOTE = Pattern.compile("(?i)pre[-_]vote\\W+(?:false|off)");
     private static final Pattern PAIR = Pattern.compile("(\\d[\\d.ms]*[ms])/(\\d[\\d.ms]*[ms])");
-    private static final long MAX_FILE_BYTES = 1 << 20;
+    private static final int MAX_FILE_BYTES = 1 << 20;
 
     private TimeoutArguments() {}
 
@@ -58,26 +59,11 @@ public final class TimeoutArguments {
      * @throws UsageException if the text sets no timeout, or sets one that is malformed or misspelled
      */
     public static Timeouts timeouts(String option, String text, TimeoutModel system) {
-        return parse(option, text, system, Optional.empty())
-                .timeouts()
-                .orElseThrow(() -> malformed(option, text, system));
-    }
-
-    /**
-     * The timeouts that a text sets, if any, and the deployment whose spelling it uses.
-     *
-     * @param recognized whether the text evidently configures this system, so that the defaults apply if it sets
-     *     nothing
-     */
-    public record Configured(DeploymentProfile deployment, Optional<Timeouts> timeouts, boolean recognized) {
-        Configured(DeploymentProfile deployment, Optional<Timeouts> timeouts) {
-            this(deployment, timeouts, true);
+        Configuration found = configuration(option, text, system, Optional.empty());
+        if (!found.stated() || found.assumed()) {
+            throw malformed(option, text, system);
         }
-    }
-
-    /** Parses the value of {@code --current}. Only a file may set no timeout. */
-    public static Configured current(String text, TimeoutModel system, Optional<DeploymentProfile> known) {
-        return parse("--current", text, system, known);
+        return found.timeouts();
     }
 
     /** Returns the shortest spelling of a setting that the options accept, such as {@code 100ms/1s}. */
@@ -91,101 +77,61 @@ public final class TimeoutArguments {
     }
 
     /**
-     * Reads a configuration with the keys of the known deployment, or else of those that it or its path names. The keys
-     * of the plain system are the fallback.
+     * Parses timeouts, keys of the system, or the file that the text names. Only a file may set no timeout.
      *
-     * @throws UsageException if a value is malformed, or the text has different settings for several deployments
+     * @param known the deployment, if the user or the logs name it
+     * @throws UsageException if the timeouts cannot be told from it
      */
-    public static Configured configured(
-            String path, String text, TimeoutModel system, Optional<DeploymentProfile> known) {
-        DeploymentProfile plain = system.deployments().get(0);
-        List<DeploymentProfile> named = known.map(List::of)
-                .orElseGet(() -> system.deployments().stream()
-                        .filter(each -> each.isNamedIn(path) || each.isNamedIn(text))
-                        .toList());
-        List<Configured> found = named.stream()
-                .map(each -> new Configured(each, each.parse(text)))
-                .filter(each -> each.timeouts.isPresent())
-                .toList();
-        if (found.stream().map(Configured::timeouts).distinct().count() > 1) {
-            throw new UsageException(path + " has several settings; select one with --deployment "
-                    + found.stream().map(each -> each.deployment.id()).collect(Collectors.joining("|")));
-        }
-        boolean recognized = named.stream().anyMatch(each -> each.isNamedIn(path) || each.isNamedIn(text))
-                || Pattern.compile("(?i)" + Pattern.quote(system.displayName()) + "[\\s_]")
-                        .matcher(text)
-                        .find();
-        return found.isEmpty()
-                ? new Configured(named.isEmpty() ? plain : named.get(0), plain.parse(text), recognized)
-                : found.get(0);
-    }
-
-    /** Returns the content of the file that an argument names, or else the argument. */
-    public static String content(String option, String argument) {
-        return read(option, argument).orElse(argument);
-    }
-
-    /** Parses the setting of {@code --check}. A file that evidently configures the system may rely on its defaults. */
-    public static Configured checked(String text, TimeoutModel system, Optional<DeploymentProfile> known) {
-        Configured found = parse("--check", text, system, known);
-        if (found.timeouts.isEmpty() && !found.recognized) {
-            throw malformed("--check", text, system);
-        }
-        return found;
-    }
-
-    private static Configured parse(
+    public static Configuration configuration(
             String option, String text, TimeoutModel system, Optional<DeploymentProfile> known) {
-        DeploymentProfile plain = system.deployments().get(0);
         Matcher pair = PAIR.matcher(text);
         if (pair.matches()) {
             Duration first = duration(option, text, "each value", pair.group(1), system);
             Duration second = duration(option, text, "each value", pair.group(2), system);
-            return new Configured(
-                    plain, Optional.of(new Timeouts(first.dividedBy(heartbeatsInFirstValue(system)), second)));
+            return Configuration.of(new Timeouts(first.dividedBy(heartbeatsInFirstValue(system)), second), system);
+        }
+        if (OWN_SPELLING.matcher(text).find()) {
+            return Configuration.of(ownSpelling(option, text, system), system);
         }
         Optional<String> file = read(option, text);
-        String configuration = file.orElse(text);
-        if (NO_PRE_VOTE.matcher(configuration).find()) {
-            throw new UsageException(option + " (" + text + ") disables pre-vote, which tune assumes; enable it first");
+        if (file.isEmpty() && text.matches("[\\d.ms/]*")) {
+            throw malformed(option, text, system);
         }
-        if (file.isEmpty() && OWN_SPELLING.matcher(text).find()) {
-            return new Configured(plain, Optional.of(ownSpelling(option, text, system)));
-        }
+        // In an argument, commas separate keys, and any key about a timeout is probably misspelled.
+        String content = file.orElseGet(() -> text.replaceAll(",(?=[\\w.-]+=(?!http))", "\n"));
+        Configuration found;
         try {
-            // In a file, other timeouts are ignored. In an argument, they are probably misspelled.
-            for (String word : file.isPresent() ? new String[0] : text.split("[,\\s]+")) {
-                if (word.matches("(?i).*(heartbeat|timeout).*=.*")
-                        && system.deployments().stream()
-                                .allMatch(each -> each.parse(
-                                                word.replaceFirst("=.*", word.contains("max") ? "=1h" : "=2"))
-                                        .isEmpty())) {
-                    throw malformed(option, text, system);
-                }
-            }
-            Configured found = configured(text, configuration, system, known);
-            if (file.isEmpty() && found.timeouts.isEmpty()) {
-                throw malformed(option, text, system);
-            }
-            return found;
+            found = Configuration.read(text, content, system, known);
         } catch (UsageException e) {
-            throw new UsageException(option + ": " + e.getMessage());
+            throw new UsageException(option + " (" + text.replace('\n', ' ') + ") " + e.getMessage(), e);
         }
+        if (file.isEmpty()
+                && (!found.stated()
+                        || found.otherKeys().keySet().stream()
+                                .anyMatch(key -> key.matches("(?i).*(heartbeat|timeout).*")
+                                        && system.settingFor(key).isEmpty()))) {
+            throw malformed(option, text, system);
+        }
+        return found;
     }
 
+    /** Returns the content of the file that the text names, or empty if the text itself is a configuration. */
     private static Optional<String> read(String option, String text) {
-        try {
-            Path file = Path.of(text);
-            if (!Files.exists(file)) {
+        try (InputStream in = Files.newInputStream(Path.of(text))) {
+            byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
+            if (bytes.length > MAX_FILE_BYTES) {
+                throw new UsageException(option + " (" + text + ") exceeds 1 MiB; pass only the servers' part");
+            }
+            return Optional.of(new String(bytes, StandardCharsets.UTF_8));
+        } catch (IOException | InvalidPathException e) {
+            if (text.matches("(?s).*[=\\s<].*|\\d[\\d.ms/]*")) {
                 return Optional.empty();
             }
-            try (InputStream bytes = Files.newInputStream(file)) {
-                return Optional.of(new String(bytes.readNBytes((int) MAX_FILE_BYTES), StandardCharsets.UTF_8));
-            }
-        } catch (InvalidPathException notAPath) {
-            return Optional.empty();
-        } catch (IOException e) {
-            throw new UsageException(option + " (" + text + ") cannot be read; specify a configuration file");
+            throw new UsageException(
+                    option + " (" + text + "): "
+                            + (e instanceof NoSuchFileException ? "no such file" : "not a readable file")
+                            + "; pass a configuration file, or timeouts such as 100ms/1s",
+                    e);
         }
     }
 

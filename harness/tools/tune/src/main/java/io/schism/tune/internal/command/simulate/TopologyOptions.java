@@ -26,6 +26,11 @@ public final class TopologyOptions {
     @Option(names = "--topology", paramLabel = "FILE", description = "Read the zones and round-trip times from YAML.")
     private @Nullable Path file;
 
+    /** Returns whether an option names a zone. */
+    public boolean namesZones() {
+        return file != null || !zones.isEmpty() || roundTrips.stream().anyMatch(time -> time.contains("="));
+    }
+
     /**
      * Returns the requested topology.
      *

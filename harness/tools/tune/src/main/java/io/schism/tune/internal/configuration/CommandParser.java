@@ -1,0 +1,148 @@
+package io.schism.tune.internal.configuration;
+
+import io.schism.tune.internal.configuration.Section.Kind;
+import io.schism.tune.internal.configuration.Section.Overrides;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/** Parses command lines, files of variables, and shell scripts. Not thread-safe. */
+final class CommandParser {
+    private static final Pattern ASSIGNMENT = Pattern.compile("(?s)(?:-D|--?)?([A-Za-z_][\\w.-]*)=(.*)");
+    private static final Pattern FLAG = Pattern.compile("--?([A-Za-z][\\w.-]*)");
+    private static final Pattern VARIABLE = Pattern.compile("\\$(?:(\\w+)|[{(](\\w+)[})])");
+    private static final Pattern MORE_FLAGS = Pattern.compile("(?i)\\$.*(?:opts|options|args|flags|@)\\W*");
+
+    private final ConfigurationParser parser;
+    private final String program;
+
+    CommandParser(ConfigurationParser parser, String program) {
+        this.parser = parser;
+        this.program = program;
+    }
+
+    /** Reads variables and commands. Each start of the system becomes a section with the variables so far. */
+    void readScript(String text, Section section) {
+        int conditions = 0;
+        for (List<String> words : ShellWords.commands(text)) {
+            String first = words.get(0);
+            conditions += first.matches("if|case") ? 1 : first.matches("fi|esac") ? -1 : 0;
+            if (first.matches("source|\\.") && words.size() > 1) {
+                section.refer(words.get(1), Overrides.VARIABLES);
+            } else if (conditions > 0 && start(words).isEmpty()) {
+                words.stream()
+                        .map(ASSIGNMENT::matcher)
+                        .filter(Matcher::matches)
+                        .forEach(maybe -> parser.add(section, maybe.group(1), "$" + maybe.group(1), false));
+            } else {
+                run(words, section);
+            }
+        }
+    }
+
+    /** Reads one command, whose variables are in the section. */
+    void run(List<String> words, Section section) {
+        for (int i = 1; i < words.size() - 1; i++) {
+            if (words.get(i).matches("-[a-z]*c") && words.get(i - 1).matches("-[a-z]+|(?:.*/)?(?:ba|a|da)?sh")) {
+                readScript(words.get(i + 1), section);
+                return;
+            }
+        }
+        Optional<Integer> start = start(words);
+        if (start.isEmpty()) {
+            words.stream()
+                    .filter(word -> word.matches("[^=]*\\.sh"))
+                    .forEach(script -> section.refer(script, Overrides.NOTHING));
+            readArguments(words, section);
+            return;
+        }
+        Section server = parser.open(section.kind == Kind.KEYS ? nameIn(words) : section.name, Kind.SERVER);
+        server.include(section);
+        server.replicas = section.replicas;
+        section.replicas = 0; // another start in the same script is the same member
+        readArguments(words.subList(0, start.get()), server);
+        readFlags(words.subList(start.get() + 1, words.size()), server);
+    }
+
+    /** Reads the arguments of the system, among which a variable can stand for more flags. */
+    void readFlags(List<String> words, Section server) {
+        for (String word : readArguments(words, server)) {
+            if (Section.PLACEHOLDER.matcher(word).lookingAt() && !isKnown(word, server)) {
+                server.refer(word, Overrides.EVERYTHING);
+            }
+        }
+    }
+
+    /** Adds the flags and assignments among the words, and returns the other words. */
+    List<String> readArguments(List<String> words, Section section) {
+        List<String> others = new ArrayList<>();
+        int next = 0;
+        while (next < words.size()) {
+            String word = words.get(next++);
+            Matcher assignment = ASSIGNMENT.matcher(word);
+            Matcher flag = FLAG.matcher(word);
+            if (assignment.matches()) {
+                parser.add(section, assignment.group(1), expand(assignment.group(2), section), word.startsWith("-"));
+            } else if (flag.matches()) {
+                boolean hasValue = next < words.size()
+                        && !words.get(next).startsWith("-")
+                        && !MORE_FLAGS.matcher(words.get(next)).matches();
+                parser.add(section, flag.group(1), hasValue ? expand(words.get(next++), section) : "true", true);
+            } else if (ConfigurationParser.TIMEOUT.matcher(word).find()) {
+                // A variable that is passed on from elsewhere, or a key in an unknown syntax.
+                parser.add(section, word, "$" + word, false);
+            } else {
+                others.add(word);
+            }
+        }
+        return others;
+    }
+
+    /** Returns the index of the system's executable or image, unless a subcommand such as a proxy follows it. */
+    private Optional<Integer> start(List<String> words) {
+        return IntStream.range(0, words.size())
+                .filter(i -> words.get(i).matches("(?:[^=]*/)?" + program + "(?::v?\\d[\\w.-]*|:latest)?"))
+                .filter(i -> i + 1 == words.size() || words.get(i + 1).matches("(?s)[-${>].*|\\d>.*"))
+                .filter(i -> !words.contains("--version") && !words.contains("--help"))
+                .filter(i -> i == 0 || isLauncher(words.get(0), words.get(i - 1)))
+                .boxed()
+                .findFirst();
+    }
+
+    /** Tells {@code exec etcd} from {@code mkdir /var/lib/etcd} and {@code docker run --name etcd}. */
+    private static boolean isLauncher(String first, String previous) {
+        return first.matches("(?:.*/)?(?:exec|env|sudo|nohup|nice|ionice|then|else|do|docker|podman|tini)|\\w+=.*")
+                && !previous.matches("--(?:name|hostname|network|net)|-[uh]|mkdir|-p|start|enable|restart|stop|rm");
+    }
+
+    private static String nameIn(List<String> words) {
+        Matcher name = Pattern.compile("--name[= ](\\S+)").matcher(String.join(" ", words));
+        return name.find() ? name.group(1) : "a member";
+    }
+
+    /** The flags in a variable were read with its assignment. */
+    private static boolean isKnown(String variable, Section section) {
+        return !Section.PLACEHOLDER.matcher(expand(variable, section)).lookingAt();
+    }
+
+    /** Replaces the variables that the section sets. */
+    private static String expand(String value, Section section) {
+        return VARIABLE.matcher(value)
+                .replaceAll(variable -> Matcher.quoteReplacement(section.value(nameOf(variable))
+                        .filter(any -> isFinal(section))
+                        .orElse(variable.group())));
+    }
+
+    private static boolean isFinal(Section section) {
+        return section.references.stream().allMatch(reference -> reference.overrides() == Overrides.NOTHING);
+    }
+
+    private static String nameOf(MatchResult variable) {
+        return Objects.requireNonNullElse(variable.group(1), variable.group(2));
+    }
+}

@@ -1,0 +1,60 @@
+package io.schism.tune.internal.configuration;
+
+import io.schism.api.system.timeouts.DeploymentProfile;
+import io.schism.api.system.timeouts.TimeoutModel;
+import io.schism.api.system.timeouts.Timeouts;
+import io.schism.checkers.UsageException;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What a configuration says about a cluster.
+ *
+ * @param deployment the deployment whose keys and defaults it uses
+ * @param timeouts the timeouts of every member, with defaults for those that it omits
+ * @param stated whether it sets a timeout
+ * @param assumed whether it omits a timeout for which a chart or an installer may have its own default
+ * @param members the size of the cluster, if it shows one
+ * @param otherKeys the members' other keys and their values
+ */
+public record Configuration(
+        DeploymentProfile deployment,
+        Timeouts timeouts,
+        boolean stated,
+        boolean assumed,
+        Optional<Integer> members,
+        Map<String, String> otherKeys) {
+
+    /** Returns a configuration that consists of the timeouts. */
+    public static Configuration of(Timeouts timeouts, TimeoutModel system) {
+        return new Configuration(system.deployments().get(0), timeouts, true, false, Optional.empty(), Map.of());
+    }
+
+    /**
+     * Reads YAML, JSON, XML, properties, variables, a systemd unit or a command line.
+     *
+     * @param path the name of the file, which can reveal the deployment
+     * @param known the deployment, if the user or the logs name it
+     * @throws UsageException if the text is malformed, leaves a timeout to something that it does not contain, or has
+     *     members that differ. The message continues a sentence about the file, such as "refers to etcd.env".
+     */
+    public static Configuration read(String path, String text, TimeoutModel system, Optional<DeploymentProfile> known) {
+        return new ConfigurationReader(path, text, system, known).read();
+    }
+
+    /** Returns whether a file sets the timeouts of one of the systems, and can be read in full. */
+    public static boolean setsTimeouts(String path, String text, Collection<TimeoutModel> systems) {
+        if (!ConfigurationParser.TIMEOUT.matcher(text).find() && !text.contains("ratis")) {
+            return false; // spares the parser most files of a support bundle
+        }
+        return systems.stream()
+                .anyMatch(system -> system.deployments().stream().anyMatch(deployment -> {
+                    try {
+                        return read(path, text, system, Optional.of(deployment)).stated;
+                    } catch (UsageException declined) {
+                        return false;
+                    }
+                }));
+    }
+}

@@ -1,0 +1,222 @@
+package io.schism.tune.internal.configuration;
+
+import io.schism.checkers.UsageException;
+import io.schism.tune.internal.configuration.Section.Kind;
+import io.schism.tune.internal.configuration.Section.Overrides;
+import java.io.IOException;
+import java.io.StringReader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.xml.parsers.DocumentBuilder;
+import javax.xml.parsers.DocumentBuilderFactory;
+import javax.xml.parsers.ParserConfigurationException;
+import org.w3c.dom.Element;
+import org.w3c.dom.NodeList;
+import org.xml.sax.InputSource;
+import org.xml.sax.SAXException;
+import org.xml.sax.helpers.DefaultHandler;
+
+/**
+ * Parses a configuration into {@link Section}s. It recognizes the format by the first line, also in a string that holds
+ * another file. {@link DocumentParser} handles YAML and JSON, and {@link CommandParser} variables and command lines.
+ */
+final class ConfigurationParser {
+    /** Matches a key, or text with a key, that may set a timeout. */
+    static final Pattern TIMEOUT = Pattern.compile(
+            "(?i)(?<!first.)election[\\w.-]{0,20}timeout|heartbeat.?interval|rpc.timeout.m(?:in|ax)|HardwareSpeed");
+
+    private static final Pattern DOCUMENT =
+            Pattern.compile("---.*|%YAML.*|\\{.*|\\[(?![\\w:. -]+]$).*|-(?: .*)?|[\"']?[\\w./-]+[\"']? *:(?:\\s.*)?");
+    private static final Pattern PROPERTY = Pattern.compile("!.*|[\\w-]+\\.[\\w.-]+(?:=\\S*| +[^- ].*)|[\\w.-]+ +=.*");
+    private static final Pattern UNIT = Pattern.compile("(?m)^\\s*\\[(?:Service|Container)]\\s*$");
+
+    /** A line of a Jinja or Go template that holds nothing but a statement. */
+    private static final Pattern STATEMENT = Pattern.compile("\\s*\\{[{%][-+]?\\s*(\\w*)(?:(?![%}]}).)*+[%}]}\\s*");
+
+    /** The keys that name a file with more keys. */
+    private static final Map<Overrides, Pattern> REFERENCES = Map.of(
+            Overrides.NOTHING,
+            Pattern.compile("(?i)(?:.*\\.)?(?:env[-_]file|extraEnvVars(?:CM|Secret)|include(?:_vars)?|vars_files"
+                    + "|valueFiles)|(?:.*\\.)?(?:env_file|extends|build|envFrom|valuesFrom)\\.(?:.*\\.)?"
+                    + "(?:name|path|file|service|context)|extends|build"),
+            Overrides.VARIABLES,
+            Pattern.compile("EnvironmentFile"),
+            Overrides.EVERYTHING,
+            Pattern.compile("(?i)(?:etcd_)?config[-_]file|existingConfigmap|external\\.endpoints|datastore-endpoint"));
+
+    /** The keys whose value is a list of variables or arguments, or a map of them. */
+    static final Pattern CARRIER =
+            Pattern.compile("(?i)e|set|.*(?:args?|flags|options|env|envs|environment|vars)|config(?:uration)?");
+
+    private static final int MAX_NESTING = 8;
+
+    private final List<Section> sections = new ArrayList<>();
+    private final CommandParser commands;
+    private final DocumentParser documents;
+    private int nesting;
+
+    private ConfigurationParser(String program) {
+        commands = new CommandParser(this, program);
+        documents = new DocumentParser(this, commands, program);
+    }
+
+    /**
+     * Returns the sections of a configuration, beginning with the one for its top level.
+     *
+     * @param program the name of the system's executable
+     * @throws UsageException if the text is malformed; the message continues a sentence about the file
+     */
+    static List<Section> parse(String text, String program) {
+        ConfigurationParser parser = new ConfigurationParser(program);
+        parser.read(text.replace("\r\n", "\n").replace("\uFEFF", ""), parser.open("the top level", Kind.KEYS));
+        parser.sections.removeAll(parser.documents.resolve(parser.sections));
+        return parser.sections;
+    }
+
+    Section open(String name, Kind kind) {
+        Section section = new Section(name, kind);
+        sections.add(section);
+        return section;
+    }
+
+    /** Adds a key to a section, along with the flags, variables or file that its value holds. */
+    void add(Section section, String key, String value, boolean flag) {
+        String text = value.strip();
+        for (Map.Entry<Overrides, Pattern> keys : REFERENCES.entrySet()) {
+            if (!text.isEmpty() && keys.getValue().matcher(key).matches()) {
+                section.refer(text, keys.getKey());
+            }
+        }
+        boolean holdsKeys = text.contains("\n")
+                || text.matches("--?[A-Za-z].*|.* --[a-z].*|\\{\\s*\".*")
+                || (CARRIER.matcher(key).matches() && text.matches("[\\w.-]+=.*"));
+        if (holdsKeys && nesting < MAX_NESTING) {
+            nesting++;
+            try {
+                read(text.contains("\n") ? value : text, section);
+                text = "";
+            } catch (UsageException prose) {
+                // The text stays a value, and is declined if it mentions a timeout.
+            }
+            nesting--;
+        }
+        section.entries.add(new Section.Entry(key, text, flag));
+    }
+
+    private void read(String template, Section section) {
+        int earlier = sections.size();
+        List<String> statements = new ArrayList<>();
+        String text = withoutStatements(template, statements);
+        String first = text.lines()
+                .map(String::strip)
+                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                .findFirst()
+                .orElse("");
+        if (first.startsWith("<")) {
+            readXml(text, section);
+        } else if (DOCUMENT.matcher(first).matches()) {
+            documents.read(text, section);
+        } else if (UNIT.matcher(text).find()) {
+            readUnit(text, section);
+        } else if (PROPERTY.matcher(first).matches()) {
+            readProperties(text, section);
+        } else {
+            commands.readScript(text, section);
+        }
+        if (!statements.isEmpty()) {
+            Stream.concat(Stream.of(section), sections.stream().skip(earlier))
+                    .forEach(each -> each.refer("the template " + statements.get(0), Overrides.NOTHING));
+        }
+    }
+
+    /** Removes the statements of a template, which it collects, and the lines that depend on them. */
+    private static String withoutStatements(String template, List<String> statements) {
+        StringBuilder text = new StringBuilder();
+        int depth = 0;
+        for (String line : template.lines().toList()) {
+            Matcher statement = STATEMENT.matcher(line);
+            if (statement.matches()) {
+                statements.add(line.strip());
+                depth += statement.group(1).matches("if|for|range|with") ? 1 : 0;
+                depth -= statement.group(1).matches("end(?:if|for)?") ? 1 : 0;
+            } else if (depth <= 0) {
+                text.append(line);
+            } else if (TIMEOUT.matcher(line).find()) {
+                throw new UsageException("is a template that may or may not have '" + line.strip() + "'");
+            }
+            text.append('\n');
+        }
+        return text.toString();
+    }
+
+    /** Reads a systemd unit, and the drop-ins that {@code systemctl cat} prints after it. */
+    private void readUnit(String text, Section section) {
+        List<String> command = List.of();
+        String joined = text.replaceAll("(?m)^[ \\t]*[#;].*\\n", "").replaceAll("\\\\[ \\t]*\\n", " ");
+        for (String line : joined.lines().toList()) {
+            String[] sides = line.split("=", 2);
+            String value = sides.length == 2 ? sides[1].strip() : "";
+            switch (sides[0].strip()) {
+                case "[Unit]" -> {
+                    commands.run(command, section);
+                    command = List.of();
+                }
+                case "Environment" -> commands.readArguments(ShellWords.words(value), section);
+                case "EnvironmentFile" -> add(section, "EnvironmentFile", value.replaceFirst("^-", ""), false);
+                case "ExecStart", "Exec" -> command = ShellWords.words(value.replaceFirst("^[-@+!:]+", ""));
+                default -> {}
+            }
+        }
+        commands.run(command, section);
+    }
+
+    private void readProperties(String text, Section section) {
+        try {
+            // One line at a time, because Properties forgets the order of the keys and their repetitions.
+            for (String line : text.split("(?<!\\\\)\n", -1)) {
+                Properties property = new Properties();
+                property.load(new StringReader(line));
+                property.forEach((key, value) -> add(section, key.toString(), value.toString(), false));
+            }
+        } catch (IllegalArgumentException | IOException e) {
+            throw new UsageException("is not a valid properties file", e);
+        }
+    }
+
+    /** Reads the properties of a Hadoop configuration, or of a fragment of one. */
+    private void readXml(String text, Section section) {
+        NodeList elements;
+        try {
+            DocumentBuilderFactory factory = DocumentBuilderFactory.newInstance();
+            factory.setFeature("http://apache.org/xml/features/disallow-doctype-decl", true);
+            DocumentBuilder builder = factory.newDocumentBuilder();
+            builder.setErrorHandler(new DefaultHandler()); // the default one prints to the console
+            String rooted = "<root>" + text.replaceFirst("<\\?xml [^>]*>", "") + "</root>";
+            elements = builder.parse(new InputSource(new StringReader(rooted))).getElementsByTagName("*");
+        } catch (SAXException | IOException e) {
+            throw new UsageException("is not valid XML", e);
+        } catch (ParserConfigurationException e) {
+            throw new IllegalStateException("every Java platform has a parser with this feature", e);
+        }
+        for (int i = 0; i < elements.getLength(); i++) {
+            Element element = (Element) elements.item(i);
+            if (element.getTagName().endsWith("include")) {
+                section.refer(element.getAttribute("href"), Overrides.EVERYTHING);
+            } else if (element.getTagName().equals("name")) {
+                NodeList values = ((Element) element.getParentNode()).getElementsByTagName("value");
+                for (int value = 0; value < values.getLength(); value++) {
+                    add(
+                            section,
+                            element.getTextContent().strip(),
+                            values.item(value).getTextContent(),
+                            false);
+                }
+            }
+        }
+    }
+}

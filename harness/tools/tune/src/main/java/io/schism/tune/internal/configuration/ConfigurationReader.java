@@ -1,0 +1,295 @@
+package io.schism.tune.internal.configuration;
+
+import io.schism.api.system.timeouts.DeploymentProfile;
+import io.schism.api.system.timeouts.TimeoutModel;
+import io.schism.api.system.timeouts.Timeouts;
+import io.schism.checkers.UsageException;
+import io.schism.tune.internal.configuration.Section.Entry;
+import io.schism.tune.internal.configuration.Section.Kind;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Finds the members among the sections of a configuration, and checks that nothing else decides their timeouts. */
+final class ConfigurationReader {
+    private static final Pattern PRE_VOTE = Pattern.compile("(?i).*pre[-_]?vote");
+
+    /** Keys by which a server's own file is recognized, as opposed to the variables of its installer. */
+    private static final Pattern SERVER_KEY = Pattern.compile("ETCD_(?:NAME|DATA_DIR|(?:LISTEN|INITIAL|ADVERTISE)_\\w+"
+            + "|ELECTION_TIMEOUT|HEARTBEAT_INTERVAL)|(?:listen|advertise)-\\w+-urls|initial-cluster.*|election-timeout"
+            + "|heartbeat-interval|snapshot-count|quota-backend-bytes|raft\\..*|rpc\\.timeout\\..*");
+
+    private final String path;
+    private final TimeoutModel system;
+    private final Optional<DeploymentProfile> known;
+    private final DeploymentProfile plain;
+    private final String program;
+    private final List<Section> sections;
+
+    ConfigurationReader(String path, String text, TimeoutModel system, Optional<DeploymentProfile> known) {
+        this.path = path;
+        this.system = system;
+        this.known = known;
+        plain = system.deployments().get(0);
+        program = system.displayName().replaceFirst(".* ", "").toLowerCase(Locale.ROOT);
+        try {
+            sections = ConfigurationParser.parse(text, program);
+        } catch (UsageException e) {
+            throw incomplete(String.valueOf(e.getMessage()));
+        }
+    }
+
+    Configuration read() {
+        List<Section> members = members();
+        List<DeploymentProfile> named = namedDeployments();
+        DeploymentProfile deployment = deployment(named, members);
+        DeploymentProfile spelling = entries(members).anyMatch(entry -> isTimeout(entry, deployment))
+                        || entries(members).noneMatch(entry -> isTimeout(entry, plain))
+                ? deployment
+                : plain;
+        boolean stated = entries(members).anyMatch(entry -> isTimeout(entry, spelling));
+        boolean ofInstaller = named.isEmpty() && members.stream().anyMatch(this::isOfInstaller);
+        boolean recognized = stated
+                || ofInstaller
+                || !named.isEmpty()
+                || known.isPresent()
+                || members.stream().anyMatch(member -> isOfServer(member) || !member.references.isEmpty());
+        if (!recognized) {
+            throw new UsageException("is no configuration of " + system.displayName()
+                    + " that tune knows; pass that of a member, or add --system or --deployment");
+        }
+        Map<Timeouts, List<String>> settings = new LinkedHashMap<>();
+        for (Section member : members) {
+            requireComplete(member, spelling);
+            settings.computeIfAbsent(timeouts(member, spelling).orElse(spelling.defaults()), any -> new ArrayList<>())
+                    .add(member.name);
+        }
+        if (settings.size() > 1) {
+            throw new UsageException("has members that differ ("
+                    + settings.entrySet().stream()
+                            .map(each -> String.join(", ", each.getValue()) + ": " + system.describe(each.getKey()))
+                            .collect(Collectors.joining("; "))
+                    + "); give all members the same setting");
+        }
+        Map<String, String> otherKeys = new LinkedHashMap<>();
+        entries(members)
+                .filter(entry -> !isTimeout(entry, spelling) && !listsMembers(entry, deployment))
+                .filter(entry -> !PRE_VOTE.matcher(entry.key()).matches())
+                .forEach(entry -> otherKeys.put(entry.key(), entry.value()));
+        return new Configuration(
+                deployment,
+                settings.keySet().iterator().next(),
+                stated,
+                ofInstaller && !members.stream().allMatch(member -> setsAll(member, spelling, any -> true)),
+                size(members, deployment),
+                otherKeys);
+    }
+
+    /** Returns the servers and whatever else sets a timeout, or else the sections that could. Never empty. */
+    private List<Section> members() {
+        List<Section> servers =
+                sections.stream().filter(section -> section.kind == Kind.SERVER).toList();
+        List<Section> found = sections.stream()
+                .filter(section -> servers.isEmpty()
+                        ? isOfServer(section) || mentionsTimeout(section.entries)
+                        : section.kind == Kind.SERVER
+                                || (section.kind != Kind.OTHER && mentionsTimeout(notPassedOn(section, servers))))
+                .toList();
+        List<Section> values =
+                sections.stream().filter(section -> section.kind == Kind.VALUES).toList();
+        if (found.stream().anyMatch(section -> section.kind != Kind.OTHER) || (!found.isEmpty() && values.isEmpty())) {
+            return found;
+        }
+        if (!values.isEmpty()) {
+            return values;
+        }
+        Section whole = new Section(path, Kind.KEYS);
+        sections.forEach(whole::include);
+        return List.of(whole);
+    }
+
+    /** Returns the entries that no server has inherited, as it does the variables of a script. */
+    private static List<Entry> notPassedOn(Section section, List<Section> servers) {
+        return section.entries.stream()
+                .filter(entry -> servers.stream().noneMatch(server -> server.entries.contains(entry)))
+                .toList();
+    }
+
+    /** Returns whether an entry sets a timeout, or is one of this system that may. */
+    private boolean mentionsTimeout(List<Entry> entries) {
+        return entries.stream()
+                .anyMatch(entry -> isTimeout(entry)
+                        || (isUnknownTimeout(entry)
+                                && (entry.key() + entry.value())
+                                        .toLowerCase(Locale.ROOT)
+                                        .contains(program)));
+    }
+
+    /** Returns the deployments that the path or the keys name. A server that is started directly has plain defaults. */
+    private List<DeploymentProfile> namedDeployments() {
+        boolean direct = sections.stream().anyMatch(section -> section.kind == Kind.SERVER);
+        return system.deployments().stream()
+                .filter(each -> !direct || each.defaults().equals(plain.defaults()))
+                .filter(each -> each.isNamedIn(path)
+                        || entries(sections).anyMatch(entry -> each.isNamedIn(entry.key() + ": " + entry.value())))
+                .toList();
+    }
+
+    /** Returns the known deployment, or else the named one whose keys are set. */
+    private DeploymentProfile deployment(List<DeploymentProfile> named, List<Section> members) {
+        if (known.isPresent()) {
+            return known.get();
+        }
+        List<DeploymentProfile> set = named.stream()
+                .filter(each -> entries(members).anyMatch(entry -> isTimeout(entry, each)))
+                .toList();
+        List<DeploymentProfile> candidates = set.isEmpty() ? named : set;
+        if (candidates.stream()
+                        .map(each -> timeouts(members.get(0), each).orElse(each.defaults()))
+                        .distinct()
+                        .count()
+                > 1) {
+            throw new UsageException("has several settings; select one with --deployment "
+                    + candidates.stream().map(DeploymentProfile::id).collect(Collectors.joining("|")));
+        }
+        return candidates.isEmpty() ? plain : candidates.get(0);
+    }
+
+    /** Throws if something that the file does not contain, or that tune does not understand, could set a timeout. */
+    private void requireComplete(Section member, DeploymentProfile spelling) {
+        boolean setsAll = setsAll(member, spelling, any -> true);
+        for (Section.Reference reference : member.references) {
+            boolean harmless =
+                    switch (reference.overrides()) {
+                        case NOTHING -> setsAll;
+                        case VARIABLES -> setsAll(member, spelling, Entry::flag);
+                        case EVERYTHING -> false;
+                    };
+            if (!harmless) {
+                throw incomplete("refers to " + reference.target());
+            }
+        }
+        for (Entry entry : member.entries) {
+            if (isTimeout(entry, spelling) && !entry.isResolved()) {
+                throw incomplete("leaves " + entry.key() + " to " + entry.value());
+            }
+            if (!setsAll && isUnknownTimeout(entry)) {
+                throw incomplete("has a timeout in " + entry.key() + " that tune cannot interpret");
+            }
+            if (PRE_VOTE.matcher(entry.key()).matches() && entry.value().matches("(?i)false|off")) {
+                throw new UsageException("disables pre-vote, which tune assumes; enable it first");
+            }
+        }
+    }
+
+    private UsageException incomplete(String reason) {
+        return new UsageException(
+                reason + "; pass the file that sets the timeouts, or the timeouts themselves, such as "
+                        + (system.timer() == TimeoutModel.Timer.TICKING ? "250ms/2500ms" : "1s/2s"));
+    }
+
+    private Optional<Timeouts> timeouts(Section member, DeploymentProfile spelling) {
+        List<Entry> entries = member.entries.stream()
+                .filter(entry -> entry.isResolved() && isTimeout(entry, spelling))
+                .toList();
+        Map<String, String> values = new LinkedHashMap<>();
+        for (Entry entry : entries) {
+            String earlier = values.put(entry.key(), entry.value());
+            if (earlier != null && !earlier.equals(entry.value())) {
+                throw new UsageException("has values of " + entry.key() + " that differ (" + earlier + " and "
+                        + entry.value() + "); give all members the same setting");
+            }
+        }
+        try {
+            return spelling.parse(values);
+        } catch (UsageException e) {
+            throw new UsageException("is invalid: " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns whether some entries of a member set as many timeouts as its deployment has. */
+    private boolean setsAll(Section member, DeploymentProfile spelling, Predicate<Entry> counted) {
+        long keys = entries(ConfigurationParser.parse(spelling.configuration(spelling.defaults()), program))
+                .filter(entry -> isTimeout(entry, spelling))
+                .count();
+        return member.entries.stream()
+                        .filter(counted.and(Entry::isResolved).and(entry -> isTimeout(entry, spelling)))
+                        .map(entry ->
+                                entry.key().toLowerCase(Locale.ROOT).replaceAll("[-_]|.*" + program + "[-_.]", ""))
+                        .distinct()
+                        .count()
+                >= keys;
+    }
+
+    private boolean isTimeout(Entry entry) {
+        return system.deployments().stream().anyMatch(each -> isTimeout(entry, each));
+    }
+
+    private static boolean isTimeout(Entry entry, DeploymentProfile deployment) {
+        try {
+            return deployment.parse(Map.of(entry.key(), entry.value())).isPresent();
+        } catch (UsageException malformedValue) {
+            return true;
+        }
+    }
+
+    /** A system with a sleeping timer has no key for its heartbeat, so such a key is the embedding product's. */
+    private boolean isUnknownTimeout(Entry entry) {
+        return !isTimeout(entry)
+                && system.settingFor(entry.key()).isEmpty()
+                && ConfigurationParser.TIMEOUT
+                        .matcher(entry.key() + " " + entry.value())
+                        .results()
+                        .anyMatch(found -> system.timer() == TimeoutModel.Timer.TICKING
+                                || !found.group().matches("(?i)heartbeat.*"));
+    }
+
+    private boolean isOfServer(Section section) {
+        return section.kind == Kind.SERVER
+                || (section.kind != Kind.VALUES
+                        && section.entries.stream()
+                                .anyMatch(
+                                        entry -> SERVER_KEY.matcher(entry.key()).matches()));
+    }
+
+    private boolean isOfInstaller(Section section) {
+        return !isOfServer(section)
+                && (section.kind == Kind.VALUES
+                        || section.entries.stream()
+                                .anyMatch(entry -> entry.key().contains(program + "_")));
+    }
+
+    /** Returns the length of the longest list of members, or else the number of servers. */
+    private static Optional<Integer> size(List<Section> members, DeploymentProfile deployment) {
+        return entries(members)
+                .filter(entry -> listsMembers(entry, deployment))
+                .map(entry -> Stream.of(entry.value().split(",", -1))
+                        .map(member -> member.replaceFirst("(?s)=.*", "").strip())
+                        .filter(name -> !name.isEmpty())
+                        .distinct()
+                        .toList())
+                .filter(names -> !names.isEmpty() && names.stream().allMatch(name -> name.matches("[\\w.:-]+")))
+                .map(List::size)
+                .max(Integer::compare)
+                .or(() -> Optional.of(members.stream()
+                                .mapToInt(member -> member.replicas)
+                                .sum())
+                        .filter(servers -> servers > 1));
+    }
+
+    private static boolean listsMembers(Entry entry, DeploymentProfile deployment) {
+        return entry.key().matches("(?i)(?:etcd_)?initial[-_]cluster|.*\\.journal\\.addresses")
+                || entry.key().contains(deployment.id().replace('-', '.') + ".nodes.");
+    }
+
+    private static Stream<Entry> entries(List<Section> sections) {
+        return sections.stream().flatMap(section -> section.entries.stream());
+    }
+}

@@ -1,0 +1,77 @@
+package io.schism.tune.internal.configuration;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** The part of a configuration that applies to one program. The parsers fill it in. Not thread-safe. */
+final class Section {
+    /** Marks a value that a shell, Compose, Kubernetes or a template engine has yet to fill in. */
+    static final Pattern PLACEHOLDER = Pattern.compile("[$`]|\\{[{%]|<%");
+
+    /** What a section describes. */
+    enum Kind {
+        /** Keys that belong to no particular program, such as those at the top of a file. */
+        KEYS,
+        /** Values for the system in a Helm chart or an installer, which has defaults of its own. */
+        VALUES,
+        /** A process of the system. */
+        SERVER,
+        /** A process of another program. */
+        OTHER
+    }
+
+    /**
+     * A key and its value.
+     *
+     * @param key the name of a flag or a variable, or the path to a value, with dots
+     */
+    record Entry(String key, String value, boolean flag) {
+        boolean isResolved() {
+            return !PLACEHOLDER.matcher(value).find();
+        }
+    }
+
+    /** Which keys of a section lose against those in a file that it refers to. */
+    enum Overrides {
+        NOTHING,
+        VARIABLES,
+        EVERYTHING
+    }
+
+    /** A file, a variable or a template that contributes keys. */
+    record Reference(String target, Overrides overrides) {}
+
+    final String name;
+    final List<Entry> entries = new ArrayList<>();
+    final List<Reference> references = new ArrayList<>();
+    Kind kind;
+
+    /** The number of processes; 0 if unknown. */
+    int replicas;
+
+    Section(String name, Kind kind) {
+        this.name = name;
+        this.kind = kind;
+    }
+
+    /** Returns the value of a key, if it has exactly one. */
+    Optional<String> value(String key) {
+        List<String> values = entries.stream()
+                .filter(entry -> entry.key.equals(key))
+                .map(Entry::value)
+                .distinct()
+                .toList();
+        return values.size() == 1 ? Optional.of(values.get(0)) : Optional.empty();
+    }
+
+    void refer(String target, Overrides overrides) {
+        references.add(new Reference(target, overrides));
+    }
+
+    void include(Section other) {
+        entries.addAll(other.entries);
+        references.addAll(other.references);
+    }
+}

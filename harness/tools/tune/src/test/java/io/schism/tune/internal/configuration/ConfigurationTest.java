@@ -1,0 +1,135 @@
+package io.schism.tune.internal.configuration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.schism.api.system.timeouts.TimeoutModel;
+import io.schism.checkers.UsageException;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.tune.internal.Conditions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** In the tables, a text is the name of a sample file, or a configuration with {@code ~} for its line breaks. */
+class ConfigurationTest {
+    private static final Map<String, TimeoutModel> SYSTEMS = Conditions.tunableSystems(Plugins.installed());
+    private static final Path SAMPLES = Path.of("src/test/resources/tuning/configurations");
+
+    @ParameterizedTest(name = "{1}")
+    @CsvSource(delimiter = '|', quoteCharacter = '^', textBlock = """
+            etcd | unit-with-flags.service | flags: 250 ms/2.5 s, 3 members
+            etcd | unit-with-drop-in.service | flags: 300 ms/3 s
+            etcd | five-members.env | flags: 100 ms/1 s, 5 members
+            etcd | template.env.j2 | flags: 1 s/5 s
+            etcd | kubeadm-config.json | kubeadm: 500 ms/5 s
+            etcd | kubeadm-defaults.yaml | kubeadm: 100 ms/1 s by default
+            etcd | static-pod.yaml | kubeadm: 100 ms/2 s, 1 members
+            etcd | k3s-config.yaml | k3s: 500 ms/5 s by default
+            etcd | compose-with-anchors.yaml | flags: 200 ms/2 s, 5 members
+            etcd | stateful-set.yaml | flags: 300 ms/3 s, 5 members
+            etcd | mounted-config-map.yaml | flags: 150 ms/1.5 s
+            etcd | chart-values.yaml | flags: 100 ms/1 s by default, 5 members
+            etcd | parent-chart-values.yaml | flags: 500 ms/2.5 s, 3 members
+            etcd | installer-variables.yml | flags: 100 ms/1 s by default (assumed)
+            etcd | etcd:~  replicaCount: 5 | flags: 100 ms/1 s by default (assumed), 5 members
+            etcd | etcd_election_timeout: "5000" | flags: 100 ms/5 s (assumed)
+            etcd | etcd_election_timeout: "5000"~etcd_heartbeat_interval: "250"~etcd_name: "{{ host }}" | flags: 250 ms/5 s
+            etcd | name: m1~data-dir: /data~listen-peer-urls: http://m1:2380 | flags: 100 ms/1 s by default
+            etcd | [member]~ETCD_NAME=m1~ETCD_DATA_DIR="/var/lib/etcd" | flags: 100 ms/1 s by default
+            etcd | [Service]~ExecStart=/usr/bin/etcd --name %H | flags: 100 ms/1 s by default
+            etcd | #!/bin/sh~T=4000~exec /opt/etcd --heartbeat-interval 400 --election-timeout $T >log 2>&1 | flags: 400 ms/4 s
+            etcd | docker run -d --name etcd -e ETCD_ELECTION_TIMEOUT=3000 bitnami/etcd:3.5 | flags: 100 ms/3 s
+            etcd | services:~  etcd:~    extra_args: {election-timeout: 5000, heartbeat-interval: 500} | flags: 500 ms/5 s
+            etcd | machine: {type: controlplane}~cluster:~  etcd: {ca: {crt: x}} | talos: 100 ms/1 s by default
+            etcd | [Service]~ExecStart=/bin/k3s server --etcd-arg election-timeout=8000 | k3s: 500 ms/8 s
+            ratis | ozone-site.xml | ozone-om: min 3 s/max 3.2 s, 5 members
+            ratis | raft.server.storage.dir = /the owner's data | properties: min 150 ms/max 300 ms by default
+            ratis | raft: {server: {rpc: {timeout: {min: 1s, max: 2s}}}} | properties: min 1 s/max 2 s
+            ratis | OPTS="-Xmx1g -Draft.server.rpc.timeout.min=1s -Draft.server.rpc.timeout.max=2s" | properties: min 1 s/max 2 s
+            ratis | alluxio.master.embedded.journal.addresses=a:1,b:1,c:1 | alluxio: min 10 s/max 20 s by default, 3 members
+            """)
+    void readsTheTimeoutsAndTheSize(String system, String text, String expected) throws IOException {
+        Configuration found = read(system, text);
+
+        assertThat(found.deployment().id() + ": " + model(system).describe(found.timeouts())
+                        + (found.stated() ? "" : " by default")
+                        + (found.assumed() ? " (assumed)" : "")
+                        + found.members().map(size -> ", " + size + " members").orElse(""))
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest(name = "{1}")
+    @CsvSource(delimiter = '|', quoteCharacter = '^', textBlock = """
+            etcd | unit-with-environment-file.service | refers to /etc/etcd.env; pass the file
+            etcd | compose-members-differ.yaml | differ (m1, m2: 100 ms/1 s; m3: 500 ms/5 s)
+            etcd | etcd --name a --election-timeout 2000 &~etcd --name b & | differ (a: 100 ms/2 s; b: 100 ms/1 s)
+            etcd | ETCD_ELECTION_TIMEOUT=1000~ETCD_ELECTION_TIMEOUT=5000 | differ (1000 and 5000)
+            etcd | ETCD_ELECTION_TIMEOUT=1000 etcd --election-timeout=5000 | differs from another key
+            etcd | [Service]~ExecStart=/usr/bin/etcd --election-timeout=2000 --heartbeat-interval=200 $DAEMON_ARGS | refers to $DAEMON_ARGS
+            etcd | [Service]~ExecStart=/usr/bin/etcd --config-file /etc/etcd.yml | refers to /etc/etcd.yml
+            etcd | [Service]~ExecStart=/opt/start-etcd.sh | refers to /opt/start-etcd.sh
+            etcd | [Service]~EnvironmentFile=-/etc/default/k3s~ExecStart=/bin/k3s server | refers to /etc/default/k3s
+            etcd | ETCD_CONFIG_FILE=/etc/etcd.yml~ETCD_ELECTION_TIMEOUT=2000 | refers to /etc/etcd.yml
+            etcd | . /etc/defaults~exec etcd --name m1 | refers to /etc/defaults
+            etcd | services: {m1: {image: bitnami/etcd, env_file: [m1.env]}} | refers to m1.env
+            etcd | services: {etcd1: {extends: {file: base.yaml, service: member}}} | refers to base.yaml
+            etcd | services: {m1: {image: bitnami/etcd, entrypoint: /start.sh}} | refers to /start.sh
+            etcd | services: {m1: {image: bitnami/etcd, volumes: ["./m1.yml:/opt/bitnami/etcd/conf/etcd.yaml"]}} | refers to ./m1.yml
+            etcd | services: {m1: {image: bitnami/etcd, environment: [ETCD_ELECTION_TIMEOUT]}} | leaves ETCD_ELECTION_TIMEOUT to
+            etcd | services: {m1: {image: bitnami/etcd, command: "etcd --election-timeout ${T:-1000}"}} | leaves election-timeout to ${T:-1000}
+            etcd | containers: [{image: etcd, envFrom: [{secretRef: {name: tuning}}]}] | refers to tuning
+            etcd | containers: [{image: etcd, env: [{name: ETCD_ELECTION_TIMEOUT, valueFrom: {secretKeyRef: {}}}]}] | leaves ETCD_ELECTION_TIMEOUT to
+            etcd | image: {repository: bitnami/etcd}~extraEnvVarsCM: tuning | refers to tuning
+            etcd | etcd: {existingConfigmap: tuning} | refers to tuning
+            etcd | apiVersion: kubeadm.k8s.io/v1beta4~etcd: {external: {endpoints: ["https://m1:2379"]}} | refers to https://m1:2379
+            etcd | ETCD_ELECTION_TIMEOUT={{ etcd_election_timeout }} | leaves ETCD_ELECTION_TIMEOUT to {{
+            etcd | election-timeout: {{ timeout }} | leaves election-timeout to {{
+            etcd | ETCD_NAME=m1~{% if slow %}~ETCD_ELECTION_TIMEOUT=5000~{% endif %} | is a template
+            etcd | ETCD_NAME=m1~{% for key in extra %}~{{ key }}=1~{% endfor %} | refers to the template
+            etcd | [Service]~{% if a %}~{% endif %}~EnvironmentFile=/m1.env~ExecStart=/bin/etcd | refers to /m1.env
+            etcd | containers:~- image: etcd~  {{- include "env" . }} | refers to the template
+            etcd | services: {a: {image: own, environment: [ETCD_NAME=a]}, b: {image: own, environment: [ETCD_ELECTION_TIMEOUT=5000]}} | members that differ
+            etcd | if slow; then~export ETCD_ELECTION_TIMEOUT=5000~fi~etcd | leaves ETCD_ELECTION_TIMEOUT to
+            etcd | etcd: {tuning: {leaderElectionTimeout: 5s}} | in tuning.leaderElectionTimeout that tune cannot interpret
+            etcd | etcd: {election: {timeout: 5000}} | cannot interpret
+            etcd | election-timeout: 1000~election-timeout: 5000 | line 2 (found duplicate key
+            etcd | name: [m1 | is not plain YAML
+            etcd | ETCD_NAME="m1 | a quote that is not closed
+            etcd | a: &a [*a] | too large
+            etcd | election-timeout: 2000~pre-vote: false | disables pre-vote
+            etcd | server: {port: 8080} | is no configuration of etcd
+            etcd | ozone-site.xml | is no configuration of etcd
+            ratis | <configuration><xi:include href="ha.xml"/></configuration> | refers to ha.xml
+            ratis | <name>ozone.om.leader.election.minimum.timeout.duration</name><value>1s</value> | cannot interpret
+            ratis | ozone.om.address=a~ozone.scm.ha.ratis.leader.election.timeout=1s~ozone.om.ratis.minimum.timeout=2s | --deployment ozone-om
+            ratis | raft.server.rpc.timeout.max=${timeout} | leaves raft.server.rpc.timeout.max to ${timeout}
+            ratis | raft.server.rpc.timeout.max=1s~raft.server.rpc.timeout.max=2s | differ (1s and 2s)
+            """)
+    void declinesWhatItCannotReadInFull(String system, String text, String reason) {
+        assertThatThrownBy(() -> read(system, text))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContaining(reason)
+                .hasMessageNotContaining("\n");
+    }
+
+    @Test
+    void listsNoMemberAsAKey() throws IOException {
+        assertThat(read("etcd", "five-members.env").otherKeys()).containsOnlyKeys("ETCD_NAME");
+    }
+
+    private static Configuration read(String system, String text) throws IOException {
+        String content = text.matches("[\\w.-]+") ? Files.readString(SAMPLES.resolve(text)) : text.replace('~', '\n');
+        return Configuration.read("file", content, model(system), Optional.empty());
+    }
+
+    private static TimeoutModel model(String system) {
+        return Objects.requireNonNull(SYSTEMS.get(system));
+    }
+}

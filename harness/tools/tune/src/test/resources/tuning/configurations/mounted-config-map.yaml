@@ -1,0 +1,13 @@
+kind: Pod
+spec:
+  containers:
+    - name: etcd
+      image: registry.k8s.io/etcd:3.6.4-0
+      args: [--config-file=/etc/etcd/member.yaml, --election-timeout=9000]
+---
+kind: ConfigMap
+metadata: {name: etcd}
+data:
+  member.yaml: |
+    heartbeat-interval: 150
+    election-timeout: 1500
