@@ -22,6 +22,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +43,7 @@ record ViolationReason(
     static final String NOT_LINEARIZABLE = "Not linearizable";
 
     private static final int MAX_DECIDING_CALLS = 12;
+    private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}_-]+");
 
     private static ViolationReason of(String anomaly, String message, int... calls) {
         return new ViolationReason(anomaly, message, IntStream.of(calls).boxed().toList(), List.of(), History.NONE);
@@ -85,11 +88,11 @@ record ViolationReason(
             }
             if (calls.actions().stream()
                     .anyMatch(action -> action.needs() == null && action.effect() != Effect.READS)) {
-                return best; // Values can arise without being written, e.g. by appends.
+                return unexplained(likelyWriter()); // Values can arise without being written, e.g. by appends.
             }
             List<Object> needs = targetAction.needs();
             if (needs == null) {
-                return best;
+                return unexplained(likelyWriter());
             }
             for (Object token : needs) {
                 if (targetAction.offers().contains(token)) {
@@ -108,6 +111,26 @@ record ViolationReason(
             }
             ViolationReason elementReason = targetAction instanceof SetAction ? missingElement() : skippedElement();
             return elementReason == null ? best : elementReason;
+        }
+
+        /**
+         * Returns the last write whose request has a word that the failing call returned, for a model that does not say
+         * which call wrote what. A counterexample that keeps this write must also keep what replaced it.
+         */
+        private List<Integer> likelyWriter() {
+            Set<String> returned = new HashSet<>(words(calls.returned(target)));
+            returned.removeAll(words(calls.invoked(target)));
+            int[] writers = otherCalls(call -> invokedBeforeTargetReturned(call)
+                    && calls.actionOf(call).effect() != Effect.READS
+                    && !Collections.disjoint(returned, words(calls.invoked(call))));
+            return writers.length == 0 ? List.of() : List.of(calls.invoked(writers[writers.length - 1]));
+        }
+
+        private List<String> words(int index) {
+            return WORD.matcher(Objects.toString(history.get(index).value(), ""))
+                    .results()
+                    .map(MatchResult::group)
+                    .toList();
         }
 
         private int[] otherCalls(IntPredicate filter) {

@@ -339,10 +339,12 @@ final class ResponseCheck {
         }
         revision.acknowledge(call, applied);
         if (!applied) {
+            // Nothing is lost if the request should have changed nothing.
+            Anomaly anomaly = effect.isEmpty() ? Anomaly.WRONG_RESPONSE : Anomaly.LOST_WRITE;
             violations.add(PendingViolation.of(
-                            Anomaly.LOST_WRITE,
+                            anomaly,
                             call,
-                            "Lost write: " + returned(call) + ", but watches delivered "
+                            anomaly.label() + ": " + returned(call) + ", but watches delivered "
                                     + Entry.events(revision.changes(), effect) + " for that revision; expected "
                                     + Entry.events(effect, revision.changes()),
                             effect.isEmpty() ? null : effect.get(0).key(),

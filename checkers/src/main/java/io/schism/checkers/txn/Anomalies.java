@@ -1,10 +1,13 @@
 package io.schism.checkers.txn;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
+import io.schism.checkers.spi.check.Harm;
 import io.schism.checkers.spi.txn.IsolationDetails;
 import io.schism.checkers.txn.AnomalyEvidence.Explainer;
 import io.schism.checkers.txn.AnomalyEvidence.TransactionFormatter;
@@ -18,6 +21,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Collects anomalies and derives the check result. Counts every occurrence and keeps evidence for the first few of each
@@ -28,6 +33,9 @@ final class Anomalies {
     static final String EMPTY = "empty-transaction-graph";
     /** Pseudo-anomaly: the search for a class of cycles reached its step limit. */
     static final String TIMEOUT = "cycle-search-timeout";
+
+    /** The cycle of a write and a later read that misses it. */
+    static final String MISSED_WRITE = "G-single-item-realtime";
 
     /** The number of occurrences per anomaly that get evidence. */
     private static final int MAX_EVIDENCE = 3;
@@ -45,6 +53,24 @@ final class Anomalies {
     private final Map<String, List<Supplier<Evidence>>> evidenceByAnomaly = new LinkedHashMap<>();
     private final List<String> violatedModels = new ArrayList<>();
 
+    private List<Supplier<Evidence>> lostWrites = List.of();
+
+    /** Finds the lost writes that violate the consistency model. */
+    interface LostWrites {
+        LostWrites NONE = (cycles, forbidden) -> new Found(List.of(), Set.of());
+
+        /**
+         * The lost writes of a history.
+         *
+         * @param writes the evidence for each of them
+         * @param replaced the cycles that need no evidence of their own, because a lost write explains them
+         */
+        record Found(List<Supplier<Evidence>> writes, Set<DependencyCycle> replaced) {}
+
+        /** Finds the lost writes, given the forbidden cycles of the history and the names of all forbidden anomalies. */
+        Found find(List<DependencyCycle> cycles, Set<String> forbidden);
+    }
+
     Anomalies(String checker, IsolationOptions options) {
         this.checker = checker;
         this.options = options;
@@ -52,11 +78,10 @@ final class Anomalies {
 
     /** Counts one occurrence of an anomaly. {@code evidence} is evaluated only if the result shows this occurrence. */
     void add(String anomaly, Supplier<Evidence> evidence) {
-        int count = counts.merge(anomaly, 1, Integer::sum);
-        if (count <= MAX_EVIDENCE) {
-            evidenceByAnomaly
-                    .computeIfAbsent(anomaly, name -> new ArrayList<>())
-                    .add(evidence);
+        counts.merge(anomaly, 1, Integer::sum);
+        List<Supplier<Evidence>> kept = evidenceByAnomaly.computeIfAbsent(anomaly, name -> new ArrayList<>());
+        if (kept.size() < MAX_EVIDENCE) {
+            kept.add(evidence);
         }
     }
 
@@ -75,6 +100,7 @@ final class Anomalies {
             Runnable inference,
             DependencyGraph.Builder edges,
             Explainer explainer,
+            LostWrites losses,
             VersionOrderSearch search,
             Supplier<Optional<List<String>>> sources,
             BudgetMeter meter) {
@@ -87,12 +113,9 @@ final class Anomalies {
         } catch (UnusableHistoryException | BudgetExceededException cause) {
             return stoppedEarly(transactions, String.valueOf(cause.getMessage()));
         }
-        AnomalyEvidence evidence = new AnomalyEvidence(transcript);
-        for (DependencyCycle cycle : cycles.cycles()) {
-            add(cycle.anomaly(), () -> evidence.cycle(cycle, explainer));
-        }
+        addCycles(cycles.cycles(), new AnomalyEvidence(transcript), explainer, losses);
         Set<String> present = new TreeSet<>(counts.keySet());
-        if (!cycles.anyEdge() || (present.isEmpty() && !transactions.anyRead())) {
+        if ((!cycles.anyEdge() && !present.contains("G0")) || (present.isEmpty() && !transactions.anyRead())) {
             present.add(EMPTY);
         }
         if (cycles.timedOut()) {
@@ -116,6 +139,29 @@ final class Anomalies {
             }
         }
         return result(transactions.count(), present, cycles.components(), cycles.largest(), sources.get(), "");
+    }
+
+    private void addCycles(
+            List<DependencyCycle> cycles, AnomalyEvidence evidence, Explainer explainer, LostWrites losses) {
+        Set<String> forbidden = options.forbidden();
+        List<DependencyCycle> violations = cycles.stream()
+                .filter(cycle -> forbidden.contains(cycle.anomaly()))
+                .toList();
+        boolean invalid = !violations.isEmpty() || counts.keySet().stream().anyMatch(forbidden::contains);
+        LostWrites finder = invalid || forbidden.contains(MISSED_WRITE) ? losses : LostWrites.NONE;
+        LostWrites.Found lost = finder.find(violations, forbidden);
+        lostWrites = lost.writes();
+        if (!invalid && !lostWrites.isEmpty()) {
+            // The graph lacks this cycle if an element without an append hides the anti-dependency.
+            counts.put(MISSED_WRITE, 1);
+        }
+        for (DependencyCycle cycle : cycles) {
+            if (lost.replaced().contains(cycle)) {
+                counts.merge(cycle.anomaly(), 1, Integer::sum);
+            } else {
+                add(cycle.anomaly(), () -> evidence.cycle(cycle, explainer));
+            }
+        }
     }
 
     /** Returns the result for a history that is known to have dependencies and no anomaly. */
@@ -170,13 +216,13 @@ final class Anomalies {
                 components,
                 largest,
                 sources);
-        List<Evidence> evidence = violations.stream()
-                .flatMap(anomaly -> evidenceByAnomaly.getOrDefault(anomaly, List.of()).stream())
+        List<Evidence> evidence = Harm.worstFirst(Stream.concat(
+                        lostWrites.stream().limit(MAX_EVIDENCE),
+                        violations.stream()
+                                .flatMap(anomaly -> evidenceByAnomaly.getOrDefault(anomaly, List.of()).stream()))
                 .map(Supplier::get)
-                .toList();
-        // Anomaly names alone are hard to interpret, so append the first example.
-        String first = evidence.isEmpty() ? "" : ": " + evidence.get(0).message();
-        String reason = reason(verdict, violations, reported, boundary) + first + suffix;
+                .toList());
+        String reason = reason(verdict, evidence, reported, boundary) + suffix;
         return CheckResult.of(
                         checker, verdict, reason, new IsolationDetails(reported, boundary.not(), boundary.alsoNot()))
                 .withDetails(details)
@@ -198,11 +244,13 @@ final class Anomalies {
                 found.put(anomaly, (long) counts.getOrDefault(anomaly, 0));
             }
         }
+        if (!lostWrites.isEmpty()) {
+            found.put(Anomaly.LOST_WRITE.id(), (long) lostWrites.size());
+        }
         return found;
     }
 
-    private static String reason(
-            Verdict verdict, List<String> violations, List<String> reported, Lattice.Boundary boundary) {
+    private String reason(Verdict verdict, List<Evidence> evidence, List<String> reported, Lattice.Boundary boundary) {
         return switch (verdict) {
             case VALID -> "no forbidden anomaly was found";
             case UNKNOWN ->
@@ -210,9 +258,22 @@ final class Anomalies {
                         ? "nothing was checked because the history has no dependencies or no successful reads;"
                                 + " a longer history with reads is needed"
                         : "the cycle search exceeded its step limit; check a shorter history";
-            case INVALID ->
-                String.join(", ", violations)
-                        + (boundary.not().isEmpty() ? "" : " (violates " + String.join(", ", boundary.not()) + ")");
+            case INVALID -> describe(evidence, boundary);
         };
+    }
+
+    /** Describes the worst violation. Unless it is a lost write, the names of all anomalies precede it. */
+    private String describe(List<Evidence> evidence, Lattice.Boundary boundary) {
+        String worst = evidence.get(0).message();
+        if (!lostWrites.isEmpty()) {
+            int others = lostWrites.size() - 1;
+            return others == 0 ? worst : worst + " (and " + Formats.count(others, "more lost write") + ")";
+        }
+        String names = evidence.stream()
+                .map(violation -> violation.anomaly().id())
+                .distinct()
+                .collect(Collectors.joining(", "));
+        String models = boundary.not().isEmpty() ? "" : " (violates " + String.join(", ", boundary.not()) + ")";
+        return names + models + ": " + worst;
     }
 }

@@ -116,7 +116,7 @@ final class AppendCheck implements IncrementalCheck {
         meter.resume();
         try {
             meter.allocate(transactions * UNMETERED_BYTES_PER_TRANSACTION);
-            CheckResult result = checker.analyze(source, Math.toIntExact(transactions), key -> true, meter);
+            CheckResult result = checker.analyze(source, Math.toIntExact(transactions), null, meter);
             if (result.verdict() == Verdict.UNKNOWN && meter.exhausted()) {
                 return withoutWholeGraph(result.reason());
             }
@@ -151,7 +151,7 @@ final class AppendCheck implements IncrementalCheck {
             try {
                 AppendExcerpt excerpt = new AppendExcerpt(suspect, archive, own);
                 History history = excerpt.history();
-                excerptResult = checker.analyze(Source.of(history), history.invocations(), excerpt::hasAllAppends, own);
+                excerptResult = checker.analyze(Source.of(history), history.invocations(), excerpt, own);
             } catch (BudgetExceededException e) {
                 excerptResult = CheckResult.unknown(checker.name(), String.valueOf(e.getMessage()));
             }

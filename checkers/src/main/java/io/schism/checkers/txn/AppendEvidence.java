@@ -1,6 +1,9 @@
 package io.schism.checkers.txn;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.Formats;
 import io.schism.checkers.txn.AnomalyEvidence.Explainer;
 import io.schism.checkers.txn.AnomalyEvidence.TransactionFormatter;
 import io.schism.checkers.txn.DependencyCycle.Edge;
@@ -53,6 +56,29 @@ final class AppendEvidence {
                 List.of(),
                 clash.one(),
                 clash.other());
+    }
+
+    /** Builds the evidence for an acknowledged append that the last read of its key lacks. */
+    Evidence lostAppend(int append, int read) {
+        int writer = transactions.owner()[append];
+        int reader = transactions.owner()[read];
+        Operation acknowledged = transactions.history().get(transactions.completion()[writer]);
+        Operation missed = transactions.history().get(transactions.completion()[reader]);
+        String message = "Lost write: T1's append of " + text(append) + " to key " + keyText(append)
+                + " was acknowledged " + where(acknowledged) + " and then lost: T2 read " + text(read) + " "
+                + where(missed) + ", and no later read returned " + text(append);
+        record Loss(@Nullable Object key, @Nullable Object element, long failing) {}
+        return evidence.nonCycle(
+                Anomaly.LOST_WRITE.id(),
+                message,
+                new Loss(details(transactions.key()[append]).key(), formatter.valueOf(append), missed.index()),
+                List.of(new CycleDrawing.Arrow(0, 1, Edge.Type.REALTIME)),
+                writer,
+                reader);
+    }
+
+    private static String where(Operation completion) {
+        return completion.origin() + Formats.at(completion.time());
     }
 
     Evidence intermediateRead(int mop, int writer) {
@@ -157,7 +183,9 @@ final class AppendEvidence {
             int[] pair = pair(step);
             return switch (step.type()) {
                 case WW ->
-                    "%s appended %s to key %s and %s appended %s after it"
+                    (versionIndex(pair[1]) < 0
+                                    ? "the longest read of key %3$s ends with %1$s's append of %2$s and lacks %4$s's append of %5$s"
+                                    : "%s appended %s to key %s and %s appended %s after it")
                             .formatted(from, text(pair[0]), keyText(pair[0]), to, text(pair[1]));
                 case WR ->
                     "%s read key %s as %s, which ends with %s's append"
@@ -184,6 +212,11 @@ final class AppendEvidence {
             }
             int key = transactions.key()[pair(step)[1]];
             return analysis.order(key).length == 0 ? NONE : new int[] {semantics.longestReader(key)};
+        }
+
+        /** Returns the append to which a ww or rw edge leads, or -1 for any other edge. */
+        int laterAppend(Edge step) {
+            return step.type() == Edge.Type.WW || step.type() == Edge.Type.RW ? pair(step)[1] : -1;
         }
 
         /**

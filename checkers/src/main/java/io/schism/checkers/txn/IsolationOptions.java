@@ -53,6 +53,11 @@ public final class IsolationOptions {
         return forbidden;
     }
 
+    /** Returns whether any consistency model was requested, rather than only a list of anomalies. */
+    boolean hasModels() {
+        return !consistencyModels.isEmpty();
+    }
+
     /** Returns the isolation levels that a valid history must satisfy, each with some version order. */
     List<IsolationLevel> levels() {
         return IsolationLevel.requiredBy(consistencyModels);

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The checker is sound: every reported anomaly occurred. Where the order of unobserved appends matters, as under
  * snapshot isolation, the checker searches for a valid version order, as {@link RwRegister} does.
  *
+ * <p>If a consistency model is violated because the last read of a key lacks an acknowledged append, the evidence starts
+ * with that {@code lost-write}. Under a model with real-time order, it replaces the cycles that follow from it.
+ *
  * <p>While the history is strictly serializable, an incremental check retains only recent transactions, the values of
  * each key, and the appends that no read has returned. Otherwise it reads the archive again at the end, and builds the
  * whole graph in primitive arrays. Only violations of strict serializability are reported before the end.
@@ -72,10 +75,11 @@ public final class ListAppend implements IncrementalChecker {
     /**
      * Builds the dependency graph of some transactions and classifies their anomalies.
      *
-     * @param hasAllAppends whether the transactions include every append to a key
+     * @param excerpt the part of the history that the transactions are; null if they are all of it
      * @throws BudgetExceededException if the budget does not suffice to read them
      */
-    CheckResult analyze(Source source, int count, Predicate<@Nullable Object> hasAllAppends, BudgetMeter meter) {
+    CheckResult analyze(Source source, int count, @Nullable AppendExcerpt excerpt, BudgetMeter meter) {
+        Predicate<@Nullable Object> hasAllAppends = excerpt == null ? key -> true : excerpt::hasAllAppends;
         Codes codes = new Codes();
         AppendSemantics semantics = new AppendSemantics(codes);
         TransactionTable transactions;
@@ -94,11 +98,17 @@ public final class ListAppend implements IncrementalChecker {
         List<IsolationLevel> levels = options.levels().stream()
                 .filter(level -> level.rule() != IsolationLevel.Rule.SERIAL)
                 .toList();
+        var explanations = new AppendEvidence.Explanations(formatter, semantics, analysis);
+        // An excerpt cannot show that no later read returned an element.
+        Anomalies.LostWrites losses = excerpt == null && options.hasModels()
+                ? new LostAppends(transactions, semantics, new AppendEvidence(formatter, semantics), explanations)
+                : Anomalies.LostWrites.NONE;
         return anomalies.check(
                 formatter,
                 analysis::run,
                 edges,
-                new AppendEvidence.Explanations(formatter, semantics, analysis),
+                explanations,
+                losses,
                 new VersionOrderSearch(
                         formatter,
                         levels,

@@ -85,6 +85,9 @@ final class RegisterAnalysis {
         for (VersionSource source : requestedSources) {
             order(source);
         }
+        if (!requestedSources.isEmpty()) {
+            writeCycles();
+        }
         preloaded.stream().forEach(k -> {
             key.load(k);
             fromInitial();
@@ -95,6 +98,15 @@ final class RegisterAnalysis {
                     key.load(k);
                     versionDependencies(known[k]);
                 }
+            }
+        }
+    }
+
+    private void writeCycles() {
+        for (int k = 0; k < keys; k++) {
+            key.load(k);
+            for (var cycle : InterleavedWrites.find(key, transactions, known[k], options.writesFollowReads(), meter)) {
+                anomalies.add("G0", () -> evidence.writeCycle(cycle, requestedSources()));
             }
         }
     }

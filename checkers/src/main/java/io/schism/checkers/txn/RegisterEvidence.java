@@ -107,6 +107,35 @@ final class RegisterEvidence {
                 ids.stream().mapToInt(Integer::intValue).toArray());
     }
 
+    /** Builds the evidence for transactions whose writes of one key form a cycle under the given assumptions. */
+    Evidence writeCycle(List<InterleavedWrites.WriteOrder> cycle, List<VersionSource> sources) {
+        List<Integer> ids = new ArrayList<>();
+        List<String> clauses = new ArrayList<>();
+        List<CycleDrawing.Arrow> arrows = new ArrayList<>();
+        for (InterleavedWrites.WriteOrder step : cycle) {
+            arrows.add(new CycleDrawing.Arrow(arrows.size(), (arrows.size() + 1) % cycle.size(), Edge.Type.WW));
+            clauses.add(write(ids, step.earlier()) + " precedes " + write(ids, step.later()));
+        }
+        for (InterleavedWrites.WriteOrder step : cycle) {
+            name(ids, VersionEdges.earlier(step.witnesses()));
+            name(ids, VersionEdges.later(step.witnesses()));
+        }
+        int keyNumber = transactions.key()[cycle.get(0).earlier()];
+        return evidence.nonCycle(
+                "G0",
+                "the writes of key " + keyText(keyNumber) + " form a cycle (assuming "
+                        + sources.stream().map(VersionSource::optionName).collect(Collectors.joining(", ")) + "): "
+                        + String.join(", and ", clauses),
+                details(keyNumber),
+                arrows,
+                ids.stream().mapToInt(Integer::intValue).toArray());
+    }
+
+    private String write(List<Integer> ids, int mop) {
+        return name(ids, transactions.owner()[mop]) + "'s write of "
+                + TransactionFormatter.text(formatter.valueOf(mop));
+    }
+
     private static String initialBasis(RegisterKey key, String value) {
         return key.initialIsAssumed()
                 ? " (assuming that " + value + " is the initial value, because no transaction wrote it)"

@@ -164,7 +164,7 @@ final class RegisterKey {
         }
     }
 
-    /** Returns the version that a micro-operation read. */
+    /** Returns the version that a micro-operation read or wrote. */
     int read(int mop) {
         int version = index.getOrDefault(transactions.value()[mop], ABSENT);
         return version == ABSENT ? add(transactions.value()[mop], NONE) : version;

@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * {@link IsolationOptions.Builder#wfrKeys} and {@link IsolationOptions.Builder#transactionOrder} add assumptions about
  * the version order. An anomaly found under an assumption is real only if the assumption holds.
  *
+ * <p>Transactions whose writes of one key interleave in that order form a write cycle ({@code G0}).
+ *
  * <p>If the known dependencies show no violation, the checker searches for a version order that satisfies the
  * consistency models. The history is valid if it finds one, and has the anomaly {@code no-version-order} if none
  * exists.
@@ -83,6 +85,7 @@ public final class RwRegister implements Checker {
                 analysis::run,
                 edges,
                 new RegisterEvidence.Explanations(transactions, analysis),
+                Anomalies.LostWrites.NONE,
                 new VersionOrderSearch(
                         formatter,
                         options.levels(),

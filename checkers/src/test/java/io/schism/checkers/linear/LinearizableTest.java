@@ -316,6 +316,18 @@ class LinearizableTest {
     }
 
     @Test
+    void showsTheWriteOfAReturnedValueAndWhatUndidItForACustomModel() {
+        History history = Lines.history("0 invoke add 5\n0 ok add 5\n0 invoke add -5\n0 ok add -5\n"
+                + "0 invoke show\n0 ok show 0\n1 invoke show\n1 ok show 5");
+
+        CheckResult result = Linearizable.of(new Tally(false)).check(history, Budget.ofDefaults());
+
+        assertThat(result.evidence().get(0).operations())
+                .filteredOn(operation -> operation.f().equals("add"))
+                .hasSize(4);
+    }
+
+    @Test
     void checksCustomModel() {
         String common = "0 invoke add 2\n1 invoke add 3\n0 ok add 2\n0 invoke show\n";
         Linearizable checker = Linearizable.of(new Tally(false));

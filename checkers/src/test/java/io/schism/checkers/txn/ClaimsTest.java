@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Verifies every statement in the evidence for a transactional anomaly against the whole history. */
 class ClaimsTest {
     private static final Pattern LET = Pattern.compile("  (T\\d+) = process (\\d+), operations? (\\d+).*");
+    private static final Pattern WRITE = Pattern.compile("(T\\d+)'s write of (\\d+)");
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
@@ -101,6 +102,14 @@ class ClaimsTest {
                             && (!list.contains(second) || list.indexOf(second) > list.indexOf(first)));
         }
 
+        private static Stream<Call> readsOf(CallHistory history, String key, String element) {
+            return history.ok("txn").stream()
+                    .filter(call -> steps(call)
+                            .anyMatch(step -> key.equals(step.get(1))
+                                    && step.get(2) instanceof List<?> list
+                                    && list.contains(Long.valueOf(element))));
+        }
+
         private boolean failed(CallHistory history, String name) {
             return call(history, name).failed();
         }
@@ -132,11 +141,35 @@ class ClaimsTest {
                                             < call(history, match.group(3)).begin())
                     // Lists.
                     .add(
+                            "Lost write: T1's append of (\\d+) to key (\\S+) was acknowledged .*? and then lost:"
+                                    + " T2 read (\\[.*?]|null) .*, and no later read returned \\1",
+                            (history, match) -> hasMicroOperation(
+                                            history, "T1", "append", match.group(2), match.group(1))
+                                    && hasMicroOperation(history, "T2", "r", match.group(2), match.group(3))
+                                    && call(history, "T1").ok()
+                                    && call(history, "T1").end()
+                                            < call(history, "T2").begin()
+                                    && readsOf(history, match.group(2), match.group(1))
+                                            .allMatch(read -> read.end()
+                                                    < call(history, "T2").begin()))
+                    .add(
+                            "the longest read of key (\\S+) ends with (T\\d+)'s append of (\\d+) and lacks (T\\d+)'s append of (\\d+)",
+                            (history, match) ->
+                                    hasMicroOperation(history, match.group(2), "append", match.group(1), match.group(3))
+                                            && hasMicroOperation(
+                                                    history, match.group(4), "append", match.group(1), match.group(5))
+                                            && readsOf(history, match.group(1), match.group(5))
+                                                    .findAny()
+                                                    .isEmpty())
+                    .add(
                             "(T\\d+) appended (\\d+) to key (\\S+) and (T\\d+) appended (\\d+) after it",
                             (history, match) -> hasMicroOperation(
                                             history, match.group(1), "append", match.group(3), match.group(2))
                                     && hasMicroOperation(
                                             history, match.group(4), "append", match.group(3), match.group(5))
+                                    && readsOf(history, match.group(3), match.group(5))
+                                            .findAny()
+                                            .isPresent()
                                     && neverReadInOrder(history, match.group(3), match.group(5), match.group(2)))
                     .add(
                             "(T\\d+) read key (\\S+) as " + value + ", which ends with (T\\d+)'s append",
@@ -211,6 +244,12 @@ class ClaimsTest {
                                                             : text(step.get(2))
                                                                     .matches(".*\\b" + match.group(4) + "]")))))
                     // Registers.
+                    .add(
+                            "the writes of key (\\S+) form a cycle \\(assuming wfr-keys\\): (.*)",
+                            (history, match) -> WRITE.matcher(match.group(2))
+                                    .results()
+                                    .allMatch(write -> hasMicroOperation(
+                                            history, write.group(1), "w", match.group(1), write.group(2))))
                     .add(
                             "(T\\d+) read key (\\S+) as (\\S+?), (?:which|(which was written by the failed transaction)"
                                     + "|(an intermediate value that)) (T\\d+)(?: wrote(?: and then overwrote)?)?",

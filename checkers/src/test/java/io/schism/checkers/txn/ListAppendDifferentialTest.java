@@ -9,7 +9,6 @@ import io.schism.checkers.Trials;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.txn.DependencyCycle.Order;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -119,10 +118,11 @@ class ListAppendDifferentialTest {
             for (Evidence evidence : result.evidence()) {
                 CheckResult again = checker(Order.REALTIME, 64).check(History.of(evidence.operations()), BUDGET);
 
-                assertThat((List<?>) again.details().get("anomalies"))
+                assertThat((Map<?, ?>) again.details().get("counts"))
                         .as("seed %d: %s", seed, evidence)
-                        .satisfies(names -> assertThat(
-                                        names.stream().map(String::valueOf).toList())
+                        .satisfies(counts -> assertThat(counts.keySet().stream()
+                                        .map(String::valueOf)
+                                        .toList())
                                 .containsAnyElementsOf(Lattice.implying(
                                         Set.of(evidence.anomaly().id()))));
             }

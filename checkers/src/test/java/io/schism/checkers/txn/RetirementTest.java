@@ -41,8 +41,8 @@ class RetirementTest {
             G1c                    | ax1 ay1 & ry[1] az1 & rz[1] ax2 | rx[2,1]        | rx[1,2]
             G-single-item          | ax1 ay1 & ry[1] rz & az1 ax2 | rx[2,1]           | rx[1,2]
             G-single-item          | ?ax1 ay1 ; rx                | rx[1] ry          | rx[1] ry[1]
-            G-single-item-realtime | ax1 ; ax2 ; rx[1,2]          | rx[1]             | rx[1,2]
-            G-single-item-realtime | ax1                          | rx                | rx[1]
+            lost-write             | ax1 ; ax2 ; rx[1,2]          | rx[1]             | rx[1,2]
+            lost-write             | ax1                          | rx                | rx[1]
             G-single-item-realtime | ?ax1 ; rx                    | rx[1] ; rx        | rx ; rx[1]
             G-nonadjacent-item     | ?ax1 ; ?ay1                  | rx[1] ry & rx ry[1] | rx[1] ry & rx[1] ry[1]
             G2-item                | ax1 ry & ay1 rz & az1 ax2 ; ry[1] rz[1] | rx[2,1] | rx[1,2]
@@ -178,7 +178,7 @@ class RetirementTest {
     }
 
     private static CheckResult wholeGraph(ListAppend checker, History history) {
-        return checker.analyze(Source.of(history), history.invocations(), key -> true, BudgetMeter.start(BUDGET));
+        return checker.analyze(Source.of(history), history.invocations(), null, BudgetMeter.start(BUDGET));
     }
 
     private static IncrementalCheck consume(History history, Budget budget, HistoryArchive archive) {

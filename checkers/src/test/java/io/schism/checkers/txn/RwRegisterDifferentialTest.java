@@ -82,7 +82,10 @@ class RwRegisterDifferentialTest {
             CheckResult result = checker(order, assumptions).check(history, BUDGET);
 
             Versions versions = new Versions(history, assumptions);
-            Set<String> naive = NaiveIsolation.registerCycles(history, order, versions.later);
+            Set<String> naive = new HashSet<>(NaiveIsolation.registerCycles(history, order, versions.later));
+            if (versions.interleaved(NaiveIsolation.transactions(history), (assumptions & WFR) != 0)) {
+                naive.add("G0");
+            }
             cyclic += versions.cyclic ? 1 : 0;
             assertThat(Lattice.impliedBy(ListAppendDifferentialTest.cyclesIn(result)))
                     .as("seed %d: %s", seed, history.operations())
@@ -157,6 +160,39 @@ class RwRegisterDifferentialTest {
             if ((assumptions & LINEARIZABLE) != 0) {
                 addIfAcyclic(successive(all, (a, b) -> true));
             }
+        }
+
+        /** Returns whether the order of some key's versions is cyclic once each is replaced by its writer. */
+        boolean interleaved(List<Txn> all, boolean writesFollowReads) {
+            Set<List<?>> pairs = new HashSet<>(later);
+            for (Txn txn : all) {
+                for (int i = 0; i < txn.mops().size() && writesFollowReads && txn.ok(); i++) {
+                    List<?> read = txn.mops().get(i);
+                    txn.mops().stream()
+                            .skip(i)
+                            .filter(mop -> NaiveIsolation.reads(read)
+                                    && !NaiveIsolation.reads(mop)
+                                    && mop.get(1).equals(read.get(1)))
+                            .forEach(write -> pairs.add(Arrays.asList(read.get(1), read.get(2), write.get(2))));
+                }
+            }
+            Set<List<?>> writers = new HashSet<>();
+            for (List<?> pair : pairs) {
+                for (Txn a : all) {
+                    for (Txn b : all) {
+                        if (a.number() != b.number()
+                                && wrote(a, pair.get(0), pair.get(1))
+                                && wrote(b, pair.get(0), pair.get(2))) {
+                            writers.add(List.of(pair.get(0), a.number(), b.number()));
+                        }
+                    }
+                }
+            }
+            return hasCycle(writers);
+        }
+
+        private static boolean wrote(Txn txn, Object key, @Nullable Object value) {
+            return txn.mayHaveCommitted() && txn.mops().contains(Arrays.asList("w", key, value));
         }
 
         private void addIfAcyclic(Set<List<@Nullable Object>> more) {

@@ -250,7 +250,7 @@ public final class CombinedCheck implements IncrementalCheck {
                             + ", when the harness failed or a fault was only partially injected, and skipped "
                             + Formats.count(dropped, "operation")));
         }
-        return CheckResult.compose(combined.name(), all);
+        return CheckResult.compose(combined.name(), Harm.worstPartFirst(all));
     }
 
     private static CheckResult inconclusive(CheckResult violation) {

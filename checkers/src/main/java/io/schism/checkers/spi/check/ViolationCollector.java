@@ -281,7 +281,8 @@ public final class ViolationCollector {
      * Builds the result. The first rule that applies decides the verdict:
      *
      * <ol>
-     *   <li>Invalid if there is a violation that is not in doubt. The reason describes the first one.
+     *   <li>Invalid if there is a violation that is not in doubt. The reason describes the first of those with
+     *       the worst {@link Harm}.
      *   <li>Unknown if a violation is in doubt, something is {@linkplain #unchecked unchecked}, or there was nothing to
      *       check.
      *   <li>Valid otherwise.
@@ -310,7 +311,8 @@ public final class ViolationCollector {
     private CheckResult decide(
             Map<String, @Nullable Object> details, @Nullable String uncheckedReason, String validReason) {
         if (!counts.isEmpty()) {
-            CheckResult invalid = CheckResult.invalid(checker, reason(), details, evidence)
+            List<Evidence> ranked = Harm.worstFirst(evidence);
+            CheckResult invalid = CheckResult.invalid(checker, reason(ranked.get(0)), details, ranked)
                     .withDetails(CheckResult.Counts.of(counts));
             return first.isEmpty() ? invalid : invalid.withDetails(new CheckResult.FirstViolation(first.getAsLong()));
         }
@@ -323,12 +325,11 @@ public final class ViolationCollector {
         return CheckResult.of(checker, Verdict.VALID, validReason, details);
     }
 
-    private String reason() {
-        String first = evidence.get(0).message();
+    private String reason(Evidence worst) {
         long others = counts.values().stream().mapToLong(Long::longValue).sum() - 1;
         if (others == 0) {
-            return first;
+            return worst.message();
         }
-        return first + " (and " + Formats.count(others, "more violation") + ")";
+        return worst.message() + " (and " + Formats.count(others, "more violation") + ")";
     }
 }

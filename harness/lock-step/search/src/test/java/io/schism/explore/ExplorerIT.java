@@ -103,7 +103,7 @@ class ExplorerIT {
         assertThat(Json.object(Files.readString(run.resolve("verdict.json")))).containsEntry("verdict", "valid");
         assertThat(Files.readString(run.resolve("report.html")))
                 .contains("Comparison with the reference", "old-1.schedule")
-                .doesNotContain("First new violation");
+                .doesNotContain("Worst new violation");
         ReferenceComparison comparison = Json.readFile(run.resolve(ReferenceComparison.FILE), ReferenceComparison.class)
                 .orElseThrow();
         assertThatThrownBy(() -> Explorer.of(new Forgetful()).runs(directory).replay(run.resolve("old-1.schedule")))

@@ -15,7 +15,7 @@ import java.util.function.ToLongFunction;
 
 /**
  * The part of a run that its report shows in detail, which bounds the size of the report: everything of a short run,
- * and otherwise the time around the first violation, or the end if there is none. Immutable.
+ * and otherwise the time around the violation that it draws, or the end if there is none. Immutable.
  */
 public final class DetailWindow {
     private static final int MAX_FAULTS = 250;
@@ -35,9 +35,7 @@ public final class DetailWindow {
 
     private DetailWindow(RunRecord run) {
         this.run = run;
-        long end = run.activity().end();
-        this.center =
-                run.result() == null ? end : run.result().firstViolationTime().orElse(end);
+        this.center = RunDiagram.violationTime(run).orElse(run.activity().end());
         listFaults();
         findCallRanges();
     }

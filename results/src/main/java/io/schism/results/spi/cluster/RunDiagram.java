@@ -113,6 +113,15 @@ public final class RunDiagram {
         return diagram.nodes().isEmpty() || diagram.calls().isEmpty();
     }
 
+    /** Returns whether the diagram draws a later violation of the result, because the first involves no calls. */
+    public boolean drawsLaterViolation() {
+        return violation != null
+                && !Objects.requireNonNull(run.result())
+                        .allEvidence()
+                        .findFirst()
+                        .equals(Optional.of(violation.evidence()));
+    }
+
     /** Returns the cause of the violation, or an empty string if no rule matches. */
     public String cause() {
         return cause == null ? "" : cause.description();
@@ -143,10 +152,10 @@ public final class RunDiagram {
         }
         CheckResult result = Objects.requireNonNull(run.result());
         Optional<Evidence> evidence = failure.evidenceIn(result);
-        if (evidence.isEmpty()) {
-            return List.of();
-        }
         long time = failure.time().stream().reduce(diagram.end(), Math::min);
+        if (evidence.isEmpty()) {
+            return failure.nodes().isEmpty() ? List.of() : Facts.of(run, failure.nodes(), time);
+        }
         Optional<MinorityReplicas> minority =
                 MinorityReplicas.of(run).filter(found -> failure.anomaly().isDivergence() && cause == null);
         if (minority.isPresent()) {

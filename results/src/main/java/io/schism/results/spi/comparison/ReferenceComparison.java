@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * @param oldEpisodes the number of failing episodes that were classified as old
  * @param slipped how many of those the reference did not reproduce in the same steps
  * @param undecidedEpisodes the number of failing episodes that could not be classified
- * @param old the failures that the reference has too: the unexplained ones first, and then by {@link Harm}
+ * @param old the failures that the reference has too: the unexplained ones first, and then by harm
  * @param undecided the failures that could be either old or new, in the same order
  */
 public record ReferenceComparison(

@@ -131,7 +131,7 @@ public final class ConsoleSummary {
             }
         }
         if (run.result() != null && run.result().verdict() == Verdict.INVALID) {
-            violation(run);
+            violation(run, run.result(), earlier.isEmpty());
         }
         if (!headline.results().isEmpty()) {
             blankLine();
@@ -142,8 +142,12 @@ public final class ConsoleSummary {
         blankLine();
     }
 
-    private void violation(RunRecord run) {
+    private void violation(RunRecord run, CheckResult result, boolean ledByReason) {
         RunDiagram diagram = RunDiagram.of(run, Report.end(run));
+        if (ledByReason && diagram.drawsLaterViolation()) {
+            facts(diagram.eventsBefore(Failure.in(result).get(0)));
+            return;
+        }
         if (!diagram.table().isEmpty()) {
             blankLine();
             diagram.table().forEach(row -> line("", row.replaceAll("[\\p{Cc}\\p{Cf}]", "\uFFFD"), ""));
@@ -152,7 +156,10 @@ public final class ConsoleSummary {
             blankLine();
             paragraph("", diagram.cause(), "");
         }
-        List<String> facts = diagram.facts();
+        facts(diagram.facts());
+    }
+
+    private void facts(List<String> facts) {
         if (!facts.isEmpty()) {
             blankLine();
             facts.forEach(fact -> paragraph("", fact.replaceAll("[\\p{Cc}\\p{Cf}]", "\uFFFD"), ""));

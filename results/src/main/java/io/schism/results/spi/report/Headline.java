@@ -116,8 +116,8 @@ record Headline(String verdict, String glyph, String meaning, String reason, Lis
     }
 
     /**
-     * Describes how many violations the first checker with an invalid verdict found, and when: {@code  in 10 of 36
-     * keys, first at 19.700 s}.
+     * Describes how many violations the first checker with an invalid verdict found: {@code  in 10 of 36 keys, first
+     * at 19.700 s}. It gives no time other than that of the violation in the reason.
      */
     private static String extent(List<CheckResult> checkers) {
         CheckResult firstInvalid = checkers.stream()
@@ -125,7 +125,11 @@ record Headline(String verdict, String glyph, String meaning, String reason, Lis
                 .findFirst()
                 .orElseThrow();
         OptionalLong first = firstInvalid.firstViolationTime();
-        String at = first.isEmpty() ? "" : "at " + Formats.timestamp(first.getAsLong());
+        boolean leadIsFirst = firstInvalid
+                .allEvidence()
+                .limit(1)
+                .allMatch(lead -> lead.time().stream().allMatch(time -> first.equals(OptionalLong.of(time))));
+        String at = first.isEmpty() || !leadIsFirst ? "" : "at " + Formats.timestamp(first.getAsLong());
         long violations = firstInvalid
                 .details(CheckResult.Counts.class)
                 .map(CheckResult.Counts::total)

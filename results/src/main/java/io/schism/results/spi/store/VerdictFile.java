@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param formatVersion {@link RunDirectory#FORMAT_VERSION}
  * @param firstViolationNanos the history time of the first violation in nanoseconds; null if there is none
  * @param knownBug the known bug that the run shows or resembles; null if there is none
- * @param cause the likely cause of the first violation; empty if it is unknown
+ * @param cause the likely cause of the leading violation; empty if it is unknown
  * @param failedFast whether {@code --fail-fast} ended the run
  * @param results safety, limits and completeness; null if the file lacks them
  * @param failures the violations and exceeded limits, by kind

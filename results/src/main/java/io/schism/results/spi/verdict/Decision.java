@@ -10,7 +10,8 @@ import java.util.List;
  *
  * @param id the name of a known bug, or a fingerprint
  * @param reason what the status rests on: the reason of a baseline entry, or the comparison with the reference
- * @param failures the failures with this id, starting with the one that the others follow from; not empty
+ * @param failures the failures with this id, the most harmful first, and each before those that follow from it; not
+ *     empty
  * @param hasConsequences whether some of them have this id only because they are presumed to follow from the first
  */
 public record Decision(

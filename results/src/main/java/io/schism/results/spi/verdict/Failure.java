@@ -163,14 +163,15 @@ public record Failure(
         return systemFailure().map(SystemFailure::id).orElse("");
     }
 
-    /** Returns the evidence of the first of these violations in the result of their run; empty if there is none. */
+    /** Returns the evidence of the first of these violations in the result of their run; empty if it is not listed. */
     public Optional<Evidence> evidenceIn(CheckResult run) {
-
         return invalidParts(run).stream()
                 .filter(part -> part.checker().equals(checker))
                 .flatMap(CheckResult::allEvidence)
                 .filter(found -> found.anomaly().equals(anomaly))
-                .min(Comparator.comparing((Evidence found) -> !found.time().equals(time()))
+                .filter(found -> found.message().equals(message) || found.time().equals(time()))
+                .min(Comparator.comparing((Evidence found) -> !found.message().equals(message))
+                        .thenComparing(found -> !found.time().equals(time()))
                         .thenComparing(found -> !found.nodes().equals(nodes)));
     }
 

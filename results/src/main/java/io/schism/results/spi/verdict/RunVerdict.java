@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
  *
  * @param result the combined result of the checkers, which ignores the baseline and the reference
  * @param failures every violation and exceeded limit, grouped by anomaly and known bug
- * @param decisions the status of each id among them; empty until they are decided, in which case all count as new
+ * @param decisions the status of each id among them, starting with the one that leads every output; empty until they
+ *     are decided, in which case all count as new
  * @param label the known bug that the run as a whole shows or resembles
  * @param cause the likely cause of the violation that reports draw
  * @param failedFast whether {@code --fail-fast} ended the run
@@ -129,17 +130,17 @@ public record RunVerdict(
                 : verdict().id();
     }
 
-    /** Returns the reason for the verdict, in one line. It describes the earliest new failure. */
+    /** Returns the reason for the verdict, in one line. It describes the first of the {@link #rejected} failures. */
     public String reason() {
         if (decisions.isEmpty()) {
             return result.reason();
         }
         if (!noneNew(decisions)) {
-            Failure earliest = rejected().get(0).failure();
+            Failure lead = rejected().get(0).failure();
             // The checkers' reason describes their first failure, and may add its extent.
             boolean describedByResult = decisions.size() == 1
-                    || (rejected().size() == decisions.size() && result.reason().contains(earliest.message()));
-            return describedByResult ? result.reason() : earliest.message();
+                    || (rejected().size() == decisions.size() && result.reason().contains(lead.message()));
+            return describedByResult ? result.reason() : lead.message();
         }
         Assessment results = assessment();
         if (!onlyAccepted()) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Verifies the numbers in a report's headline and summary against the history. */
 class HeadlineAccuracyTest {
     private static final Pattern EXTENT =
-            Pattern.compile("The system violated a guarantee in (\\d+) of (\\d+) keys, first at (\\S+ s)\\.");
+            Pattern.compile("The system violated a guarantee in (\\d+) of (\\d+) keys(?:, first at (\\S+ s))?\\.");
     private static final Pattern LOAD =
             Pattern.compile("([\\d,]+) operations against 5 nodes of ratis \\(local\\) in .*:"
                     + " ([\\d,]+) ok \\(.*?\\), [\\d,]+ failed(?: \\((?:([\\d,]+) precondition)?(?:, )?(?:([\\d,]+) unavailable)?\\))?"
@@ -48,16 +48,20 @@ class HeadlineAccuracyTest {
                 .count();
         assertThat(number(extent, 1)).isEqualTo(invalidKeys);
         assertThat(number(extent, 2)).isEqualTo(keys.size());
+        String firstTime = Formats.timestamp(run.result().firstViolationTime().orElseThrow());
+        String leadTime = Formats.timestamp(
+                run.result().allEvidence().findFirst().orElseThrow().time().orElseThrow());
+        assertThat(extent.group(3)).isEqualTo(firstTime.equals(leadTime) ? firstTime : null);
         long first = all.stream()
-                .filter(operation -> Formats.timestamp(operation.time()).equals(extent.group(3)))
+                .filter(operation -> Formats.timestamp(operation.time()).equals(firstTime))
                 .mapToLong(Operation::index)
                 .max()
                 .orElseThrow();
         assertThat(isInvalid(all, operation -> operation.index() <= first)).isTrue();
         assertThat(isInvalid(
                         all,
-                        operation -> !Formats.timestamp(operation.time()).equals(extent.group(3))
-                                && operation.index() < first))
+                        operation ->
+                                !Formats.timestamp(operation.time()).equals(firstTime) && operation.index() < first))
                 .isFalse();
 
         String summary = RunDescription.of(run, RunMetrics.of(run.history())).get(0);

@@ -81,12 +81,12 @@ class StoredReportTest {
         assertThat(Report.html(run, RunVerdict.of(run.result()), directory, LogFormat.TEXT))
                 .containsOnlyOnce("<code>3fa9c2d1</code>")
                 .contains("./schism replay r ")
-                .doesNotContain("First new violation");
+                .doesNotContain("Worst new violation");
 
         directory.writeCards(
                 List.of(new Failure.Card("3fa9c2d1", "Replicas <diverged>", List.of("n2 restarted"), "", "", "", "")));
         assertThat(Report.html(run, RunVerdict.of(run.result()), directory, LogFormat.TEXT))
-                .containsPattern("(?s)First new violation.*Replicas &lt;diverged&gt;.*n2 restarted.*id=\"evidence\"");
+                .containsPattern("(?s)Worst new violation.*Replicas &lt;diverged&gt;.*n2 restarted.*id=\"evidence\"");
         assertThat(Report.html(
                         SampleRuns.valid(50), RunVerdict.of(SampleRuns.valid(50).result()), directory, LogFormat.TEXT))
                 .doesNotContain("3fa9c2d1");

@@ -5,6 +5,7 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
+import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.linear.Linearizable;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Attributes violations of linearizability. The checker stops at the first violation of a key, and a later one could
  * have another cause, so the history is checked again with the staleness that a bug allows.
+ *
+ * @param onEvidence receives the violations that these checks find
  */
 record NonlinearizableKeys(
         RunRecord run,
@@ -34,7 +38,8 @@ record NonlinearizableKeys(
         Surroundings surroundings,
         Checker checker,
         Budget budget,
-        BudgetMeter meter) {
+        BudgetMeter meter,
+        Consumer<Evidence> onEvidence) {
     /** How much earlier than recorded an election may have happened, in nanoseconds. */
     private static final long LOG_ERROR = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -52,9 +57,18 @@ record NonlinearizableKeys(
             return part.withUnexamined(first, invalid - 1);
         }
 
+        // The first failure of a kind describes it, so start with the key that the checker has shown.
+        Optional<Object> shown = part.result()
+                .allEvidence()
+                .findFirst()
+                .flatMap(found -> found.subject().key());
+        List<@Nullable Object> shownFirst = new ArrayList<>();
+        for (Object key : keys) {
+            shownFirst.add(shown.equals(Optional.ofNullable(key)) ? 0 : shownFirst.size(), key);
+        }
         List<Failure> failures = new ArrayList<>();
         long examined = 0;
-        for (Object key : keys) {
+        for (Object key : shownFirst) {
             History history = History.of(run.history().operations().stream()
                     .filter(operation -> !operation.ofClient() || Objects.equals(operation.key(), key))
                     .toList());
@@ -144,7 +158,9 @@ record NonlinearizableKeys(
     }
 
     private Optional<Violation> firstViolation(InvalidCheck part) {
-        return part.result().allEvidence().findFirst().map(evidence -> surroundings.violation(run, evidence));
+        Optional<Evidence> first = part.result().allEvidence().findFirst();
+        first.ifPresent(onEvidence);
+        return first.map(evidence -> surroundings.violation(run, evidence));
     }
 
     private CheckResult check(History history) {

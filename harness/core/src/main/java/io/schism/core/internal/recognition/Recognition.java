@@ -46,6 +46,9 @@ public final class Recognition {
     private final Surroundings surroundings;
     private final Map<String, Optional<CheckResult>> rechecked = new HashMap<>();
 
+    /** The violations that were examined, including those that only a repeated check lists. */
+    private final List<Evidence> examinedEvidence = new ArrayList<>();
+
     /** Restarts for each check, so that an expensive one does not leave the violations of the others unexamined. */
     private BudgetMeter meter;
 
@@ -83,7 +86,30 @@ public final class Recognition {
                         ? failure.causedBy("")
                         : failure));
         return new RunVerdict(
-                result, failures, List.of(), recognition.label(failures), Causes.ofFirst(run, bugs.system()), false);
+                recognition.withEvidenceOf(failures, result),
+                failures,
+                List.of(),
+                recognition.label(failures),
+                Causes.ofFirst(run, bugs.system()),
+                false);
+    }
+
+    /** Adds the evidence of each failure that only a repeated check has described, so that reports can show it. */
+    private CheckResult withEvidenceOf(List<Failure> failures, CheckResult result) {
+        List<CheckResult> parts = new ArrayList<>();
+        for (CheckResult part : result.parts()) {
+            List<Evidence> evidence = new ArrayList<>(part.evidence());
+            failures.stream()
+                    .filter(failure -> failure.checker().equals(part.checker())
+                            && part.parts().isEmpty()
+                            && failure.evidenceIn(result).isEmpty())
+                    .flatMap(failure -> examinedEvidence.stream()
+                            .filter(found -> found.message().equals(failure.message()))
+                            .limit(1))
+                    .forEach(evidence::add);
+            parts.add(part.withEvidence(evidence));
+        }
+        return result.withParts(parts);
     }
 
     /**
@@ -171,7 +197,8 @@ public final class Recognition {
         if (part.isLinearizability()) {
             try {
                 return checkerOf(part)
-                        .map(checker -> new NonlinearizableKeys(run, bugs, surroundings, checker, budget, meter)
+                        .map(checker -> new NonlinearizableKeys(
+                                        run, bugs, surroundings, checker, budget, meter, examinedEvidence::add)
                                 .attribute(part))
                         .orElse(unexplained);
             } catch (BudgetMeter.BudgetExceededException e) {
@@ -219,6 +246,7 @@ public final class Recognition {
                 if (!inTime()) {
                     break;
                 }
+                examinedEvidence.add(evidence);
                 Violation violation = surroundings.of(evidence);
                 long count = evidence.details(ProtocolReport.Details.class)
                         .map(ProtocolReport.Details::count)

@@ -1,6 +1,7 @@
 package io.schism.core.spi.verdict;
 
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.check.Harm;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.results.spi.spec.KnownBug;
@@ -12,6 +13,7 @@ import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.results.spi.verdict.Status;
 import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -108,7 +110,10 @@ public record Baseline(List<KnownBug> entries) {
                         .orElseGet(comparison::describe);
         boolean hasConsequences = group.stream()
                 .anyMatch(failure -> !Fingerprint.of(target, failure).equals(id));
-        return new Decision(id, status, reason, group, hasConsequences);
+        List<Failure> worstFirst = group.stream()
+                .sorted(Comparator.comparing(failure -> Harm.of(failure.anomaly())))
+                .toList();
+        return new Decision(id, status, reason, worstFirst, hasConsequences);
     }
 
     /** Returns the distinct labels, such as {@code kill@all}, of the faults that were verified to have taken effect. */

@@ -12,11 +12,13 @@ import io.schism.checkers.Guarantee;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.core.internal.cause.Causes;
 import io.schism.core.internal.recognition.ApplicableBugs;
 import io.schism.core.internal.recognition.Recognition;
 import io.schism.core.spi.jvm.Heap;
 import io.schism.results.spi.logtext.LogFormat;
 import io.schism.results.spi.report.Report;
+import io.schism.results.spi.run.Cause;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.store.RunDirectory;
@@ -28,7 +30,6 @@ import io.schism.results.spi.verdict.RunVerdict;
 import java.time.LocalDate;
 import java.time.ZoneId;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -103,8 +104,14 @@ public record CheckedRun(
                 Baseline.verifiedLabels(record.faults()),
                 Failure.chronological(failures),
                 LocalDate.now(ZoneId.systemDefault()));
-        return new RunVerdict(
-                withHidden(bugs, failures), failures, decisions, recognized.label(), recognized.cause(), failedFast);
+        CheckResult result = withHidden(recognized.result(), bugs, failures);
+        List<Decision> ordered = WorstFirst.order(decisions, result);
+        CheckResult led =
+                ordered.isEmpty() ? result : WorstFirst.leadWith(ordered.get(0).failure(), result);
+        Optional<Cause> cause = led.equals(result)
+                ? recognized.cause()
+                : Causes.ofFirst(record.with(led, record.notes()), bugs.system());
+        return new RunVerdict(led, failures, ordered, recognized.label(), cause, failedFast);
     }
 
     /** Returns what speaks for blaming an application's library. */
@@ -145,8 +152,7 @@ public record CheckedRun(
     }
 
     /** Returns the result with a gap in each check that met a bug whose lasting damage can hide another. */
-    private CheckResult withHidden(ApplicableBugs bugs, List<Failure> failures) {
-        CheckResult result = result();
+    private static CheckResult withHidden(CheckResult result, ApplicableBugs bugs, List<Failure> failures) {
         List<CheckResult> parts = result.parts().stream()
                 .map(part -> withoutDetected(part, failures))
                 .map(part -> part.withUnchecked(failures.stream()
@@ -199,14 +205,8 @@ public record CheckedRun(
         return new RunOutcome(directory.path(), verdict, explained.with(verdict.result(), notes));
     }
 
-    /**
-     * Returns the cards of the failures: the new ones first, then those that no known bug explains, then the earliest.
-     */
     private static List<Failure.Card> cards(RunRecord run, RunVerdict verdict, RunDirectory directory) {
         return verdict.decisions().stream()
-                .sorted(Comparator.comparing(Decision::status)
-                        .reversed()
-                        .thenComparing(decision -> !decision.failure().bug().isEmpty()))
                 .map(decision -> Report.card(
                         run,
                         decision.id(),

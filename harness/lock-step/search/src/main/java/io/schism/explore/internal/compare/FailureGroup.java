@@ -1,7 +1,7 @@
 package io.schism.explore.internal.compare;
 
 import io.schism.checkers.Anomaly;
-import io.schism.results.spi.comparison.Harm;
+import io.schism.checkers.spi.check.Harm;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 public record FailureGroup(List<Suspect> members) {
     /** Unexplained failures come first, then the most harmful, then the most frequent. */
     private static final Comparator<FailureGroup> URGENCY = Comparator.comparing(FailureGroup::explained)
-            .thenComparing(group -> Harm.of(group.first().example().failure()))
+            .thenComparing(group -> Harm.of(group.first().example().failure().anomaly()))
             .thenComparing(group -> -group.episodes().size());
 
     public FailureGroup {

@@ -1,8 +1,8 @@
 package io.schism.explore.internal.compare;
 
+import io.schism.checkers.spi.check.Harm;
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.results.spi.comparison.Harm;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.ReferenceEvidence.Sampled;
 import io.schism.results.spi.verdict.Status;
@@ -24,7 +24,8 @@ public final class Suspect {
     private static final int MUTATIONS_BEFORE_NEW = 48;
 
     /** The best example is the most harmful, then the one with the fewest other anomalies, then the shortest. */
-    static final Comparator<Hit> CLARITY = Comparator.comparing((Hit hit) -> Harm.of(hit.failure()))
+    static final Comparator<Hit> CLARITY = Comparator.comparing(
+                    (Hit hit) -> Harm.of(hit.failure().anomaly()))
             .thenComparingInt(hit -> hit.episode().failures().size())
             .thenComparingInt(Hit::step);
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.schism.checkers.spi.check.Harm;
 import io.schism.explore.internal.search.EpisodeSource;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.lockstep.spi.engine.Deadline;
@@ -16,7 +17,6 @@ import io.schism.lockstep.spi.engine.Stepper;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.toy.ToyStore;
-import io.schism.results.spi.comparison.Harm;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.Trials;
@@ -327,10 +327,10 @@ class BuildComparisonTest {
 
         assertThat(outcomes.get(0).old())
                 .extracting(
-                        group -> Harm.of(group.first().example().failure()),
+                        group -> Harm.of(group.first().example().failure().anomaly()),
                         group -> group.episodes().size(),
                         group -> group.anomalies().size())
-                .containsExactly(tuple(Harm.WRONG_RESULT, 1, 1), tuple(Harm.LOGGED_ERROR, 2, 2));
+                .containsExactly(tuple(Harm.CYCLE, 1, 1), tuple(Harm.LOGGED_ERROR, 2, 2));
     }
 
     @ParameterizedTest
@@ -360,7 +360,7 @@ class BuildComparisonTest {
         continuationSteps = "write check-logs";
 
         assertThat(classify("assert_log", "none", LOST_WRITE))
-                .map(hit -> Harm.of(hit.failure()))
+                .map(hit -> Harm.of(hit.failure().anomaly()))
                 .hasValue(Harm.LOGGED_ERROR);
         assertThat(classify("assert_log", "assert_log", LOST_WRITE)).isEmpty();
     }

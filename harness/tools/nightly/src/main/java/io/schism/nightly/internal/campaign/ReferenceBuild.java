@@ -1,9 +1,9 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.checkers.spi.check.Harm;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nightly.internal.report.CampaignRun;
-import io.schism.results.spi.comparison.Harm;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.RunDirectory;
@@ -110,7 +110,7 @@ final class ReferenceBuild {
      * Nor does a violation count that a different known bug explains.
      */
     private boolean hadInLockStep(Failure failure, List<CampaignRun> runs) {
-        return Harm.of(failure) == Harm.BROKEN_RULE
+        return Harm.of(failure.anomaly()) == Harm.BROKEN_RULE
                 && runs.stream()
                         .filter(run -> run.target().equals(target.exploredAs()))
                         .flatMap(run -> run.oldFindings().stream())

@@ -2,8 +2,8 @@ package io.schism.nightly.internal.report;
 
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.check.Harm;
 import io.schism.core.spi.verdict.Fingerprint;
-import io.schism.results.spi.comparison.Harm;
 import io.schism.results.spi.comparison.ReferenceComparison.Finding;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;

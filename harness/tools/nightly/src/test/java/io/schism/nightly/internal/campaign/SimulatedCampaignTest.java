@@ -172,7 +172,7 @@ class SimulatedCampaignTest {
         assertThat(run.resolve("report.html"))
                 .content(StandardCharsets.UTF_8)
                 .contains("class=\"verdict accepted\"")
-                .doesNotContain("First new violation");
+                .doesNotContain("Worst new violation");
     }
 
     @Test

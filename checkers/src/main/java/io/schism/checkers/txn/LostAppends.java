@@ -1,0 +1,139 @@
+package io.schism.checkers.txn;
+
+import com.carrotsearch.hppc.LongHashSet;
+import com.carrotsearch.hppc.LongIntHashMap;
+import io.schism.checkers.Evidence;
+import io.schism.checkers.txn.DependencyCycle.Edge;
+import io.schism.checkers.txn.TransactionTable.Codes;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/**
+ * Finds the lost writes of a list-append history. An acknowledged append is lost if the last read of its key
+ * lacks it, although that read was invoked after the append and every read that returned it had completed.
+ *
+ * <p>A model without real-time order lets a read return an old state. The loss then counts only if it causes an anomaly
+ * that the model forbids, which is reported after it as the proof.
+ */
+final class LostAppends implements Anomalies.LostWrites {
+    private final TransactionTable transactions;
+    private final AppendSemantics semantics;
+    private final AppendEvidence evidence;
+    private final AppendEvidence.Explanations explanations;
+
+    LostAppends(
+            TransactionTable transactions,
+            AppendSemantics semantics,
+            AppendEvidence evidence,
+            AppendEvidence.Explanations explanations) {
+        this.transactions = transactions;
+        this.semantics = semantics;
+        this.evidence = evidence;
+        this.explanations = explanations;
+    }
+
+    /**
+     * One lost append.
+     *
+     * @param read the last read of the key
+     * @param seenBy an earlier read that returned the element; negative if there is none
+     */
+    private record Loss(int append, int read, int seenBy) {}
+
+    @Override
+    public Found find(List<DependencyCycle> cycles, Set<String> forbidden) {
+        Map<Integer, Loss> losses = new TreeMap<>();
+        TransactionTable.ByKey byKey = transactions.byKey();
+        for (int key = 0; key < transactions.codes().keyCount(); key++) {
+            lossesOf(Arrays.copyOfRange(byKey.mops(), byKey.start()[key], byKey.start()[key + 1]))
+                    .forEach(loss -> losses.put(loss.append(), loss));
+        }
+        boolean realTime = forbidden.contains(Anomalies.MISSED_WRITE);
+        Set<Integer> inCycles = new HashSet<>();
+        Set<DependencyCycle> replaced = new HashSet<>();
+        for (DependencyCycle cycle : losses.isEmpty() ? List.<DependencyCycle>of() : cycles) {
+            for (Edge step : cycle.steps()) {
+                int append = explanations.laterAppend(step);
+                if (losses.containsKey(append)) {
+                    inCycles.add(append);
+                    if (realTime) {
+                        replaced.add(cycle);
+                    }
+                }
+            }
+        }
+        List<Supplier<Evidence>> writes = new ArrayList<>();
+        for (Loss loss : losses.values()) {
+            if (realTime
+                    || inCycles.contains(loss.append())
+                    || (forbidden.contains("incompatible-order") && overwritten(loss))) {
+                writes.add(() -> evidence.lostAppend(loss.append(), loss.read()));
+            }
+        }
+        return new Found(writes, replaced);
+    }
+
+    /** Returns the losses among the micro-operations of one key. */
+    private List<Loss> lossesOf(int[] mops) {
+        int[] reads = Arrays.stream(mops)
+                .filter(mop -> transactions.kind()[mop] == TransactionTable.READ)
+                .toArray();
+        if (reads.length == 0) {
+            return List.of();
+        }
+        int last = reads[0];
+        for (int read : reads) {
+            last = transactions.owner()[read] > transactions.owner()[last] ? read : last;
+        }
+        LongHashSet surviving = new LongHashSet();
+        for (int read : reads) {
+            if (!precedes(read, last)) {
+                surviving.addAll(elements(read));
+            }
+        }
+        List<Integer> lost = new ArrayList<>();
+        for (int mop : mops) {
+            if (transactions.kind()[mop] == TransactionTable.WRITE
+                    && precedes(mop, last)
+                    && !surviving.contains(transactions.value()[mop])) {
+                lost.add(mop);
+            }
+        }
+        return lost.isEmpty() ? List.of() : withWitnesses(lost, reads, last);
+    }
+
+    private List<Loss> withWitnesses(List<Integer> appends, int[] reads, int last) {
+        LongIntHashMap seenBy = new LongIntHashMap();
+        for (int read : reads) {
+            for (long element : elements(read)) {
+                seenBy.put(element, read);
+            }
+        }
+        return appends.stream()
+                .map(append ->
+                        new Loss(append, last, seenBy.getOrDefault(transactions.value()[append], -1)))
+                .toList();
+    }
+
+    /** Returns whether the transaction of one micro-operation completed {@code ok} before that of another began. */
+    private boolean precedes(int earlier, int later) {
+        return transactions.after()[transactions.owner()[earlier]]
+                <= transactions.owner()[later];
+    }
+
+    /** Returns whether the last read is more than an old state of the list that had the element. */
+    private boolean overwritten(Loss loss) {
+        long[] last = elements(loss.read());
+        return loss.seenBy() >= 0 && !Arrays.equals(last, Arrays.copyOf(elements(loss.seenBy()), last.length));
+    }
+
+    private long[] elements(int read) {
+        return transactions.value()[read] == Codes.NIL ? new long[0] : semantics.elements(read);
+    }
+}
