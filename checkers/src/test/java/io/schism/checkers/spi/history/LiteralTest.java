@@ -24,7 +24,7 @@ class LiteralTest {
             set-full    | add 1                  | read null              | read ["1"]           | returned "1", which no client had tried to add
             final-set   | add 1                  | read null              | read ["1"]           | did not return 1, although add by process 0
             total-queue | enqueue 1              | dequeue null           | dequeue "1"          | returned "1", which no client had tried to enqueue
-            list-append | txn [["append","x",1]] | txn [["r","x",null]]   | txn [["r","x",["1"]]]| as ["1"] and so did not observe T2's append of 1
+            list-append | txn [["append","x",1]] | txn [["r","x",null]]   | txn [["r","x",["1"]]]| T2 read ["1"] by process 1, and no later read returned 1
             rw-register | txn [["w","x",1]]      | txn [["r","x",null]]   | txn [["r","x","1"]]  | as "1" and T2 wrote the later version 1
             """)
     void distinguishesStringsFromNumbersInMessages(
@@ -36,7 +36,7 @@ class LiteralTest {
                 CheckerCatalog.named(checker, CheckerOptions.ofDefaults()).check(history, Budget.ofDefaults());
 
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(result.reason()).contains(expectedMessage);
+        assertThat(result.evidence()).anyMatch(violation -> violation.message().contains(expectedMessage));
     }
 
     @Test
