@@ -338,7 +338,9 @@ final class ResponseCheck {
             return;
         }
         revision.acknowledge(call, applied);
-        if (!applied) {
+        // The change log lacks an event that came out of order, but the write is not lost.
+        boolean late = revision.changes().isEmpty() && violations.deliveredOutOfOrder(revision.number());
+        if (!applied && !late) {
             // Nothing is lost if the request should have changed nothing.
             Anomaly anomaly = effect.isEmpty() ? Anomaly.WRONG_RESPONSE : Anomaly.LOST_WRITE;
             violations.add(PendingViolation.of(

@@ -44,6 +44,13 @@ final class Violations {
         }
     }
 
+    /** Returns whether a watch has been reported for delivering a revision out of order. */
+    boolean deliveredOutOfOrder(long revision) {
+        return kept.getOrDefault(Anomaly.EVENTS_OUT_OF_ORDER, List.of()).stream()
+                .anyMatch(violation ->
+                        Long.valueOf(revision).equals(violation.details().get("revision")));
+    }
+
     /** Counts further violations of an anomaly of which at least one is {@linkplain #add added}. */
     void count(Anomaly anomaly, long more) {
         omitted.merge(anomaly, more, Long::sum);

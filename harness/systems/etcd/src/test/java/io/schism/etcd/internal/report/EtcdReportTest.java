@@ -104,7 +104,9 @@ class EtcdReportTest {
         String c = event("k2", "c", 4, true);
 
         assertThat(check(WRITES, watch(a, b, c), watch(a + "," + b)).verdict()).isEqualTo(Verdict.VALID);
-        assertThat(check(WRITES, watch(a, c, b)).reason()).contains("delivered revision 3");
+        assertThat(check(WRITES, watch(a, c, b)).reason())
+                .startsWith("Events out of order")
+                .contains("delivered revision 3");
         assertThat(check(WRITES, watch(a, b, c), watch(a, c)).verdict()).isEqualTo(Verdict.INVALID);
         assertThat(check(watch(a, b, c)).verdict()).isEqualTo(Verdict.VALID);
         assertThat(check(watch(a, b.replace("false", "true"))).reason()).contains("with IsCreate=true");
