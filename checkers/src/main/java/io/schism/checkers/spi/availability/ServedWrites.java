@@ -15,7 +15,7 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /**
- * Finds the times at which writes were available. An outage lasts from one write that took effect to the next.
+ * Finds the times at which writes were available. An outage lasts from one applied write to the next.
  *
  * <p>A {@linkplain Attempt#declined declined} write proves nothing, because a node can decline it from a stale copy.
  * But while a lock is held, every write is declined, and that is no outage. So a declined write interrupts an outage
@@ -28,7 +28,7 @@ final class ServedWrites {
     private final Set<String> nodes = new HashSet<>();
     private final Map<Integer, Operation> pending = new HashMap<>();
 
-    // What has happened since the last write that took effect.
+    // What has happened since the last applied write.
     private final List<Operation> declined = new ArrayList<>();
     private final Map<String, Stuck> failures = new HashMap<>();
     private final List<Stuck> waits = new ArrayList<>();
@@ -86,7 +86,7 @@ final class ServedWrites {
         pending.remove(event.process());
     }
 
-    /** Decides which of the declined writes count, because a write took effect or the run ended at this time. */
+    /** Decides which declined writes count as served. Called when a write is applied, and at the end of the run. */
     void endOutage(long time) {
         if (!declined.isEmpty()) {
             pending.values().forEach(invocation -> addWait(invocation, time));

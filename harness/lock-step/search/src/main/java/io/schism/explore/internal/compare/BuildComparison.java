@@ -40,7 +40,7 @@ import java.util.stream.Stream;
  *   <li><b>Trials.</b> A trial is a fresh play on both builds: of the shrunk schedule, of a random episode, or of a
  *       {@link Mutation}. The episode that revealed the failure is no trial, because it was selected for failing.
  *       A mutation can repeat its steps and random numbers, however, so those trials are not all independent.
- *   <li><b>Decide.</b> {@link StatusRule} judges the trials.
+ *   <li><b>Decide.</b> {@link StatusRule} derives the status from the trials.
  * </ol>
  */
 public final class BuildComparison {

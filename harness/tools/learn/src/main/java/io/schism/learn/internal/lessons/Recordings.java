@@ -115,7 +115,7 @@ public final class Recordings {
         return recorded;
     }
 
-    /** Records the new schedules of a lesson, because the terminal tells a schedule from its recording. */
+    /** Records the new schedules of a lesson, because the terminal narrates them from their recordings. */
     public void prepare(Lesson lesson) {
         lesson.experiments().stream().filter(Stepped.class::isInstance).forEach(this::of);
     }

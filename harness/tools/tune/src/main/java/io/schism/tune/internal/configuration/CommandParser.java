@@ -114,7 +114,7 @@ final class CommandParser {
                 .findFirst();
     }
 
-    /** Tells {@code exec etcd} from {@code mkdir /var/lib/etcd} and {@code docker run --name etcd}. */
+    /** Distinguishes {@code exec etcd} from {@code mkdir /var/lib/etcd} and {@code docker run --name etcd}. */
     private static boolean isLauncher(String first, String previous) {
         return first.matches("(?:.*/)?(?:exec|env|sudo|nohup|nice|ionice|then|else|do|docker|podman|tini)|\\w+=.*")
                 && !previous.matches("--(?:name|hostname|network|net)|-[uh]|mkdir|-p|start|enable|restart|stop|rm");

@@ -187,7 +187,7 @@ final class DocumentParser {
         others.keySet().removeAll(List.of("name", "image", "replicas", "replicaCount"));
         walkMembers("", others, section, 1);
         if (others.get("volumes") instanceof List<?> volumes) {
-            // Some images read a mounted file without being told to.
+            // Some images read a mounted configuration file by default, without a flag that names it.
             volumes.stream()
                     .map(String::valueOf)
                     .filter(volume -> volume.matches(".*:.*/" + program + "/conf\\b.*"))

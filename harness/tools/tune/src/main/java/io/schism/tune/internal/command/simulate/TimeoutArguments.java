@@ -80,7 +80,7 @@ public final class TimeoutArguments {
      * Parses timeouts, keys of the system, or the file that the text names. Only a file may set no timeout.
      *
      * @param known the deployment, if the user or the logs name it
-     * @throws UsageException if the timeouts cannot be told from it
+     * @throws UsageException if the timeouts cannot be determined from it
      */
     public static Configuration configuration(
             String option, String text, TimeoutModel system, Optional<DeploymentProfile> known) {
