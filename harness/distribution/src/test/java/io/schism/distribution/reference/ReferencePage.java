@@ -12,6 +12,8 @@ public enum ReferencePage {
     SYSTEMS("systems.md", SystemPage::text),
     /** The faults, and how they are selected and planned. */
     FAULTS("faults.md", FaultPage::text),
+    /** The supported versions of the libraries that users provide. */
+    SUPPORTED_VERSIONS("supported-versions.md", SupportedVersionsPage::text),
     /** A comparison of simulated and measured election times, and the partitions that a simulated cluster survives. */
     ELECTIONS("elections.md", ElectionPage::text);
 
