@@ -65,7 +65,7 @@
     -->
     <grpc.version>1.85.1</grpc.version>
     <netty.version>4.2.21.Final</netty.version>
-    <jnr-ffi.version>2.3.7</jnr-ffi.version>
+    <jna.version>5.19.1</jna.version>
     <!-- Lock-step can rewrite only the class-file versions that ASM knows. -->
     <asm.version>9.11.1</asm.version>
     <commons-compress.version>1.28.0</commons-compress.version>
@@ -417,11 +417,6 @@
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcpkix-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.github.jnr</groupId>
-        <artifactId>jnr-ffi</artifactId>
-        <version>${jnr-ffi.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.commons</groupId>

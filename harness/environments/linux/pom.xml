@@ -25,10 +25,6 @@
       <artifactId>schism-api</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.github.jnr</groupId>
-      <artifactId>jnr-ffi</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-compress</artifactId>
       <!-- Only environments that package nodes write archives; they declare it themselves. -->
@@ -38,6 +34,32 @@
 
   <build>
     <plugins>
+      <!-- Embeds JNA for the class loader in Libc. It is on no class path. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>embed-jna</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>net.java.dev.jna</groupId>
+                  <artifactId>jna</artifactId>
+                  <version>${jna.version}</version>
+                  <overWrite>true</overWrite>
+                </artifactItem>
+              </artifactItems>
+              <includes>com/sun/jna/**/*.class,com/sun/jna/linux-*/*,META-INF/LICENSE,META-INF/AL2.0</includes>
+              <outputDirectory>${project.build.outputDirectory}/META-INF/schism/jna</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Publishes the test helpers for the tests of dependent modules. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

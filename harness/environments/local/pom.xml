@@ -28,10 +28,6 @@
       <groupId>io.schism</groupId>
       <artifactId>schism-linux</artifactId>
     </dependency>
-    <dependency>
-      <groupId>com.github.jnr</groupId>
-      <artifactId>jnr-ffi</artifactId>
-    </dependency>
   </dependencies>
 
   <build>

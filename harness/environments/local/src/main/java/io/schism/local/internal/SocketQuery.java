@@ -1,10 +1,10 @@
 package io.schism.local.internal;
 
+import io.schism.linux.spi.libc.Libc;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Optional;
 import java.util.OptionalLong;
-import jnr.ffi.LibraryLoader;
 
 /**
  * Looks up a single TCP socket through Linux's sock_diag interface; see {@code linux/inet_diag.h}. Unlike scanning
@@ -26,7 +26,7 @@ public final class SocketQuery {
     private static final byte LISTENING = 10;
     private static final byte[] LOOPBACK = {127, 0, 0, 1};
 
-    private final SystemCalls calls = LibraryLoader.create(SystemCalls.class).load("c");
+    private final SystemCalls calls = Libc.bind(SystemCalls.class);
     private final byte[] response = new byte[512];
     private final int netlink = calls.socket(AF_NETLINK, SOCK_RAW_CLOSED_ON_EXEC, NETLINK_SOCK_DIAG);
 
@@ -73,11 +73,8 @@ public final class SocketQuery {
         return message.array();
     }
 
-    /**
-     * The libc functions for querying sockets. A negative result means failure. Public so that the jnr-ffi library can
-     * implement this interface.
-     */
-    public interface SystemCalls {
+    /** The libc functions for querying sockets. A negative result means failure. */
+    interface SystemCalls {
         int socket(int domain, int type, int protocol);
 
         long send(int socket, byte[] bytes, long length, int flags);

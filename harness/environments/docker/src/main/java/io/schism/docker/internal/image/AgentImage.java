@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /** Defines the image of the {@link Agent}: the helper image, and a layer of jars that suits any architecture. */
 public final class AgentImage {
-    /** One class from each jar that the agent needs. The helper image has jnr-ffi. */
+    /** One class from each jar that the agent needs. */
     private static final List<Class<?>> NEEDED = List.of(
             Agent.class,
             NodeDisks.class,
@@ -51,8 +51,8 @@ public final class AgentImage {
 
     /** Returns the shell command that runs the agent. */
     public String command() {
-        return "LC_CTYPE=C.UTF-8 " + SidecarImage.QUIET_JAVA + " -cp '" + ImageSpec.classPathInImage(classPath) + ":"
-                + SidecarImage.JARS + "/*' " + Agent.class.getName()
+        return "LC_CTYPE=C.UTF-8 " + SidecarImage.QUIET_JAVA + " -cp '" + ImageSpec.classPathInImage(classPath) + "' "
+                + Agent.class.getName()
                 + lender.map(type -> " " + type.getName()).orElse("");
     }
 }

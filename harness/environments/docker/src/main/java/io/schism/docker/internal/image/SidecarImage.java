@@ -6,6 +6,7 @@ import io.schism.api.spi.process.SearchPath;
 import io.schism.docker.internal.tunnel.Tunnel;
 import io.schism.linux.spi.image.ImageSpec;
 import io.schism.linux.spi.image.RootFilesystem;
+import io.schism.linux.spi.libc.Libc;
 import io.schism.linux.spi.network.ContainerNetwork;
 import io.schism.results.spi.file.ResourceText;
 import java.io.IOException;
@@ -31,10 +32,9 @@ import java.util.zip.ZipEntry;
  */
 final class SidecarImage {
     private static final String MODULES = "java.base,java.logging,jdk.unsupported";
-    static final String JARS = "/opt/shaper";
-    private static final String CLASSES = JARS + "/classes";
+    private static final String HOME = "/opt/shaper";
+    private static final String CLASSES = HOME + "/classes";
 
-    private static final Pattern LIBRARY = Pattern.compile("(jnr-ffi|jffi|asm|jnr-a64asm|jnr-x86asm)-\\w.*\\.jar");
     private static final Pattern EXTENSION = Pattern.compile("libxt_(NFQUEUE|mark|standard)\\.so");
 
     /** Without this, the disks could not store files whose names are not ASCII. */
@@ -42,8 +42,8 @@ final class SidecarImage {
 
     /** The command that runs the shaper. Its JVM heap is sized for traffic of ten packets per millisecond. */
     static final String SHAPER = "java -Xmx48m -Xss256k -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData "
-            + JvmOptions.ALLOW_NATIVE_ACCESS + " " + JvmOptions.ALLOW_UNSAFE + " -cp " + CLASSES
-            + ":" + JARS + "/* " + ContainerNetwork.shaper().getName();
+            + JvmOptions.ALLOW_NATIVE_ACCESS + " " + JvmOptions.ALLOW_UNSAFE + " -cp " + CLASSES + " "
+            + ContainerNetwork.shaper().getName();
 
     /** Starts a JVM that leaves standard output to its program. */
     static final String QUIET_JAVA =
@@ -79,9 +79,9 @@ final class SidecarImage {
 
     private static ImageSpec spec(String base, String origin, Supplier<RootFilesystem> programs) {
         Map<String, byte[]> own = ownFiles();
-        own.put(JARS + "/Dockerfile", base.getBytes(StandardCharsets.UTF_8));
+        own.put(HOME + "/Dockerfile", base.getBytes(StandardCharsets.UTF_8));
         // The tag derives from these files, and must change with the runtime.
-        own.put(JARS + "/modules", (MODULES + " " + UTF8_LOCALE).getBytes(StandardCharsets.UTF_8));
+        own.put(HOME + "/modules", (MODULES + " " + UTF8_LOCALE).getBytes(StandardCharsets.UTF_8));
         return new ImageSpec(
                 LocalImages.REPOSITORY_PREFIX + "pod:" + ImageSpec.digest(List.of(), own),
                 "network tools " + origin,
@@ -142,37 +142,32 @@ final class SidecarImage {
         }
     }
 
-    /** Returns Schism's classes and the shaper's FFI libraries, keyed by their paths in the image. */
+    /** Returns the classes of both programs and JNA, keyed by their paths in the image. */
     private static Map<String, byte[]> ownFiles() {
         Map<String, byte[]> files = new TreeMap<>();
         try {
-            List<Path> libraries = ImageSpec.classPath()
-                    .filter(path ->
-                            LIBRARY.matcher(path.getFileName().toString()).matches())
-                    .sorted()
-                    .toList();
-            for (Path jar : libraries) {
-                files.put(JARS + "/" + jar.getFileName(), Files.readAllBytes(jar));
+            for (Class<?> type : List.of(ContainerNetwork.shaper(), Tunnel.class, Libc.class)) {
+                read(origin(type), type.getPackageName().replace('.', '/') + "/", files);
             }
-            for (Class<?> program : List.of(ContainerNetwork.shaper(), Tunnel.class)) {
-                String directory = program.getPackageName().replace('.', '/') + "/";
-                Path origin = origin(program);
-                if (Files.isDirectory(origin)) {
-                    readFromDirectory(origin, directory, files);
-                } else {
-                    readFromJar(origin, directory, files);
-                }
-            }
+            read(origin(Libc.class), Libc.JNA_DIRECTORY, files);
         } catch (IOException e) {
             throw new EnvironmentException("cannot read the shaper's classes and libraries: " + e.getMessage(), e);
         }
         return files;
     }
 
+    private static void read(Path origin, String directory, Map<String, byte[]> files) throws IOException {
+        if (Files.isDirectory(origin)) {
+            readFromDirectory(origin, directory, files);
+        } else {
+            readFromJar(origin, directory, files);
+        }
+    }
+
     private static void readFromDirectory(Path origin, String directory, Map<String, byte[]> files) throws IOException {
-        try (Stream<Path> paths = Files.list(origin.resolve(directory))) {
-            for (Path file : (Iterable<Path>) paths.sorted()::iterator) {
-                files.put(CLASSES + "/" + directory + file.getFileName(), Files.readAllBytes(file));
+        try (Stream<Path> paths = Files.walk(origin.resolve(directory))) {
+            for (Path file : paths.filter(Files::isRegularFile).toList()) {
+                files.put(CLASSES + "/" + origin.relativize(file), Files.readAllBytes(file));
             }
         }
     }

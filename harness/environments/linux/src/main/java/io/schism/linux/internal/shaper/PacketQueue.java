@@ -1,13 +1,11 @@
 package io.schism.linux.internal.shaper;
 
+import io.schism.linux.spi.libc.Libc;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
-import jnr.ffi.LastError;
-import jnr.ffi.LibraryLoader;
-import jnr.ffi.Runtime;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,7 +67,7 @@ final class PacketQueue {
      * @throws IOException if the kernel rejects the request
      */
     static PacketQueue open(int queue, int mark) throws IOException {
-        return new PacketQueue(LibraryLoader.create(SystemCalls.class).load("c"), queue, mark);
+        return new PacketQueue(Libc.bind(SystemCalls.class), queue, mark);
     }
 
     /** Waits for the next packets. */
@@ -78,7 +76,7 @@ final class PacketQueue {
         if (length >= 0) {
             return QueueMessages.packets(received, (int) length);
         }
-        if (lastError() == EINTR) {
+        if (Libc.errno() == EINTR) {
             return List.of();
         }
         throw failure("receive from the packet queue");
@@ -114,7 +112,7 @@ final class PacketQueue {
             throw failure("configure the packet queue");
         }
         long length = calls.recv(netlink, received, received.length, 0);
-        int error = length < 0 ? lastError() : QueueMessages.decodeAck(received, (int) length);
+        int error = length < 0 ? Libc.errno() : QueueMessages.decodeAck(received, (int) length);
         if (error != 0) {
             throw new IOException("cannot bind to packet queue " + queue + " (errno " + error + ")");
         }
@@ -139,18 +137,11 @@ final class PacketQueue {
     }
 
     private IOException failure(String action) {
-        return new IOException("cannot " + action + " (errno " + lastError() + ")");
+        return new IOException("cannot " + action + " (errno " + Libc.errno() + ")");
     }
 
-    private int lastError() {
-        return LastError.getLastError(Runtime.getRuntime(calls));
-    }
-
-    /**
-     * The libc functions for the queue's sockets. A negative result means failure. Public so that the jnr-ffi library
-     * can implement this interface.
-     */
-    public interface SystemCalls {
+    /** The libc functions for the queue's sockets. A negative result means failure. */
+    interface SystemCalls {
         int socket(int domain, int type, int protocol);
 
         int setsockopt(int socket, int level, int option, byte[] value, int length);

@@ -1,16 +1,11 @@
 package io.schism.linux.spi.disk;
 
 import io.schism.api.spi.process.SearchPath;
+import io.schism.linux.spi.libc.Libc;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import jnr.ffi.LastError;
-import jnr.ffi.LibraryLoader;
-import jnr.ffi.Memory;
-import jnr.ffi.Pointer;
-import jnr.ffi.Runtime;
-import jnr.ffi.annotations.In;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,9 +21,7 @@ final class FuseDevice {
     private static final int MSG_CMSG_CLOEXEC = 0x40000000;
     private static final int STDERR = 2;
 
-    private static final SystemCalls LIBC =
-            LibraryLoader.create(SystemCalls.class).load("c");
-    private static final Runtime RUNTIME = Runtime.getRuntime(LIBC);
+    private static final SystemCalls LIBC = Libc.bind(SystemCalls.class);
 
     private final int descriptor;
     private final Path point;
@@ -74,7 +67,7 @@ final class FuseDevice {
             throw failure("cannot create a socket");
         }
         // Larger than the opaque posix_spawn_file_actions_t of any libc.
-        Pointer actions = Memory.allocateDirect(RUNTIME, 256, true);
+        ByteBuffer actions = Libc.allocate(256);
         LIBC.posix_spawn_file_actions_init(actions);
         LIBC.posix_spawn_file_actions_adddup2(actions, sockets[1], STDERR);
         String[] arguments = {helper.toString(), "-o", options, "--", point.toString()};
@@ -101,18 +94,19 @@ final class FuseDevice {
         int control = 72;
         int data = 96;
         byte[] text = new byte[4096];
-        Pointer message = Memory.allocateDirect(RUNTIME, data + text.length, true);
-        message.putAddress(16, message.address() + vector);
-        message.putLongLong(24, 1);
-        message.putAddress(32, message.address() + control);
-        message.putLongLong(40, data - control);
-        message.putAddress(vector, message.address() + data);
-        message.putLongLong(vector + 8, text.length);
+        ByteBuffer message = Libc.allocate(data + text.length);
+        long address = Libc.address(message);
+        message.putLong(16, address + vector);
+        message.putLong(24, 1);
+        message.putLong(32, address + control);
+        message.putLong(40, data - control);
+        message.putLong(vector, address + data);
+        message.putLong(vector + 8, text.length);
         int length = (int) LIBC.recvmsg(socket, message, MSG_CMSG_CLOEXEC);
         if (length < 0) {
             throw failure("cannot receive /dev/fuse from fusermount3");
         }
-        if (message.getLongLong(40) > 0) {
+        if (message.getLong(40) > 0) {
             return message.getInt(control + 16);
         }
         message.get(data, text, 0, length);
@@ -130,7 +124,7 @@ final class FuseDevice {
                 request.limit((int) length);
                 return true;
             }
-            int error = LastError.getLastError(RUNTIME);
+            int error = Libc.errno();
             if (error == Errno.ENODEV || error == Errno.ECONNABORTED) {
                 return false;
             }
@@ -143,7 +137,7 @@ final class FuseDevice {
     /** Sends a reply from a direct buffer. Does nothing if the kernel no longer waits for it. */
     void write(ByteBuffer reply) throws IOException {
         if (LIBC.write(descriptor, reply, reply.remaining()) < 0) {
-            int error = LastError.getLastError(RUNTIME);
+            int error = Libc.errno();
             if (error != Errno.ENOENT && error != Errno.ENODEV) {
                 throw failure("cannot write to /dev/fuse");
             }
@@ -158,11 +152,11 @@ final class FuseDevice {
     }
 
     private static IOException failure(String what) {
-        return new IOException(what + ": " + LIBC.strerror(LastError.getLastError(RUNTIME)));
+        return new IOException(what + ": " + LIBC.strerror(Libc.errno()));
     }
 
-    /** The libc functions for mounting and serving. Public so that the jnr-ffi library can implement this interface. */
-    public interface SystemCalls {
+    /** The libc functions for mounting and serving. */
+    interface SystemCalls {
         int open(String path, int flags);
 
         int close(int descriptor);
@@ -181,23 +175,23 @@ final class FuseDevice {
 
         int socketpair(int domain, int type, int protocol, int[] sockets);
 
-        long recvmsg(int socket, Pointer message, int flags);
+        long recvmsg(int socket, ByteBuffer message, int flags);
 
-        int posix_spawn_file_actions_init(Pointer actions);
+        int posix_spawn_file_actions_init(ByteBuffer actions);
 
-        int posix_spawn_file_actions_adddup2(Pointer actions, int from, int to);
+        int posix_spawn_file_actions_adddup2(ByteBuffer actions, int from, int to);
 
-        int posix_spawn_file_actions_destroy(Pointer actions);
+        int posix_spawn_file_actions_destroy(ByteBuffer actions);
 
         int posix_spawn(
                 int[] pid,
                 String path,
-                Pointer actions,
-                @Nullable Pointer attributes,
-                @In String[] arguments,
-                @In String[] environment);
+                ByteBuffer actions,
+                @Nullable ByteBuffer attributes,
+                String[] arguments,
+                String[] environment);
 
-        int waitpid(int pid, @Nullable Pointer status, int options);
+        int waitpid(int pid, @Nullable ByteBuffer status, int options);
 
         String strerror(int error);
     }

@@ -1,5 +1,6 @@
 package io.schism.lockstep.spi.step;
 
+import io.schism.linux.spi.libc.Libc;
 import io.schism.linux.spi.proc.ProcessMemory;
 import java.io.IOException;
 import java.lang.ref.Reference;
@@ -8,12 +9,6 @@ import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.Optional;
-import jnr.ffi.LibraryLoader;
-import jnr.ffi.Memory;
-import jnr.ffi.Pointer;
-import jnr.ffi.Runtime;
-import jnr.ffi.annotations.In;
-import jnr.ffi.annotations.Out;
 
 /**
  * Traces the main thread of one process with ptrace(2). The kernel kills the process when the tracing thread ends, so
@@ -44,29 +39,28 @@ public final class Tracer {
     private static final int EINTR = 4;
     private static final int AFFINITY_BYTES = 128;
 
-    private static final Libc LIBC = LibraryLoader.create(Libc.class).load("c");
-    private static final Runtime NATIVE = Runtime.getRuntime(LIBC);
+    private static final SystemCalls LIBC = Libc.bind(SystemCalls.class);
 
     private final int pid;
 
-    /** The functions of the C library. Public only because jnr-ffi implements it. */
+    /** The functions of the C library. */
     @SuppressWarnings({"IdentifierName", "MemberName"})
-    public interface Libc {
+    private interface SystemCalls {
         long ptrace(long request, long pid, long address, long data);
 
         int prctl(int option, long second, long third, long fourth, long fifth);
 
         long syscall(long number, long first, long second, long third);
 
-        int waitpid(int pid, @Out int[] status, int options);
+        int waitpid(int pid, int[] status, int options);
 
         int kill(int pid, int signal);
 
-        int sched_getaffinity(int pid, long size, @Out byte[] mask);
+        int sched_getaffinity(int pid, long size, byte[] mask);
 
-        int sched_setaffinity(int pid, long size, @In byte[] mask);
+        int sched_setaffinity(int pid, long size, byte[] mask);
 
-        int clock_gettime(int clock, @Out long[] time);
+        int clock_gettime(int clock, long[] time);
     }
 
     /** What a traced process has done since the last {@link #poll}. */
@@ -95,7 +89,7 @@ public final class Tracer {
     public Tracer(int pid) throws IOException {
         this.pid = pid;
         if (LIBC.ptrace(PTRACE_SEIZE, pid, 0, OPTIONS) != 0) {
-            throw new IOException("cannot trace a child process (errno " + NATIVE.getLastError()
+            throw new IOException("cannot trace a child process (errno " + Libc.errno()
                     + "); set kernel.yama.ptrace_scope to 0 or 1, or start the container with --cap-add SYS_PTRACE");
         }
     }
@@ -129,13 +123,14 @@ public final class Tracer {
         addInstruction(filter, 0x06, 0, 0x50000 | EOPNOTSUPP); // return SECCOMP_RET_ERRNO
         addInstruction(filter, 0x06, 0, 0x7fff0000); // return SECCOMP_RET_ALLOW
         int header = 2 * Long.BYTES;
-        Pointer program = Memory.allocateDirect(NATIVE, header + filter.capacity());
-        program.putLong(0, filter.capacity() / Long.BYTES);
-        program.putLong(Long.BYTES, program.address() + header);
-        program.put(header, filter.array(), 0, filter.capacity());
+        ByteBuffer program = Libc.allocate(header + filter.capacity());
+        long address = Libc.address(program);
+        program.putLong(filter.capacity() / Long.BYTES)
+                .putLong(address + header)
+                .put(filter.array());
         try {
             if (LIBC.prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0) {
-                var unused = LIBC.prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, program.address(), 0, 0);
+                var unused = LIBC.prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, address, 0, 0);
             }
         } finally {
             Reference.reachabilityFence(program);
@@ -150,8 +145,8 @@ public final class Tracer {
     public Event poll(boolean wait) throws IOException {
         int[] result = new int[1];
         int changed = LIBC.waitpid(pid, result, wait ? WALL : WALL | WNOHANG);
-        if (changed < 0 && NATIVE.getLastError() != EINTR) {
-            throw new IOException("cannot wait for process " + pid + " (errno " + NATIVE.getLastError() + ")");
+        if (changed < 0 && Libc.errno() != EINTR) {
+            throw new IOException("cannot wait for process " + pid + " (errno " + Libc.errno() + ")");
         }
         int status = result[0];
         int fatalSignal = status & 0x7f;
