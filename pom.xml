@@ -17,6 +17,7 @@
   </licenses>
 
   <modules>
+    <module>shaded</module>
     <module>checkers</module>
     <module>nemesis</module>
     <module>workloads</module>
@@ -57,12 +58,8 @@
     <jetcd.version>0.8.7</jetcd.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <docker-java.version>3.7.1</docker-java.version>
-    <!-- Matches docker-java's version; also used for certificates. -->
     <bouncycastle.version>1.87</bouncycastle.version>
-    <!--
-      These override the versions that jetcd brings, but not in projects that depend on Schism. Use no API that the
-      gRPC of jetcd or Netty 4.1 lacks. Protobuf stays at 3.25, which gRPC brings and jetcd's messages are built for.
-    -->
+    <!-- These override the versions that jetcd brings. Protobuf stays at 3.25, which jetcd's messages are built for. -->
     <grpc.version>1.85.1</grpc.version>
     <netty.version>4.2.21.Final</netty.version>
     <jna.version>5.19.1</jna.version>
@@ -138,6 +135,16 @@
         <version>${junit.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.schism</groupId>
+        <artifactId>schism-shaded</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.schism</groupId>
+        <artifactId>schism-shaded-grpc</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.schism</groupId>
@@ -415,7 +422,7 @@
       </dependency>
       <dependency>
         <groupId>org.bouncycastle</groupId>
-        <artifactId>bcpkix-jdk18on</artifactId>
+        <artifactId>bcprov-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
@@ -462,6 +469,7 @@
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

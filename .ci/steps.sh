@@ -36,7 +36,7 @@ PATH=$JAVA_HOME/bin:$PATH
 # Builds everything, and runs the static analysis and the unit tests. Later steps reuse the classes.
 step_verify() {
   local status=0 options=(-Panalysis -Dmaven.compiler.failOnWarning=false)
-  rm -rf {*,harness/*,harness/*/*,harness/*/*/*}/target # the analysis sees only what is compiled
+  rm -rf {*,shaded/*,harness/*,harness/*/*,harness/*/*/*}/target # the analysis sees only what is compiled
   if [ -d ../shared/corpus ]; then options+=(-Dschism.corpus=../shared/corpus); fi
   on_bare_machine mvn_verify "-Dschism.test.jvm=-Xmx2g -Duser.home=$work/home" "${options[@]}" || status=1
   if compgen -G 'harness/distribution/target/lib/*.jar' >/dev/null; then

@@ -40,8 +40,8 @@
       <artifactId>schism-state-machine</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.apache.commons</groupId>
-      <artifactId>commons-statistics-distribution</artifactId>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-shaded</artifactId>
     </dependency>
     <dependency>
       <groupId>io.schism</groupId>

@@ -17,12 +17,6 @@
 
   <dependencies>
     <dependency>
-      <!-- gRPC classes use these annotations; the compiler warns if they are missing. -->
-      <groupId>com.google.errorprone</groupId>
-      <artifactId>error_prone_annotations</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
       <groupId>io.schism</groupId>
       <artifactId>schism-distribution</artifactId>
       <scope>test</scope>

@@ -25,10 +25,8 @@
       <artifactId>schism-api</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.apache.commons</groupId>
-      <artifactId>commons-compress</artifactId>
-      <!-- Only environments that package nodes write archives; they declare it themselves. -->
-      <optional>true</optional>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-shaded</artifactId>
     </dependency>
   </dependencies>
 

@@ -29,8 +29,8 @@
       <artifactId>schism-linux</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.apache.commons</groupId>
-      <artifactId>commons-compress</artifactId>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-shaded</artifactId>
     </dependency>
   </dependencies>
 

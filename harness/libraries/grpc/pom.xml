@@ -21,14 +21,8 @@
       <artifactId>schism-api</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.etcd</groupId>
-      <artifactId>jetcd-grpc</artifactId>
-    </dependency>
-    <dependency>
-      <!-- gRPC classes use these annotations; the compiler warns if they are missing. -->
-      <groupId>com.google.errorprone</groupId>
-      <artifactId>error_prone_annotations</artifactId>
-      <scope>provided</scope>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-shaded-grpc</artifactId>
     </dependency>
   </dependencies>
 

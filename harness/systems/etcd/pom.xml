@@ -43,10 +43,6 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcpkix-jdk18on</artifactId>
-    </dependency>
-    <dependency>
       <!-- Only orders the build. At run time, an isolated class loader reads jetcd from its target directory. -->
       <groupId>io.schism</groupId>
       <artifactId>schism-jetcd</artifactId>
@@ -75,24 +71,12 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
-      <groupId>io.etcd</groupId>
-      <artifactId>jetcd-grpc</artifactId>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-shaded-grpc</artifactId>
     </dependency>
     <dependency>
-      <!-- Dependents get it through gRPC. Passing on our version would mix Netty 4.2 with the 4.1 of their gRPC. -->
-      <groupId>io.netty</groupId>
-      <artifactId>netty-codec-http</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.commons</groupId>
-      <artifactId>commons-compress</artifactId>
-    </dependency>
-    <dependency>
-      <!-- gRPC classes use these annotations; the compiler warns if they are missing. -->
-      <groupId>com.google.errorprone</groupId>
-      <artifactId>error_prone_annotations</artifactId>
-      <scope>provided</scope>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-shaded</artifactId>
     </dependency>
     <dependency>
       <groupId>io.schism</groupId>

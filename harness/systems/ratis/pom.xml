@@ -68,12 +68,6 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
-      <!-- gRPC classes use these annotations; the compiler warns if they are missing. -->
-      <groupId>com.google.errorprone</groupId>
-      <artifactId>error_prone_annotations</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
       <groupId>io.schism</groupId>
       <artifactId>schism-local</artifactId>
       <scope>test</scope>

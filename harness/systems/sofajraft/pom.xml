@@ -35,11 +35,6 @@
       <artifactId>schism-state-machine</artifactId>
     </dependency>
     <dependency>
-      <!-- Takes precedence over SOFAJRaft's ASM 6, which cannot read the class files of Java 17. -->
-      <groupId>org.ow2.asm</groupId>
-      <artifactId>asm</artifactId>
-    </dependency>
-    <dependency>
       <groupId>com.alipay.sofa</groupId>
       <artifactId>jraft-core</artifactId>
       <version>${jraft.version}</version>

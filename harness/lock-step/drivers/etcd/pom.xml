@@ -37,20 +37,8 @@
       <artifactId>schism-etcd</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.etcd</groupId>
-      <artifactId>jetcd-grpc</artifactId>
-    </dependency>
-    <dependency>
-      <!-- Dependents get it through gRPC. Passing on our version would mix Netty 4.2 with the 4.1 of their gRPC. -->
-      <groupId>io.netty</groupId>
-      <artifactId>netty-codec-http</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <!-- gRPC classes use these annotations; the compiler warns if they are missing. -->
-      <groupId>com.google.errorprone</groupId>
-      <artifactId>error_prone_annotations</artifactId>
-      <scope>provided</scope>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-shaded-grpc</artifactId>
     </dependency>
   </dependencies>
 </project>

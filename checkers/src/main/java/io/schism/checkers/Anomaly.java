@@ -1,13 +1,13 @@
 package io.schism.checkers;
 
-import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonCreator;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonValue;
 
 /**
  * A kind of violation, such as a stale read. Anomalies are equal if their ids are, and files store only the id.

@@ -1,6 +1,5 @@
 package io.schism.checkers;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.schism.checkers.spi.Records;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -12,6 +11,7 @@ import java.util.OptionalLong;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 
 /**
  * The outcome of a check. To change a result, use the {@code with} methods, which keep everything else. Immutable.

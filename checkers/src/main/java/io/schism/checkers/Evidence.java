@@ -1,9 +1,5 @@
 package io.schism.checkers;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.annotation.JsonSetter;
-import com.fasterxml.jackson.annotation.Nulls;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Records;
 import java.util.Collections;
@@ -16,6 +12,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonProperty;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonSetter;
+import shaded.schism.com.fasterxml.jackson.annotation.Nulls;
 
 /**
  * A counterexample: one violation, reduced to a size that a person can read. Immutable.

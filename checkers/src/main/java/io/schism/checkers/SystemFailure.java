@@ -1,10 +1,10 @@
 package io.schism.checkers;
 
-import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonValue;
 
 /**
  * The ways in which a system fails other than by a consistency anomaly. Each makes a run invalid.

@@ -1,9 +1,9 @@
 package io.schism.checkers.history;
 
-import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonCreator;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonValue;
 
 /** The reason why an operation was not {@code ok}. Histories store its {@link #id} as {@code errorKind}. */
 public enum ErrorKind {

@@ -1,7 +1,5 @@
 package io.schism.checkers.history;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.schism.checkers.history.HistoryReader.ValueSharing;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,6 +17,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.core.JsonParser;
+import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
 
 /**
  * Parses a {@code .jsonl} stream in parallel, in blocks of whole lines, a few blocks ahead of the caller. Plain lines

@@ -1,18 +1,18 @@
 package io.schism.checkers.history;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
 import io.schism.checkers.history.HistoryReader.OperationSource;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
+import shaded.schism.com.fasterxml.jackson.core.JsonLocation;
+import shaded.schism.com.fasterxml.jackson.core.JsonParser;
+import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
+import shaded.schism.com.fasterxml.jackson.core.JsonToken;
+import shaded.schism.com.fasterxml.jackson.core.StreamReadFeature;
+import shaded.schism.com.fasterxml.jackson.core.json.JsonReadFeature;
 
 /** Reads operations from JSON objects, either in sequence ({@code .jsonl}) or in one array (elle-cli). */
 final class JsonSource implements OperationSource {

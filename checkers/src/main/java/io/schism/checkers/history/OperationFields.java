@@ -2,13 +2,13 @@ package io.schism.checkers.history;
 
 import static io.schism.checkers.history.MalformedHistoryException.abbreviate;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.core.JsonParser;
+import shaded.schism.com.fasterxml.jackson.core.JsonToken;
 
 /**
  * A reusable builder that collects the fields of one input line into an operation. A malformed field is an error only

@@ -1,8 +1,5 @@
 package io.schism.checkers.history;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
 import io.schism.checkers.history.HistoryReader.OperationSource;
 import io.schism.checkers.spi.Records;
 import java.io.IOException;
@@ -22,6 +19,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.core.JsonParser;
+import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
+import shaded.schism.com.fasterxml.jackson.core.JsonToken;
 
 /**
  * Reads JSON rows that hold both the call and the return of an operation, like Porcupine's {@code Operation}:

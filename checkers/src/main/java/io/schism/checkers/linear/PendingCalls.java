@@ -1,7 +1,7 @@
 package io.schism.checkers.linear;
 
-import com.carrotsearch.hppc.IntArrayList;
 import io.schism.checkers.model.Action.Effect;
+import shaded.schism.com.carrotsearch.hppc.IntArrayList;
 
 /** The calls that a {@link Search} has seen invoked and that have not returned. Not thread-safe. */
 final class PendingCalls {

@@ -1,6 +1,5 @@
 package io.schism.checkers.linear;
 
-import com.carrotsearch.hppc.IntArrayList;
 import io.schism.checkers.model.Action;
 import io.schism.checkers.model.Action.Effect;
 import io.schism.checkers.spi.check.BudgetMeter;
@@ -10,6 +9,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.carrotsearch.hppc.IntArrayList;
 
 /**
  * Just-in-time linearization (Lowe, <i>Testing for linearizability</i>, CCPE 29(4), 2017, section 4), optimized to keep

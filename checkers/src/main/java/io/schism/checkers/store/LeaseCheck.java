@@ -1,6 +1,5 @@
 package io.schism.checkers.store;
 
-import com.carrotsearch.hppc.LongHashSet;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.history.ErrorKind;
@@ -30,6 +29,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.carrotsearch.hppc.LongHashSet;
 
 /**
  * Tracks the grants, keep-alives and revocations of leases, to bound when each may expire. Of a lease that has no keys

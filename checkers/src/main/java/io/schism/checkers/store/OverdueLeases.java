@@ -1,6 +1,5 @@
 package io.schism.checkers.store;
 
-import com.carrotsearch.hppc.LongHashSet;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.history.Exemption;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import shaded.schism.com.carrotsearch.hppc.LongHashSet;
 
 /**
  * Finds keys that outlive their lease. Grants are the reference points, because their responses carry both a revision

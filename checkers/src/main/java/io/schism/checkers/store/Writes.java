@@ -1,6 +1,5 @@
 package io.schism.checkers.store;
 
-import com.carrotsearch.hppc.LongHashSet;
 import io.schism.checkers.store.StoreRequest.Acquire;
 import io.schism.checkers.store.StoreRequest.Append;
 import io.schism.checkers.store.StoreRequest.Delete;
@@ -23,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.carrotsearch.hppc.LongHashSet;
 
 /**
  * The requests that can explain a change in the log. Those in the {@link Retention} are kept whole. Of older

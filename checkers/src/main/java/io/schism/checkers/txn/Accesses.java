@@ -2,10 +2,10 @@ package io.schism.checkers.txn;
 
 import static io.schism.checkers.txn.TransactionTable.ABSENT;
 
-import com.carrotsearch.hppc.IntArrayList;
-import com.carrotsearch.hppc.LongIntHashMap;
 import io.schism.checkers.spi.check.BudgetMeter;
 import java.util.Arrays;
+import shaded.schism.com.carrotsearch.hppc.IntArrayList;
+import shaded.schism.com.carrotsearch.hppc.LongIntHashMap;
 
 /**
  * Indexes which version each committed transaction in {@link CommittedTransactions#members} read and wrote.

@@ -2,8 +2,6 @@ package io.schism.checkers.txn;
 
 import static io.schism.checkers.txn.TransactionTable.ABSENT;
 
-import com.carrotsearch.hppc.IntArrayList;
-import com.carrotsearch.hppc.LongIntHashMap;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.txn.AnomalyEvidence.TransactionFormatter;
 import io.schism.checkers.txn.TransactionTable.Codes;
@@ -17,6 +15,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.carrotsearch.hppc.IntArrayList;
+import shaded.schism.com.carrotsearch.hppc.LongIntHashMap;
 
 /**
  * Infers version orders and dependencies from list reads. A list contains all earlier appends in order, so the longest

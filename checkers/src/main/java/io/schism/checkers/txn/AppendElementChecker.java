@@ -2,12 +2,12 @@ package io.schism.checkers.txn;
 
 import static io.schism.checkers.txn.TransactionTable.ABSENT;
 
-import com.carrotsearch.hppc.LongIntHashMap;
 import io.schism.checkers.txn.TransactionTable.Codes;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.carrotsearch.hppc.LongIntHashMap;
 
 /**
  * Checks every read of a key element by element. This is expensive, so it runs only for keys whose version order is

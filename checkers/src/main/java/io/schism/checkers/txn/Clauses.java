@@ -2,13 +2,13 @@ package io.schism.checkers.txn;
 
 import io.schism.checkers.spi.check.BudgetMeter;
 import java.util.BitSet;
-import org.sat4j.core.LiteralsUtils;
-import org.sat4j.core.VecInt;
-import org.sat4j.minisat.SolverFactory;
-import org.sat4j.minisat.core.ICDCL;
-import org.sat4j.minisat.core.IPhaseSelectionStrategy;
-import org.sat4j.specs.ContradictionException;
-import org.sat4j.specs.TimeoutException;
+import shaded.schism.org.sat4j.core.LiteralsUtils;
+import shaded.schism.org.sat4j.core.VecInt;
+import shaded.schism.org.sat4j.minisat.SolverFactory;
+import shaded.schism.org.sat4j.minisat.core.ICDCL;
+import shaded.schism.org.sat4j.minisat.core.IPhaseSelectionStrategy;
+import shaded.schism.org.sat4j.specs.ContradictionException;
+import shaded.schism.org.sat4j.specs.TimeoutException;
 
 /**
  * A growing set of Boolean clauses, solved by SAT4J. A literal is a variable number, starting at 1, or its negation.

@@ -2,13 +2,13 @@ package io.schism.checkers.txn;
 
 import static io.schism.checkers.txn.TransactionTable.ABSENT;
 
-import com.carrotsearch.hppc.LongIntHashMap;
 import io.schism.checkers.spi.check.BudgetMeter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.carrotsearch.hppc.LongIntHashMap;
 
 /**
  * The committed transactions of a history and their reads: the input of the search for a version order.

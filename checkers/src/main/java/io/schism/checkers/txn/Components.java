@@ -1,8 +1,8 @@
 package io.schism.checkers.txn;
 
-import com.carrotsearch.hppc.IntArrayList;
 import io.schism.checkers.spi.check.BudgetMeter;
 import java.util.Arrays;
+import shaded.schism.com.carrotsearch.hppc.IntArrayList;
 
 /**
  * The strongly connected components of a graph, numbered from 0 in topological order: no edge leads to a smaller

@@ -1,6 +1,5 @@
 package io.schism.checkers.txn;
 
-import com.carrotsearch.hppc.IntArrayList;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.txn.Components.Digraph;
 import io.schism.checkers.txn.DependencyCycle.Edge;
@@ -11,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.carrotsearch.hppc.IntArrayList;
 
 /**
  * Searches a strongly connected component for one short cycle of each anomaly class (G0, G1c, G-single, G-nonadjacent,

@@ -1,10 +1,10 @@
 package io.schism.checkers.txn;
 
-import com.carrotsearch.hppc.IntArrayList;
 import io.schism.checkers.spi.check.BudgetMeter;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import shaded.schism.com.carrotsearch.hppc.IntArrayList;
 
 /**
  * The dependencies between transactions in compressed sparse row format: the edges of vertex {@code v} are

@@ -1,7 +1,5 @@
 package io.schism.checkers.txn;
 
-import com.carrotsearch.hppc.LongHashSet;
-import com.carrotsearch.hppc.LongIntHashMap;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.txn.DependencyCycle.Edge;
 import io.schism.checkers.txn.TransactionTable.Codes;
@@ -13,6 +11,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import shaded.schism.com.carrotsearch.hppc.LongHashSet;
+import shaded.schism.com.carrotsearch.hppc.LongIntHashMap;
 
 /**
  * Finds the lost writes of a list-append history. An acknowledged append is lost if the last read of its key

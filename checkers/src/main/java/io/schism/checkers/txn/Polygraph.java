@@ -2,8 +2,6 @@ package io.schism.checkers.txn;
 
 import static io.schism.checkers.txn.TransactionTable.ABSENT;
 
-import com.carrotsearch.hppc.IntArrayList;
-import com.carrotsearch.hppc.LongIntHashMap;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.txn.Dependency.Kind;
 import io.schism.checkers.txn.DependencyCycle.Order;
@@ -16,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.carrotsearch.hppc.IntArrayList;
+import shaded.schism.com.carrotsearch.hppc.LongIntHashMap;
 
 /**
  * Decides whether some version order satisfies an {@link IsolationLevel}. Single use, not thread-safe.

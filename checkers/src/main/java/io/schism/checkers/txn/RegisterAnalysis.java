@@ -1,6 +1,5 @@
 package io.schism.checkers.txn;
 
-import com.carrotsearch.hppc.IntArrayList;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.txn.AnomalyEvidence.TransactionFormatter;
@@ -13,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.carrotsearch.hppc.IntArrayList;
 
 /**
  * Infers version orders and dependencies for registers. Without assumptions, all that is known is that the initial

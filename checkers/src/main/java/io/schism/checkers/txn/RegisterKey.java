@@ -2,12 +2,12 @@ package io.schism.checkers.txn;
 
 import static io.schism.checkers.txn.TransactionTable.ABSENT;
 
-import com.carrotsearch.hppc.LongIntHashMap;
 import io.schism.checkers.txn.AnomalyEvidence.TransactionFormatter;
 import io.schism.checkers.txn.TransactionTable.Codes;
 import io.schism.checkers.txn.TransactionTable.UnusableHistoryException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.carrotsearch.hppc.LongIntHashMap;
 
 /**
  * The versions of one register key and the transactions that accessed it. A version is a distinct value; version 0 is

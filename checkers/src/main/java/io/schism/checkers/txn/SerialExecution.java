@@ -1,6 +1,5 @@
 package io.schism.checkers.txn;
 
-import com.carrotsearch.hppc.IntArrayList;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.txn.Dependency.Kind;
 import io.schism.checkers.txn.IsolationLevel.Rule;
@@ -13,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import shaded.schism.com.carrotsearch.hppc.IntArrayList;
 
 /**
  * Executes the transactions in the current topological order of a {@link Polygraph}, and reports each read or write

@@ -1,6 +1,5 @@
 package io.schism.checkers.txn;
 
-import com.carrotsearch.hppc.IntArrayList;
 import io.schism.checkers.history.History;
 import io.schism.checkers.txn.Components.Digraph;
 import io.schism.checkers.txn.DependencyCycle.Order;
@@ -9,6 +8,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import shaded.schism.com.carrotsearch.hppc.IntArrayList;
 
 /**
  * One strongly connected component of a {@link DependencyGraph}, renumbered from 0: first the transactions in

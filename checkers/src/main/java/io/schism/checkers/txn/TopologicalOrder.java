@@ -1,6 +1,5 @@
 package io.schism.checkers.txn;
 
-import com.carrotsearch.hppc.IntArrayList;
 import io.schism.checkers.spi.check.BudgetMeter;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -8,6 +7,7 @@ import java.util.Deque;
 import java.util.PriorityQueue;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.carrotsearch.hppc.IntArrayList;
 
 /**
  * A directed acyclic graph that keeps a topological order while edges are added and removed. Adding an edge that points

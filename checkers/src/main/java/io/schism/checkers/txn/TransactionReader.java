@@ -1,7 +1,5 @@
 package io.schism.checkers.txn;
 
-import com.carrotsearch.hppc.IntArrayList;
-import com.carrotsearch.hppc.IntIntHashMap;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.check.BudgetMeter;
@@ -13,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.carrotsearch.hppc.IntArrayList;
+import shaded.schism.com.carrotsearch.hppc.IntIntHashMap;
 
 /**
  * Builds a {@link TransactionTable} from a history. Traversing the operations' values dominates the checking time, so

@@ -1,12 +1,12 @@
 package io.schism.checkers.txn;
 
-import com.carrotsearch.hppc.LongIntHashMap;
 import io.schism.checkers.history.History;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.carrotsearch.hppc.LongIntHashMap;
 
 /**
  * A transaction history in primitive arrays. Transactions are numbered in invocation order, so all transactions invoked

@@ -1,7 +1,5 @@
 package io.schism.checkers.txn;
 
-import com.carrotsearch.hppc.IntArrayList;
-import com.carrotsearch.hppc.LongHashSet;
 import io.schism.checkers.history.History;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.txn.Components.Digraph;
@@ -12,6 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.carrotsearch.hppc.IntArrayList;
+import shaded.schism.com.carrotsearch.hppc.LongHashSet;
 
 /** An assumption from which the version order of a register can be inferred. */
 enum VersionSource {

@@ -1,8 +1,5 @@
 package io.schism.checkers.bench;
 
-import com.fasterxml.jackson.core.JsonEncoding;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.schism.checkers.bench.Clients.Load;
 import io.schism.checkers.bench.Registers.Writes;
 import io.schism.checkers.bench.Transactions.Mode;
@@ -20,6 +17,9 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import shaded.schism.com.fasterxml.jackson.core.JsonEncoding;
+import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
+import shaded.schism.com.fasterxml.jackson.core.JsonGenerator;
 
 /**
  * Generates the histories of the benchmarks. A name such as {@code cas-1m-k1000-p20-stale} determines a history

@@ -3,8 +3,6 @@ package io.schism.checkers.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -20,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
+import shaded.schism.com.fasterxml.jackson.core.JsonGenerator;
 
 class OperationJsonTest {
     private static byte[] serialize(List<Operation> operations) throws IOException {

@@ -2,7 +2,6 @@ package io.schism.checkers.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -11,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import shaded.schism.com.fasterxml.jackson.core.JsonParser;
 
 /** Fuzzes the scanner against Jackson: whatever the scanner accepts, Jackson must read as the same operation. */
 class PlainLineScannerTest {

@@ -1,8 +1,5 @@
 package io.schism.checkers.linear;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.schism.checkers.ExternalCorpus;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -11,6 +8,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
+import shaded.schism.com.fasterxml.jackson.core.JsonParser;
+import shaded.schism.com.fasterxml.jackson.core.JsonToken;
 
 /** Histories with known verdicts from Porcupine and Knossos, read from the {@link ExternalCorpus}. */
 final class Corpus {

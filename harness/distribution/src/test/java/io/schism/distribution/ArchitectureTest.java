@@ -51,8 +51,8 @@ class ArchitectureTest {
                         "com.github.dockerjava..",
                         "org.testcontainers..",
                         "org.apache.ratis..",
-                        "io.etcd..",
-                        "io.grpc..",
+                        "shaded.schism.io.etcd..",
+                        "shaded.schism.io.grpc..",
                         "picocli..")),
         ONLY_MAIN_EXITS(() -> noClasses()
                 .that(not(named("io.schism.cli.Main")))

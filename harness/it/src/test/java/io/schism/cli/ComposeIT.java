@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.process.SearchPath;
 import io.schism.core.spi.plugin.Plugins;
@@ -25,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 
 /** Runs the Compose files in {@code examples/compose} as a user would. */
 @Timeout(400)

@@ -2,7 +2,6 @@ package io.schism.explore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.cli.CommandRun;
 import io.schism.linux.Requires;
 import java.io.IOException;
@@ -12,6 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 
 /** Replays schedules on the etcd on the PATH. The seeded bug is a wrapper script that loops instead of starting it. */
 @Timeout(600)

@@ -2,7 +2,6 @@ package io.schism.explore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.cli.CommandRun;
 import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.engine.EpisodePool;
@@ -21,12 +20,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.ClassWriter;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.tree.ClassNode;
-import org.objectweb.asm.tree.InsnNode;
-import org.objectweb.asm.tree.MethodNode;
+import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.org.objectweb.asm.ClassReader;
+import shaded.schism.org.objectweb.asm.ClassWriter;
+import shaded.schism.org.objectweb.asm.Opcodes;
+import shaded.schism.org.objectweb.asm.tree.ClassNode;
+import shaded.schism.org.objectweb.asm.tree.InsnNode;
+import shaded.schism.org.objectweb.asm.tree.MethodNode;
 
 /** Runs a build of Ratis in lock-step that has a seeded bug. */
 @Timeout(600)

@@ -1,7 +1,7 @@
 package io.schism.nemesis.control;
 
-import com.fasterxml.jackson.annotation.JsonFormat;
 import java.util.List;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonFormat;
 
 /**
  * A directed network link between two nodes, or between the clients ({@link Node#CLIENTS}) and a node.

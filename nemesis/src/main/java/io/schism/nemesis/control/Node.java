@@ -1,12 +1,12 @@
 package io.schism.nemesis.control;
 
-import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonValue;
 import io.schism.checkers.UsageException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonCreator;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonValue;
 
 /**
  * A cluster member, identified by the name that its directory, container and log lines also use.

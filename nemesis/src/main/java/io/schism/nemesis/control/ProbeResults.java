@@ -1,6 +1,5 @@
 package io.schism.nemesis.control;
 
-import com.fasterxml.jackson.annotation.JsonValue;
 import io.schism.nemesis.internal.text.Plurals;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -9,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonValue;
 
 /**
  * The results of probes between nodes. A probe is a round trip, so it fails if either direction is cut. Immutable.

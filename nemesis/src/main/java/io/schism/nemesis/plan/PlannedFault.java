@@ -1,7 +1,5 @@
 package io.schism.nemesis.plan;
 
-import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonValue;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.spi.plan.Plan;
 import java.time.Duration;
@@ -12,6 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonCreator;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonValue;
 
 /**
  * One entry of a {@link Plan}. The target nodes are chosen at injection time, using {@link #seed()}.

@@ -1,6 +1,5 @@
 package io.schism.checkers.internal.ids;
 
-import com.carrotsearch.hppc.LongHashSet;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
@@ -18,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.carrotsearch.hppc.LongHashSet;
 
 /**
  * Checks that generated IDs are unique.

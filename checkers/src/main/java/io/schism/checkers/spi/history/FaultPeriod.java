@@ -1,6 +1,5 @@
 package io.schism.checkers.spi.history;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.schism.checkers.history.Exemption;
 import io.schism.checkers.history.ExemptionRule;
 import java.time.Duration;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonUnwrapped;
 
 /**
  * One fault of a run, from planning to healing. Times are in nanoseconds since the start of the run. Immutable.

@@ -1,9 +1,5 @@
 package io.schism.checkers.spi.raft;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.Quorums.Changes;
 import io.schism.checkers.raft.RaftEvent;
@@ -35,6 +31,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
+import shaded.schism.com.fasterxml.jackson.core.JsonParser;
+import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
+import shaded.schism.com.fasterxml.jackson.core.JsonToken;
 
 /** Reads the JSON lines of {@code docs/reference/raft-trace.md}. */
 public final class RaftTraceReader {

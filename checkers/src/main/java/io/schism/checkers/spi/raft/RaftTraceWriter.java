@@ -1,7 +1,5 @@
 package io.schism.checkers.spi.raft;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftEvent.Bootstrapped;
 import io.schism.checkers.raft.RaftEvent.Configured;
@@ -22,6 +20,8 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
+import shaded.schism.com.fasterxml.jackson.core.JsonGenerator;
 
 /** Writes Raft events as the JSON lines of {@code docs/reference/raft-trace.md}. Not thread-safe. */
 public final class RaftTraceWriter implements AutoCloseable {

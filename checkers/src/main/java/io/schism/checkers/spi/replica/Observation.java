@@ -1,14 +1,14 @@
 package io.schism.checkers.spi.replica;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.annotation.JsonSetter;
-import com.fasterxml.jackson.annotation.JsonSubTypes;
-import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import com.fasterxml.jackson.annotation.Nulls;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonProperty;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonSetter;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonSubTypes;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonTypeInfo;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonUnwrapped;
+import shaded.schism.com.fasterxml.jackson.annotation.Nulls;
 
 /**
  * The response of a node to a query about its own state, or the lack of a response. Times are nanoseconds since the

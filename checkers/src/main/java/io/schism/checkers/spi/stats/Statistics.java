@@ -15,7 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.HdrHistogram.Histogram;
+import shaded.schism.org.HdrHistogram.Histogram;
 
 /**
  * Counts the operations of each function by outcome, with latency quantiles of {@code ok} operations. The totals and

@@ -2,8 +2,6 @@ package io.schism.distribution.bugs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -24,6 +22,8 @@ import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import shaded.schism.com.fasterxml.jackson.databind.DeserializationFeature;
+import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 
 /** Tests that each bug of kine and of the gRPC proxy gets its own label, and that similar violations get none. */
 class ServerRecognitionTest {

@@ -2,8 +2,6 @@ package io.schism.distribution.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.cli.CommandRun;
 import io.schism.cli.PublishedSchemas;
 import io.schism.cli.spi.console.ExitCode;
@@ -19,6 +17,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 
 /** Runs {@code schism test} end to end on Ratis, once for each definite verdict. These runs need only a JDK. */
 @Timeout(600)

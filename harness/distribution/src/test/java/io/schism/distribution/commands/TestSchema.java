@@ -1,10 +1,5 @@
 package io.schism.distribution.commands;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.schism.nightly.internal.campaign.MatrixOptions;
 import io.schism.results.spi.file.ResourceText;
 import io.schism.results.spi.spec.TestKey;
@@ -15,6 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
+import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
+import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.com.fasterxml.jackson.databind.SerializationFeature;
+import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
 /** Generates the JSON Schema of test files from the declarations of the keys. */
 final class TestSchema {

@@ -23,7 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.HdrHistogram.Histogram;
+import shaded.schism.org.HdrHistogram.Histogram;
 
 /**
  * Measures the engine's overhead with a no-op client, including the {@code register} generator and writing the history

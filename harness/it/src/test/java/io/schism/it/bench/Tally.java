@@ -5,7 +5,7 @@ import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
-import org.HdrHistogram.ConcurrentHistogram;
+import shaded.schism.org.HdrHistogram.ConcurrentHistogram;
 
 /**
  * Accumulates the metrics of one load generator over several time slices. Any thread may count calls; a single thread

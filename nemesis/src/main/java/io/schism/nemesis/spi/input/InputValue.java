@@ -13,17 +13,17 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.error.Mark;
-import org.yaml.snakeyaml.error.MarkedYAMLException;
-import org.yaml.snakeyaml.error.YAMLException;
-import org.yaml.snakeyaml.nodes.MappingNode;
-import org.yaml.snakeyaml.nodes.Node;
-import org.yaml.snakeyaml.nodes.NodeTuple;
-import org.yaml.snakeyaml.nodes.ScalarNode;
-import org.yaml.snakeyaml.nodes.SequenceNode;
-import org.yaml.snakeyaml.nodes.Tag;
+import shaded.schism.org.yaml.snakeyaml.LoaderOptions;
+import shaded.schism.org.yaml.snakeyaml.Yaml;
+import shaded.schism.org.yaml.snakeyaml.error.Mark;
+import shaded.schism.org.yaml.snakeyaml.error.MarkedYAMLException;
+import shaded.schism.org.yaml.snakeyaml.error.YAMLException;
+import shaded.schism.org.yaml.snakeyaml.nodes.MappingNode;
+import shaded.schism.org.yaml.snakeyaml.nodes.Node;
+import shaded.schism.org.yaml.snakeyaml.nodes.NodeTuple;
+import shaded.schism.org.yaml.snakeyaml.nodes.ScalarNode;
+import shaded.schism.org.yaml.snakeyaml.nodes.SequenceNode;
+import shaded.schism.org.yaml.snakeyaml.nodes.Tag;
 
 /**
  * A value from a YAML file, a command line or stored JSON, before it has a type: a scalar, a list or a mapping. Scalars

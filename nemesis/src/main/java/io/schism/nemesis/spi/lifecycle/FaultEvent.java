@@ -1,11 +1,5 @@
 package io.schism.nemesis.spi.lifecycle;
 
-import com.fasterxml.jackson.annotation.JsonAnyGetter;
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonIncludeProperties;
-import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.annotation.JsonPropertyOrder;
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.Verification;
 import io.schism.nemesis.control.Link;
@@ -18,6 +12,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonAnyGetter;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonIncludeProperties;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonProperty;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonPropertyOrder;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonUnwrapped;
 
 /**
  * An event in the life cycle of a planned fault, stored as one line of {@code faults.jsonl}. Immutable.

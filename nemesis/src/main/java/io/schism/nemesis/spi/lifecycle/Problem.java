@@ -1,8 +1,8 @@
 package io.schism.nemesis.spi.lifecycle;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.annotation.JsonValue;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonIgnore;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonProperty;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonValue;
 
 /**
  * A nemesis error, which prevents the run from getting the verdict {@code valid}.

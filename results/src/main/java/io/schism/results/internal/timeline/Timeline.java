@@ -1,6 +1,5 @@
 package io.schism.results.internal.timeline;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.internal.text.OperationText;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 
 /**
  * The data for {@code timeline.js}: one lane per client, and one bar per call from invocation to completion. The page

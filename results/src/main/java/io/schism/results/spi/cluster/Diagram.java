@@ -1,8 +1,5 @@
 package io.schism.results.spi.cluster;
 
-import com.fasterxml.jackson.annotation.JsonFormat;
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.spi.run.RecordedCall.Ending;
 import io.schism.results.spi.run.RunRecord;
@@ -15,6 +12,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonFormat;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonUnwrapped;
 
 /**
  * The cluster timeline that {@code cluster.js} draws, with one row per node. It does not depend on a recorded run, so

@@ -5,7 +5,7 @@ import io.schism.checkers.spi.history.OperationKind;
 import io.schism.results.spi.run.RecordedCall;
 import java.util.EnumMap;
 import java.util.Map;
-import org.HdrHistogram.Histogram;
+import shaded.schism.org.HdrHistogram.Histogram;
 
 /**
  * Outcome counts and latencies for one operation. Latencies are in nanoseconds and cover only {@code ok} calls; they

@@ -10,8 +10,8 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.HdrHistogram.AbstractHistogram;
-import org.HdrHistogram.IntCountsHistogram;
+import shaded.schism.org.HdrHistogram.AbstractHistogram;
+import shaded.schism.org.HdrHistogram.IntCountsHistogram;
 
 /**
  * The completed reads and writes of a run over time. Its size does not depend on the length of the run: calls are

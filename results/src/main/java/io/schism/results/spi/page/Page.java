@@ -1,7 +1,5 @@
 package io.schism.results.spi.page;
 
-import com.samskivert.mustache.Mustache;
-import com.samskivert.mustache.Template;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.spi.file.ResourceText;
@@ -16,13 +14,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import shaded.schism.com.samskivert.mustache.Mustache;
+import shaded.schism.com.samskivert.mustache.Template;
 
 /**
  * Builds a self-contained HTML page from a template, styles, scripts and data. Its content security policy allows only
  * its own styles and scripts, by hash, so text from the system under test cannot load or run anything.
  */
 public final class Page {
-    private static final String D3 = "/META-INF/resources/webjars/d3/7.9.0/dist/d3.min.js";
+    private static final String D3 = "/shaded/schism/webjars/d3/7.9.0/dist/d3.min.js";
 
     // A campaign renders many pages from the same resources. A template also remembers how to read its models.
     private static final Map<String, String> RESOURCES = new ConcurrentHashMap<>();

@@ -1,6 +1,5 @@
 package io.schism.results.spi.report;
 
-import com.samskivert.mustache.Mustache;
 import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.spi.crash.CrashPointTable;
 import io.schism.results.spi.cluster.RunDiagram;
@@ -12,6 +11,7 @@ import io.schism.results.spi.verdict.Status;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.samskivert.mustache.Mustache;
 
 /** The model for {@code report.mustache}, by the parts of the page. */
 record ReportModel(

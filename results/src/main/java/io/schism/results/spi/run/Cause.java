@@ -1,8 +1,8 @@
 package io.schism.results.spi.run;
 
-import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.List;
 import java.util.Locale;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonValue;
 
 /**
  * The likely cause of a violation. Immutable.

@@ -1,10 +1,5 @@
 package io.schism.results.spi.run;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonSetter;
-import com.fasterxml.jackson.annotation.JsonSubTypes;
-import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.annotation.Nulls;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.history.Exemption;
@@ -12,6 +7,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonSetter;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonSubTypes;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonTypeInfo;
+import shaded.schism.com.fasterxml.jackson.annotation.Nulls;
 
 /**
  * Something that happened to the nodes although the nemesis did not do it. One line of {@code incidents.jsonl}.

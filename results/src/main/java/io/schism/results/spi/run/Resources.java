@@ -1,6 +1,5 @@
 package io.schism.results.spi.run;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.schism.checkers.spi.Formats;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -9,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 
 /**
  * The resource usage of the nodes and of the harness over time, as stored in {@code resources.jsonl}. Immutable.

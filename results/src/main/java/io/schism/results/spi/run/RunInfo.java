@@ -1,6 +1,5 @@
 package io.schism.results.spi.run;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.schism.checkers.history.Operation;
 import io.schism.results.spi.spec.FaultPlan;
 import io.schism.results.spi.spec.TestFile;
@@ -15,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 
 /**
  * The parameters of a run, which its directory stores in {@code test.yaml} and {@code run.json}. Immutable.

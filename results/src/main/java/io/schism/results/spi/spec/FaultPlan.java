@@ -1,8 +1,5 @@
 package io.schism.results.spi.spec;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.spi.plan.Plan;
@@ -13,6 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
+import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.com.fasterxml.jackson.databind.ObjectReader;
 
 /** The value of {@link TestKey#PLAN}: the faults of a test, or where to find them. Immutable. */
 public sealed interface FaultPlan {

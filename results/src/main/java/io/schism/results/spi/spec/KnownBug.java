@@ -1,7 +1,5 @@
 package io.schism.results.spi.spec;
 
-import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonValue;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.spi.input.InputValue;
 import java.lang.module.ModuleDescriptor.Version;
@@ -14,6 +12,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonCreator;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonValue;
 
 /**
  * An entry of a baseline, or of the list of bugs that ships with a system. An entry with {@linkplain #matches matches}

@@ -11,15 +11,15 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
-import org.yaml.snakeyaml.DumperOptions;
-import org.yaml.snakeyaml.DumperOptions.FlowStyle;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.nodes.CollectionNode;
-import org.yaml.snakeyaml.nodes.MappingNode;
-import org.yaml.snakeyaml.nodes.Node;
-import org.yaml.snakeyaml.nodes.NodeTuple;
-import org.yaml.snakeyaml.nodes.ScalarNode;
-import org.yaml.snakeyaml.nodes.SequenceNode;
+import shaded.schism.org.yaml.snakeyaml.DumperOptions;
+import shaded.schism.org.yaml.snakeyaml.DumperOptions.FlowStyle;
+import shaded.schism.org.yaml.snakeyaml.Yaml;
+import shaded.schism.org.yaml.snakeyaml.nodes.CollectionNode;
+import shaded.schism.org.yaml.snakeyaml.nodes.MappingNode;
+import shaded.schism.org.yaml.snakeyaml.nodes.Node;
+import shaded.schism.org.yaml.snakeyaml.nodes.NodeTuple;
+import shaded.schism.org.yaml.snakeyaml.nodes.ScalarNode;
+import shaded.schism.org.yaml.snakeyaml.nodes.SequenceNode;
 
 /**
  * Reads and writes a {@link TestSpec} as YAML. Reading constructs no objects from tags and runs nothing. Thread-safe.

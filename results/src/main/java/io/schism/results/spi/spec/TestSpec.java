@@ -1,7 +1,5 @@
 package io.schism.results.spi.spec;
 
-import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonValue;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.spi.input.InputValue;
 import io.schism.nemesis.spi.input.Spelling;
@@ -16,6 +14,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonCreator;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonValue;
 
 /**
  * A test as plain data: the values of some {@link TestKey}s. It holds what was asked for; a run fills in the defaults

@@ -1,6 +1,5 @@
 package io.schism.results.spi.store;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.nemesis.spi.lifecycle.FaultEvent;
 import java.nio.file.Path;
@@ -12,6 +11,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonProperty;
 
 /** Assembles faults from their events, as they happen or from the lines of {@code faults.jsonl}. Not thread-safe. */
 final class FaultLog {

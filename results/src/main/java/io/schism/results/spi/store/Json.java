@@ -1,27 +1,5 @@
 package io.schism.results.spi.store;
 
-import com.fasterxml.jackson.annotation.JsonSetter;
-import com.fasterxml.jackson.annotation.Nulls;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParseException;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.MapperFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
-import com.fasterxml.jackson.databind.annotation.JsonSerialize;
-import com.fasterxml.jackson.databind.cfg.EnumFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
-import com.fasterxml.jackson.databind.util.StdConverter;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
 import java.io.IOException;
@@ -37,6 +15,28 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonSetter;
+import shaded.schism.com.fasterxml.jackson.annotation.Nulls;
+import shaded.schism.com.fasterxml.jackson.core.JsonGenerator;
+import shaded.schism.com.fasterxml.jackson.core.JsonParseException;
+import shaded.schism.com.fasterxml.jackson.core.JsonParser;
+import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
+import shaded.schism.com.fasterxml.jackson.core.type.TypeReference;
+import shaded.schism.com.fasterxml.jackson.databind.DeserializationContext;
+import shaded.schism.com.fasterxml.jackson.databind.DeserializationFeature;
+import shaded.schism.com.fasterxml.jackson.databind.JsonDeserializer;
+import shaded.schism.com.fasterxml.jackson.databind.JsonSerializer;
+import shaded.schism.com.fasterxml.jackson.databind.MapperFeature;
+import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.com.fasterxml.jackson.databind.SerializationFeature;
+import shaded.schism.com.fasterxml.jackson.databind.SerializerProvider;
+import shaded.schism.com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import shaded.schism.com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import shaded.schism.com.fasterxml.jackson.databind.cfg.EnumFeature;
+import shaded.schism.com.fasterxml.jackson.databind.json.JsonMapper;
+import shaded.schism.com.fasterxml.jackson.databind.module.SimpleModule;
+import shaded.schism.com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import shaded.schism.com.fasterxml.jackson.databind.util.StdConverter;
 
 /**
  * Converts records, maps and lists to and from JSON. Durations are written in nanoseconds. Integers in maps are read as

@@ -1,6 +1,5 @@
 package io.schism.results.spi.store;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.BufferedInputStream;
 import java.io.BufferedWriter;
 import java.io.ByteArrayInputStream;
@@ -20,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
 
 /**
  * A JSON Lines file. Each line is flushed to the operating system before {@link #append} or {@link #add} returns.

@@ -1,6 +1,5 @@
 package io.schism.results.spi.store;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.spi.replica.Observation;
 import java.io.BufferedReader;
@@ -9,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
 
 /** Reads {@code replicas.jsonl}, which has one line per node status response, in arrival order. */
 public final class ObservationLog {

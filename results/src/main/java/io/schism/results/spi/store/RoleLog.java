@@ -1,6 +1,5 @@
 package io.schism.results.spi.store;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import java.nio.file.Path;
@@ -8,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 
 /**
  * Reads and writes {@code roles.jsonl}, which has one line per role change, in the order observed. It ends with the

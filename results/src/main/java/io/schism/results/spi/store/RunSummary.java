@@ -1,8 +1,5 @@
 package io.schism.results.spi.store;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.schism.checkers.Verdict;
 import io.schism.results.spi.run.RunInfo;
 import java.io.IOException;
@@ -12,6 +9,9 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
+import shaded.schism.com.fasterxml.jackson.core.JsonParser;
+import shaded.schism.com.fasterxml.jackson.core.JsonToken;
 
 /**
  * An entry in a list of runs. Immutable.

@@ -1,7 +1,5 @@
 package io.schism.results.spi.store;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonProperty;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.results.spi.run.Cause;
@@ -16,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonProperty;
 
 /**
  * The content of {@code verdict.json}. The verdict comes first, so that listing runs need not read the rest.

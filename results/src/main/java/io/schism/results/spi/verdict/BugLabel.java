@@ -1,8 +1,8 @@
 package io.schism.results.spi.verdict;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Locale;
 import java.util.Objects;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 
 /**
  * Links an invalid run to a known bug. Stored as {@code knownBug} in {@code verdict.json}. Immutable.

@@ -1,9 +1,9 @@
 package io.schism.results.spi.verdict;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.annotation.JsonProperty;
 import io.schism.checkers.spi.Formats;
 import java.util.List;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonIgnore;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonProperty;
 
 /**
  * The status of the failures of one run that share an id. The core's {@code StatusRule} decides it. Immutable.

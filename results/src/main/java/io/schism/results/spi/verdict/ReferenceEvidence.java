@@ -1,9 +1,9 @@
 package io.schism.results.spi.verdict;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonSubTypes;
-import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.Objects;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonSubTypes;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonTypeInfo;
 
 /**
  * The evidence on whether the reference build has a failure too. Commands only gather it; the core's

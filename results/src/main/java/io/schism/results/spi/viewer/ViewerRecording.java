@@ -1,6 +1,5 @@
 package io.schism.results.spi.viewer;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 
 /**
  * A run as {@code viewer.js} steps through it, in a report, on the live page and in a lesson. Times are nanoseconds

@@ -1,8 +1,5 @@
 package io.schism.results.spi.web;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunStoreException;
 import java.nio.file.Files;
@@ -10,6 +7,9 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
+import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import shaded.schism.com.fasterxml.jackson.databind.node.MissingNode;
 
 /** The JSON file in which a tool stored its result. A missing file has no keys. */
 record ResultFile(JsonNode content) {

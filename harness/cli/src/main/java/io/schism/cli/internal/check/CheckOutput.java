@@ -1,7 +1,5 @@
 package io.schism.cli.internal.check;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
@@ -26,6 +24,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
+import shaded.schism.com.fasterxml.jackson.core.JsonGenerator;
 
 /** The output format of {@code schism check}, which reports one file at a time. */
 interface CheckOutput {

@@ -1,6 +1,5 @@
 package io.schism.cli.spi.console;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
@@ -34,6 +33,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 
 /**
  * Executes one or more runs, stopping at the first invalid one, and prints their results.

@@ -1,7 +1,5 @@
 package io.schism.core.spi.engine;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationJson;
 import java.io.ByteArrayOutputStream;
@@ -12,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
+import shaded.schism.com.fasterxml.jackson.core.JsonGenerator;
 
 /**
  * Writes the history to disk. Each batch has reached the operating system when {@link #append} returns. Not

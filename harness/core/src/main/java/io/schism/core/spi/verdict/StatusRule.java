@@ -3,7 +3,7 @@ package io.schism.core.spi.verdict;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.Status;
 import io.schism.results.spi.verdict.Trials;
-import org.apache.commons.statistics.distribution.HypergeometricDistribution;
+import shaded.schism.org.apache.commons.statistics.distribution.HypergeometricDistribution;
 
 /**
  * Decides whether a failure is accepted, old, new or undecided. Every command uses this one pure function.

@@ -1,7 +1,5 @@
 package io.schism.core.spi.run;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.net.URI;
@@ -22,6 +20,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 
 /** A headless Chromium driven through the DevTools protocol. Not thread-safe. */
 final class Browser implements AutoCloseable, WebSocket.Listener {

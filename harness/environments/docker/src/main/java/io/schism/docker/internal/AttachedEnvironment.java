@@ -1,6 +1,5 @@
 package io.schism.docker.internal;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.HostConfig;
@@ -34,6 +33,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 
 /**
  * Attaches faults to {@link UserContainers}. Where it can, it prepares them before they start: a holder owns a node's

@@ -1,7 +1,5 @@
 package io.schism.docker.internal;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.api.DockerClient;
 import io.schism.checkers.UsageException;
 import io.schism.linux.spi.image.ImageSpec;
@@ -21,6 +19,8 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
 /** A Compose file as {@code docker compose config} prints it, with variables, includes and short forms resolved. */
 final class ComposeModel {

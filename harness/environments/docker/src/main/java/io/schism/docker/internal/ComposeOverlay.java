@@ -1,9 +1,9 @@
 package io.schism.docker.internal;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
 import java.util.List;
+import shaded.schism.com.fasterxml.jackson.databind.node.ArrayNode;
+import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
 /** Adds Schism's side to an {@linkplain ComposeModel#isolated isolated} Compose project. Not thread-safe. */
 final class ComposeOverlay {

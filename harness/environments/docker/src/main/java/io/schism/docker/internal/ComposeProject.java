@@ -1,7 +1,5 @@
 package io.schism.docker.internal;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.api.DockerClient;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.provider.EnvironmentRequest.Compose;
@@ -30,6 +28,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.testcontainers.DockerClientFactory;
+import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
 /** Starts an {@linkplain ComposeModel#isolated isolated} instance of a Compose file with the user's Compose. */
 final class ComposeProject implements UserContainers {

@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import shaded.schism.org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
 /** Finds the directory in which a running container stores its data. Needs no program in the image. */
 final class DataFinder {

@@ -2,7 +2,6 @@ package io.schism.core.spi.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
@@ -38,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
 
 /**
  * Renders the cluster diagram in a browser: n3 is partitioned at 4 s, n1 leads from 5 s, and n3 serves a stale read at

@@ -4,11 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.google.protobuf.ByteString;
-import io.etcd.jetcd.api.KVGrpc;
-import io.etcd.jetcd.api.KeyValue;
-import io.etcd.jetcd.api.PutRequest;
-import io.etcd.jetcd.api.RangeRequest;
 import io.schism.api.Await;
 import io.schism.api.environment.Endpoint;
 import io.schism.api.spi.process.SearchPath;
@@ -42,6 +37,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import shaded.schism.com.google.protobuf.ByteString;
+import shaded.schism.io.etcd.jetcd.api.KVGrpc;
+import shaded.schism.io.etcd.jetcd.api.KeyValue;
+import shaded.schism.io.etcd.jetcd.api.PutRequest;
+import shaded.schism.io.etcd.jetcd.api.RangeRequest;
 
 /** Tests {@code --endpoints} against etcd processes that the test starts itself. */
 class ExternalClusterIT {

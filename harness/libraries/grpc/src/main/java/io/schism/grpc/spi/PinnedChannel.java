@@ -1,25 +1,5 @@
 package io.schism.grpc.spi;
 
-import io.grpc.Attributes;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.ClientInterceptors;
-import io.grpc.ClientStreamTracer;
-import io.grpc.ConnectivityState;
-import io.grpc.Context;
-import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ClientCallStreamObserver;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.ClientResponseObserver;
-import io.grpc.stub.MetadataUtils;
-import io.grpc.stub.StreamObserver;
-import io.netty.handler.ssl.SslContext;
 import io.schism.api.spi.admin.OperatorClient;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
@@ -39,6 +19,26 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import shaded.schism.io.grpc.Attributes;
+import shaded.schism.io.grpc.CallOptions;
+import shaded.schism.io.grpc.Channel;
+import shaded.schism.io.grpc.ClientCall;
+import shaded.schism.io.grpc.ClientInterceptor;
+import shaded.schism.io.grpc.ClientInterceptors;
+import shaded.schism.io.grpc.ClientStreamTracer;
+import shaded.schism.io.grpc.ConnectivityState;
+import shaded.schism.io.grpc.Context;
+import shaded.schism.io.grpc.ManagedChannel;
+import shaded.schism.io.grpc.Metadata;
+import shaded.schism.io.grpc.MethodDescriptor;
+import shaded.schism.io.grpc.Status;
+import shaded.schism.io.grpc.StatusRuntimeException;
+import shaded.schism.io.grpc.stub.ClientCallStreamObserver;
+import shaded.schism.io.grpc.stub.ClientCalls;
+import shaded.schism.io.grpc.stub.ClientResponseObserver;
+import shaded.schism.io.grpc.stub.MetadataUtils;
+import shaded.schism.io.grpc.stub.StreamObserver;
+import shaded.schism.io.netty.handler.ssl.SslContext;
 
 /**
  * A gRPC channel pinned to one node, over a connection shared with other channels to that node. Each call is attempted
@@ -50,7 +50,7 @@ public final class PinnedChannel implements OperatorClient.Connection {
      * Silences gRPC's INFO messages at startup. The strong reference keeps the logger, and its level, from being
      * garbage collected.
      */
-    private static final Logger GRPC = Logger.getLogger("io.grpc");
+    private static final Logger GRPC = Logger.getLogger(ManagedChannel.class.getPackageName());
 
     static {
         GRPC.setLevel(Level.WARNING);

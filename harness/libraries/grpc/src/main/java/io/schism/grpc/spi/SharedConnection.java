@@ -1,16 +1,16 @@
 package io.schism.grpc.spi;
 
-import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
-import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.handler.ssl.SslContext;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import shaded.schism.io.grpc.ManagedChannel;
+import shaded.schism.io.grpc.netty.NettyChannelBuilder;
+import shaded.schism.io.netty.channel.EventLoopGroup;
+import shaded.schism.io.netty.channel.nio.NioEventLoopGroup;
+import shaded.schism.io.netty.channel.socket.nio.NioSocketChannel;
+import shaded.schism.io.netty.handler.ssl.SslContext;
+import shaded.schism.io.netty.util.concurrent.DefaultThreadFactory;
 
 /**
  * A reference-counted connection shared by all clients of one node. With one connection per client, connection handling

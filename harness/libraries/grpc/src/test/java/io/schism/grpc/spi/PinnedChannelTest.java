@@ -3,17 +3,6 @@ package io.schism.grpc.spi;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import com.google.protobuf.ByteString;
-import io.etcd.jetcd.api.KVGrpc;
-import io.etcd.jetcd.api.PutRequest;
-import io.etcd.jetcd.api.PutResponse;
-import io.etcd.jetcd.api.RangeRequest;
-import io.grpc.Attributes;
-import io.grpc.Server;
-import io.grpc.ServerTransportFilter;
-import io.grpc.Status;
-import io.grpc.netty.NettyServerBuilder;
-import io.grpc.stub.StreamObserver;
 import io.schism.api.Await;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
@@ -30,6 +19,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import shaded.schism.com.google.protobuf.ByteString;
+import shaded.schism.io.etcd.jetcd.api.KVGrpc;
+import shaded.schism.io.etcd.jetcd.api.PutRequest;
+import shaded.schism.io.etcd.jetcd.api.PutResponse;
+import shaded.schism.io.etcd.jetcd.api.RangeRequest;
+import shaded.schism.io.grpc.Attributes;
+import shaded.schism.io.grpc.Server;
+import shaded.schism.io.grpc.ServerTransportFilter;
+import shaded.schism.io.grpc.Status;
+import shaded.schism.io.grpc.netty.NettyServerBuilder;
+import shaded.schism.io.grpc.stub.StreamObserver;
 
 /** Uses real sockets to test whether failed calls are classified as sent or not sent. */
 @Timeout(60)

@@ -1,7 +1,5 @@
 package io.schism.etcd.internal;
 
-import io.etcd.jetcd.api.StatusResponse;
-import io.grpc.ClientInterceptor;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.admin.OperatorClient;
@@ -53,6 +51,8 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import shaded.schism.io.etcd.jetcd.api.StatusResponse;
+import shaded.schism.io.grpc.ClientInterceptor;
 
 /**
  * Opens the connections to an {@link EtcdSystem}, and decides which features its clients use. Thread-safe once probed.

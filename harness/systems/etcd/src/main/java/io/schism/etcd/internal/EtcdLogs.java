@@ -1,6 +1,5 @@
 package io.schism.etcd.internal;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.schism.results.spi.logtext.LogLine;
 import io.schism.results.spi.run.NodeEvent;
 import io.schism.results.spi.store.Json;
@@ -10,6 +9,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
 
 /** Parses the JSON lines that etcd logs through zap. */
 final class EtcdLogs {

@@ -1,6 +1,5 @@
 package io.schism.etcd.internal;
 
-import io.etcd.jetcd.api.StatusResponse;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.NodeConfig;
@@ -82,6 +81,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.io.etcd.jetcd.api.StatusResponse;
 
 /** An etcd cluster under test: starts its members, opens client sessions and provides the fault controls. */
 public final class EtcdSystem

@@ -2,8 +2,6 @@ package io.schism.etcd.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.etcd.jetcd.api.HashKVRequest;
-import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.schism.api.environment.Environment;
 import io.schism.checkers.store.KeyRange;
 import io.schism.checkers.store.StoreRequest;
@@ -24,6 +22,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import shaded.schism.io.etcd.jetcd.api.HashKVRequest;
+import shaded.schism.io.etcd.jetcd.api.MaintenanceGrpc;
 
 /** Tests the state hash of a store without keys, of which etcd's own changes during a compaction. */
 class EmptyStoreHashIT {

@@ -2,9 +2,6 @@ package io.schism.etcd.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.DescriptorProtos.DescriptorProto;
-import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
-import com.google.protobuf.DescriptorProtos.MethodDescriptorProto;
 import io.schism.etcd.internal.release.EtcdReleases;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +15,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import shaded.schism.com.google.protobuf.DescriptorProtos.DescriptorProto;
+import shaded.schism.com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import shaded.schism.com.google.protobuf.DescriptorProtos.MethodDescriptorProto;
 
 /**
  * Compares {@code etcd-api.md} with the protobuf descriptors in the binary of etcd 3.7, which are newer than jetcd's.

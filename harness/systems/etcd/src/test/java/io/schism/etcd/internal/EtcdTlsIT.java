@@ -3,12 +3,6 @@ package io.schism.etcd.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.etcd.jetcd.api.KVGrpc;
-import io.etcd.jetcd.api.RangeRequest;
-import io.grpc.netty.GrpcSslContexts;
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
 import io.schism.api.Await;
 import io.schism.api.environment.Environment;
 import io.schism.api.system.Administration;
@@ -48,6 +42,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import shaded.schism.io.etcd.jetcd.api.KVGrpc;
+import shaded.schism.io.etcd.jetcd.api.RangeRequest;
+import shaded.schism.io.grpc.netty.GrpcSslContexts;
+import shaded.schism.io.netty.handler.ssl.SslContext;
+import shaded.schism.io.netty.handler.ssl.SslContextBuilder;
+import shaded.schism.io.netty.handler.ssl.SslProvider;
 
 /** Tests a real three-member cluster with mutual TLS between peers and with clients. */
 @Timeout(600)

@@ -3,13 +3,6 @@ package io.schism.etcd.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.etcd.jetcd.api.DeleteRangeRequest;
-import io.etcd.jetcd.api.DeleteRangeResponse;
-import io.etcd.jetcd.api.KVGrpc;
-import io.grpc.Server;
-import io.grpc.Status;
-import io.grpc.netty.NettyServerBuilder;
-import io.grpc.stub.StreamObserver;
 import io.schism.api.environment.Endpoint;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.system.Settings;
@@ -38,6 +31,13 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import shaded.schism.io.etcd.jetcd.api.DeleteRangeRequest;
+import shaded.schism.io.etcd.jetcd.api.DeleteRangeResponse;
+import shaded.schism.io.etcd.jetcd.api.KVGrpc;
+import shaded.schism.io.grpc.Server;
+import shaded.schism.io.grpc.Status;
+import shaded.schism.io.grpc.netty.NettyServerBuilder;
+import shaded.schism.io.grpc.stub.StreamObserver;
 
 /** Tests what a run finds out about a server before the workload. */
 class ProbesTest {

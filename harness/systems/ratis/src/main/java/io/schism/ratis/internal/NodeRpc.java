@@ -1,6 +1,5 @@
 package io.schism.ratis.internal;
 
-import io.grpc.MethodDescriptor;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.ratis.spi.store.NodeReport;
 import io.schism.ratis.spi.store.Reply;
@@ -12,6 +11,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import shaded.schism.io.grpc.MethodDescriptor;
 
 /** The RPCs that the harness sends to a Ratis node. */
 final class NodeRpc {

@@ -54,14 +54,12 @@ public record JraftLibrary<S extends StateMachine>(
 
     @Override
     public StandaloneReplica<S> open(Application<S> application, int node, Path directory) throws Exception {
-        requireCurrentAsm();
         requireQueryHandler(application);
         return StandaloneJraft.open(this, application, node, directory);
     }
 
     @Override
     public DatabaseProvider system(Application<S> application) {
-        requireCurrentAsm();
         requireQueryHandler(application);
         var unused = JraftOptions.of(application.settings());
         var unusedText = ApplicationCodec.encode(application); // fails here rather than at the start of a node
@@ -71,19 +69,6 @@ public record JraftLibrary<S extends StateMachine>(
     @Override
     public Application<?> control() {
         return BuiltInMachine.application(directory -> new JraftControl());
-    }
-
-    /** Maven picks SOFAJRaft's ASM if a project declares {@code jraft-core} first. */
-    private static void requireCurrentAsm() {
-        try {
-            var unused = Class.forName(
-                    "org.objectweb.asm.RecordComponentVisitor", false, Application.class.getClassLoader());
-        } catch (ClassNotFoundException e) {
-            throw new UsageException(
-                    "the ASM on the class path is too old for Java 17; declare schism-sofajraft before"
-                            + " jraft-core, or exclude org.ow2.asm:asm from jraft-core",
-                    e);
-        }
     }
 
     private void requireQueryHandler(Application<S> application) {

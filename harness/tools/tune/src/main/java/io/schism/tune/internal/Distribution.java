@@ -5,7 +5,7 @@ import io.schism.checkers.Verdict;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
-import org.apache.commons.statistics.distribution.BinomialDistribution;
+import shaded.schism.org.apache.commons.statistics.distribution.BinomialDistribution;
 
 /** A non-empty sample of durations, with percentiles and confidence intervals. Immutable. */
 public final class Distribution {

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.apache.commons.statistics.distribution.GammaDistribution;
+import shaded.schism.org.apache.commons.statistics.distribution.GammaDistribution;
 
 /**
  * Evaluates the elections that stalls cause. A stall of unknown frequency must cause none, and the others must stay

@@ -26,7 +26,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.commons.statistics.distribution.BinomialDistribution;
+import shaded.schism.org.apache.commons.statistics.distribution.BinomialDistribution;
 
 /**
  * The stalls that a cluster must live with, from its logs, its metrics or the user's assumptions. Immutable.

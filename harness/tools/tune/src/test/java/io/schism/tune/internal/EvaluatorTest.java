@@ -12,11 +12,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import org.apache.commons.statistics.distribution.BinomialDistribution;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import shaded.schism.org.apache.commons.statistics.distribution.BinomialDistribution;
 
 class EvaluatorTest {
     private static final Timeouts DEFAULTS = ETCD.defaultTimeouts();

@@ -1,13 +1,5 @@
 package io.schism.docker.internal.agent;
 
-import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.deser.std.FromStringDeserializer;
-import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.FaultSkippedException;
 import io.schism.nemesis.control.DiskImpairment;
@@ -40,6 +32,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonTypeInfo;
+import shaded.schism.com.fasterxml.jackson.databind.DeserializationContext;
+import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.com.fasterxml.jackson.databind.deser.std.FromStringDeserializer;
+import shaded.schism.com.fasterxml.jackson.databind.module.SimpleModule;
+import shaded.schism.com.fasterxml.jackson.databind.node.ArrayNode;
+import shaded.schism.com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 
 /**
  * One end of the connection between the harness and the {@link Agent}. Each end serves one interface, whose values

@@ -1,8 +1,5 @@
 package io.schism.docker.internal.image;
 
-import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.checkers.UsageException;
 import io.schism.docker.internal.agent.Agent;
@@ -16,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 
 /** Defines the image of the {@link Agent}: the helper image, and a layer of jars that suits any architecture. */
 public final class AgentImage {
@@ -27,9 +25,7 @@ public final class AgentImage {
             Node.class,
             UsageException.class,
             DirectoryTree.class,
-            ObjectMapper.class,
-            JsonParser.class,
-            JsonTypeInfo.class);
+            ObjectMapper.class);
 
     private final Optional<Class<?>> lender;
     private final String classPath;

@@ -16,10 +16,10 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
-import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
-import org.apache.commons.compress.archivers.tar.TarConstants;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import shaded.schism.org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
+import shaded.schism.org.apache.commons.compress.archivers.tar.TarConstants;
 
 /**
  * Collects the files of an image (local binaries with their shared libraries, directories and small text files) and

@@ -11,12 +11,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
-import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import shaded.schism.org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import shaded.schism.org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
 class ImageSpecTest {
     @TempDir

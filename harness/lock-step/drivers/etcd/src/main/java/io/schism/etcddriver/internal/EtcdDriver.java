@@ -1,11 +1,5 @@
 package io.schism.etcddriver.internal;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.system.RaftProtocol;
 import io.schism.checkers.raft.RaftEvent;
@@ -37,6 +31,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import shaded.schism.com.google.protobuf.InvalidProtocolBufferException;
+import shaded.schism.io.netty.buffer.ByteBufUtil;
+import shaded.schism.io.netty.handler.codec.http.FullHttpRequest;
+import shaded.schism.io.netty.handler.codec.http.HttpHeaders;
+import shaded.schism.io.netty.handler.codec.http.HttpMethod;
+import shaded.schism.io.netty.handler.codec.http.HttpResponseStatus;
 
 /**
  * Stands in for the peers and clients of every etcd member in lock-step. Each member advertises a Unix socket of this

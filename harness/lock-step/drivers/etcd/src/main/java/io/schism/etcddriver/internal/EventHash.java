@@ -1,11 +1,11 @@
 package io.schism.etcddriver.internal;
 
-import io.etcd.jetcd.api.Event;
-import io.etcd.jetcd.api.KeyValue;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.zip.CRC32C;
+import shaded.schism.io.etcd.jetcd.api.Event;
+import shaded.schism.io.etcd.jetcd.api.KeyValue;
 
 /**
  * Computes what HashKV returns before the first compaction, from the events of all keys: a checksum of the bucket

@@ -1,8 +1,5 @@
 package io.schism.etcddriver.internal;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.netty.handler.codec.http.HttpMethod;
 import io.schism.lockstep.LockStep.Request;
 import io.schism.lockstep.LockStep.Response;
 import io.schism.nemesis.control.Node;
@@ -19,6 +16,9 @@ import java.util.Optional;
 import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.io.netty.handler.codec.http.HttpMethod;
 
 /**
  * A request to etcd's JSON gateway, which lock-step uses because a gRPC client has threads and timers. Each element of

@@ -1,6 +1,5 @@
 package io.schism.etcddriver.internal;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
@@ -11,6 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
 
 /** Decodes the member lists that etcd serves on its peer port in lock-step, where a peer URL names its node. */
 final class MemberLists {

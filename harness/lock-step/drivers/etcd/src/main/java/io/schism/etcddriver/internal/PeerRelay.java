@@ -1,7 +1,5 @@
 package io.schism.etcddriver.internal;
 
-import io.netty.buffer.ByteBufUtil;
-import io.netty.handler.codec.http.FullHttpRequest;
 import io.schism.etcddriver.internal.UnixSockets.Connection;
 import io.schism.lockstep.LockStep;
 import io.schism.lockstep.LockStep.Message;
@@ -11,6 +9,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import shaded.schism.io.netty.buffer.ByteBufUtil;
+import shaded.schism.io.netty.handler.codec.http.FullHttpRequest;
 
 /**
  * Carries the HTTP requests that the driver cannot serve, and their responses, as lock-step messages. Not thread-safe.

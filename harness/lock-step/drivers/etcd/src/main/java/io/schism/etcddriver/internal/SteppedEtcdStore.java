@@ -1,17 +1,5 @@
 package io.schism.etcddriver.internal;
 
-import io.etcd.jetcd.api.HashKVRequest;
-import io.etcd.jetcd.api.HashKVResponse;
-import io.etcd.jetcd.api.MaintenanceGrpc;
-import io.etcd.jetcd.api.Member;
-import io.etcd.jetcd.api.MemberListRequest;
-import io.etcd.jetcd.api.ResponseOp;
-import io.etcd.jetcd.api.WatchCancelRequest;
-import io.etcd.jetcd.api.WatchGrpc;
-import io.etcd.jetcd.api.WatchProgressRequest;
-import io.etcd.jetcd.api.WatchRequest;
-import io.etcd.jetcd.api.WatchResponse;
-import io.grpc.Status;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreRequest.Changes;
 import io.schism.checkers.store.StoreRequest.Get;
@@ -41,6 +29,18 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.io.etcd.jetcd.api.HashKVRequest;
+import shaded.schism.io.etcd.jetcd.api.HashKVResponse;
+import shaded.schism.io.etcd.jetcd.api.MaintenanceGrpc;
+import shaded.schism.io.etcd.jetcd.api.Member;
+import shaded.schism.io.etcd.jetcd.api.MemberListRequest;
+import shaded.schism.io.etcd.jetcd.api.ResponseOp;
+import shaded.schism.io.etcd.jetcd.api.WatchCancelRequest;
+import shaded.schism.io.etcd.jetcd.api.WatchGrpc;
+import shaded.schism.io.etcd.jetcd.api.WatchProgressRequest;
+import shaded.schism.io.etcd.jetcd.api.WatchRequest;
+import shaded.schism.io.etcd.jetcd.api.WatchResponse;
+import shaded.schism.io.grpc.Status;
 
 /** Sends the same RPCs as {@link EtcdStore}, without waiting for their responses. Not thread-safe. */
 final class SteppedEtcdStore implements SteppedStore {

@@ -1,16 +1,5 @@
 package io.schism.etcddriver.internal;
 
-import io.grpc.Status;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.handler.codec.http2.DefaultHttp2Headers;
-import io.netty.handler.codec.http2.Http2ConnectionHandler;
-import io.netty.handler.codec.http2.Http2ConnectionHandlerBuilder;
-import io.netty.handler.codec.http2.Http2Error;
-import io.netty.handler.codec.http2.Http2FrameAdapter;
-import io.netty.handler.codec.http2.Http2Headers;
 import io.schism.etcddriver.internal.SteppedEtcdStore.Receiver;
 import io.schism.etcddriver.internal.SteppedEtcdStore.Sender;
 import io.schism.etcddriver.internal.UnixSockets.Connection;
@@ -26,6 +15,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeMap;
+import shaded.schism.io.grpc.Status;
+import shaded.schism.io.netty.buffer.ByteBuf;
+import shaded.schism.io.netty.buffer.Unpooled;
+import shaded.schism.io.netty.channel.ChannelHandlerContext;
+import shaded.schism.io.netty.channel.embedded.EmbeddedChannel;
+import shaded.schism.io.netty.handler.codec.http2.DefaultHttp2Headers;
+import shaded.schism.io.netty.handler.codec.http2.Http2ConnectionHandler;
+import shaded.schism.io.netty.handler.codec.http2.Http2ConnectionHandlerBuilder;
+import shaded.schism.io.netty.handler.codec.http2.Http2Error;
+import shaded.schism.io.netty.handler.codec.http2.Http2FrameAdapter;
+import shaded.schism.io.netty.handler.codec.http2.Http2Headers;
 
 /**
  * A gRPC connection to one member, without the threads and timers of grpc-java. Netty speaks HTTP/2. Not thread-safe.

@@ -3,7 +3,6 @@ package io.schism.etcddriver.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.netty.handler.codec.http.HttpMethod;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.lockstep.EmbeddedServers;
 import io.schism.lockstep.LockStep;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import shaded.schism.io.netty.handler.codec.http.HttpMethod;
 
 @EnabledOnOs(OS.LINUX)
 class EtcdDriverTest {

@@ -2,11 +2,11 @@ package io.schism.etcddriver.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
-import io.etcd.jetcd.api.Event;
-import io.etcd.jetcd.api.KeyValue;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import shaded.schism.com.google.protobuf.ByteString;
+import shaded.schism.io.etcd.jetcd.api.Event;
+import shaded.schism.io.etcd.jetcd.api.KeyValue;
 
 class EventHashTest {
     @Test

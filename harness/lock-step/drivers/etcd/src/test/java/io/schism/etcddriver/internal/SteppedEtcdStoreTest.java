@@ -2,11 +2,6 @@ package io.schism.etcddriver.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
-import io.etcd.jetcd.api.Event;
-import io.etcd.jetcd.api.KeyValue;
-import io.etcd.jetcd.api.ResponseHeader;
-import io.etcd.jetcd.api.WatchResponse;
 import io.schism.checkers.store.StoreRequest.Changes;
 import io.schism.checkers.store.StoreResponse;
 import io.schism.etcd.spi.client.StoreRpcs;
@@ -22,6 +17,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import shaded.schism.com.google.protobuf.ByteString;
+import shaded.schism.io.etcd.jetcd.api.Event;
+import shaded.schism.io.etcd.jetcd.api.KeyValue;
+import shaded.schism.io.etcd.jetcd.api.ResponseHeader;
+import shaded.schism.io.etcd.jetcd.api.WatchResponse;
 
 /** Checks which watches get a response, given the reorderings of etcd-early-progress. */
 class SteppedEtcdStoreTest {

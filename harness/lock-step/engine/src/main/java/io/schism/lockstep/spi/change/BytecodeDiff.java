@@ -1,9 +1,5 @@
 package io.schism.lockstep.spi.change;
 
-import com.github.difflib.DiffUtils;
-import com.github.difflib.patch.AbstractDelta;
-import com.github.difflib.patch.DeltaType;
-import com.github.difflib.patch.Patch;
 import io.schism.lockstep.spi.process.LineProbes;
 import java.util.Collections;
 import java.util.HashMap;
@@ -17,7 +13,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
-import org.objectweb.asm.tree.ClassNode;
+import shaded.schism.com.github.difflib.DiffUtils;
+import shaded.schism.com.github.difflib.patch.AbstractDelta;
+import shaded.schism.com.github.difflib.patch.DeltaType;
+import shaded.schism.com.github.difflib.patch.Patch;
+import shaded.schism.org.objectweb.asm.tree.ClassNode;
 
 /**
  * Finds the changed lines of one top-level class and the classes in it. Methods are paired by signature, then by name,

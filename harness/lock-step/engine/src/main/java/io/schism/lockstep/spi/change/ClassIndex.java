@@ -18,8 +18,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import java.util.zip.ZipFile;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.tree.ClassNode;
+import shaded.schism.org.objectweb.asm.ClassReader;
+import shaded.schism.org.objectweb.asm.tree.ClassNode;
 
 /** The class files of one build, as far as they can differ from those of another. Not thread-safe. */
 final class ClassIndex implements AutoCloseable {

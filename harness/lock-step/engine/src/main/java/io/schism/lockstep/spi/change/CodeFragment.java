@@ -3,7 +3,7 @@ package io.schism.lockstep.spi.change;
 import io.schism.lockstep.spi.process.LineProbes;
 import java.util.ArrayList;
 import java.util.List;
-import org.objectweb.asm.tree.AbstractInsnNode;
+import shaded.schism.org.objectweb.asm.tree.AbstractInsnNode;
 
 /**
  * Consecutive instructions of one source line, in a form that can be compared between builds. Equal only to itself. Not

@@ -13,19 +13,19 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.objectweb.asm.Handle;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.tree.AbstractInsnNode;
-import org.objectweb.asm.tree.ClassNode;
-import org.objectweb.asm.tree.IincInsnNode;
-import org.objectweb.asm.tree.InsnList;
-import org.objectweb.asm.tree.InvokeDynamicInsnNode;
-import org.objectweb.asm.tree.LabelNode;
-import org.objectweb.asm.tree.LineNumberNode;
-import org.objectweb.asm.tree.MethodNode;
-import org.objectweb.asm.tree.TryCatchBlockNode;
-import org.objectweb.asm.tree.TypeInsnNode;
-import org.objectweb.asm.tree.VarInsnNode;
+import shaded.schism.org.objectweb.asm.Handle;
+import shaded.schism.org.objectweb.asm.Opcodes;
+import shaded.schism.org.objectweb.asm.tree.AbstractInsnNode;
+import shaded.schism.org.objectweb.asm.tree.ClassNode;
+import shaded.schism.org.objectweb.asm.tree.IincInsnNode;
+import shaded.schism.org.objectweb.asm.tree.InsnList;
+import shaded.schism.org.objectweb.asm.tree.InvokeDynamicInsnNode;
+import shaded.schism.org.objectweb.asm.tree.LabelNode;
+import shaded.schism.org.objectweb.asm.tree.LineNumberNode;
+import shaded.schism.org.objectweb.asm.tree.MethodNode;
+import shaded.schism.org.objectweb.asm.tree.TryCatchBlockNode;
+import shaded.schism.org.objectweb.asm.tree.TypeInsnNode;
+import shaded.schism.org.objectweb.asm.tree.VarInsnNode;
 
 /**
  * Divides the methods of a top-level class and the classes in it into {@link CodeFragment}s. Lambdas and anonymous

@@ -16,9 +16,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.objectweb.asm.tree.ClassNode;
-import org.objectweb.asm.tree.InsnList;
-import org.objectweb.asm.tree.LineNumberNode;
+import shaded.schism.org.objectweb.asm.tree.ClassNode;
+import shaded.schism.org.objectweb.asm.tree.InsnList;
+import shaded.schism.org.objectweb.asm.tree.LineNumberNode;
 
 /** The lines whose bytecode differs between two builds. Thread-safe. */
 public final class JavaChange implements CodeChange {

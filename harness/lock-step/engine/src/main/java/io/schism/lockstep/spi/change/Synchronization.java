@@ -6,13 +6,13 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.tree.AbstractInsnNode;
-import org.objectweb.asm.tree.ClassNode;
-import org.objectweb.asm.tree.FieldInsnNode;
-import org.objectweb.asm.tree.FieldNode;
-import org.objectweb.asm.tree.MethodInsnNode;
-import org.objectweb.asm.tree.MethodNode;
+import shaded.schism.org.objectweb.asm.Opcodes;
+import shaded.schism.org.objectweb.asm.tree.AbstractInsnNode;
+import shaded.schism.org.objectweb.asm.tree.ClassNode;
+import shaded.schism.org.objectweb.asm.tree.FieldInsnNode;
+import shaded.schism.org.objectweb.asm.tree.FieldNode;
+import shaded.schism.org.objectweb.asm.tree.MethodInsnNode;
+import shaded.schism.org.objectweb.asm.tree.MethodNode;
 
 /**
  * How a top-level class and the classes in it use monitors, their volatile fields and {@code java.util.concurrent}.

@@ -1,10 +1,5 @@
 package io.schism.lockstep.spi.change;
 
-import com.github.difflib.patch.AbstractDelta;
-import com.github.difflib.patch.Chunk;
-import com.github.difflib.unifieddiff.UnifiedDiffFile;
-import com.github.difflib.unifieddiff.UnifiedDiffParserException;
-import com.github.difflib.unifieddiff.UnifiedDiffReader;
 import io.schism.checkers.UsageException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -21,6 +16,11 @@ import java.util.TreeMap;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.regex.Pattern;
+import shaded.schism.com.github.difflib.patch.AbstractDelta;
+import shaded.schism.com.github.difflib.patch.Chunk;
+import shaded.schism.com.github.difflib.unifieddiff.UnifiedDiffFile;
+import shaded.schism.com.github.difflib.unifieddiff.UnifiedDiffParserException;
+import shaded.schism.com.github.difflib.unifieddiff.UnifiedDiffReader;
 
 /** The places that a unified diff changes in Go sources, without tests, comments and closing braces. Immutable. */
 public final class UnifiedDiff {

@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.ClassVisitor;
-import org.objectweb.asm.Handle;
-import org.objectweb.asm.Label;
-import org.objectweb.asm.MethodVisitor;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.Type;
+import shaded.schism.org.objectweb.asm.ClassReader;
+import shaded.schism.org.objectweb.asm.ClassVisitor;
+import shaded.schism.org.objectweb.asm.Handle;
+import shaded.schism.org.objectweb.asm.Label;
+import shaded.schism.org.objectweb.asm.MethodVisitor;
+import shaded.schism.org.objectweb.asm.Opcodes;
+import shaded.schism.org.objectweb.asm.Type;
 
 /** The {@linkplain Instruction instructions} of the preempted classes of one build, read on demand. Not thread-safe. */
 final class BuildCode {

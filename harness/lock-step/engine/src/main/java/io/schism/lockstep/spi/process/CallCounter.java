@@ -1,8 +1,8 @@
 package io.schism.lockstep.spi.process;
 
-import org.objectweb.asm.MethodVisitor;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.Type;
+import shaded.schism.org.objectweb.asm.MethodVisitor;
+import shaded.schism.org.objectweb.asm.Opcodes;
+import shaded.schism.org.objectweb.asm.Type;
 
 /**
  * Counts each call of a method toward the detection of busy waits, in a class without the sites of a {@link

@@ -14,15 +14,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.ClassVisitor;
-import org.objectweb.asm.ClassWriter;
-import org.objectweb.asm.FieldVisitor;
-import org.objectweb.asm.Handle;
-import org.objectweb.asm.Label;
-import org.objectweb.asm.MethodVisitor;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.Type;
+import shaded.schism.org.objectweb.asm.ClassReader;
+import shaded.schism.org.objectweb.asm.ClassVisitor;
+import shaded.schism.org.objectweb.asm.ClassWriter;
+import shaded.schism.org.objectweb.asm.FieldVisitor;
+import shaded.schism.org.objectweb.asm.Handle;
+import shaded.schism.org.objectweb.asm.Label;
+import shaded.schism.org.objectweb.asm.MethodVisitor;
+import shaded.schism.org.objectweb.asm.Opcodes;
+import shaded.schism.org.objectweb.asm.Type;
 
 /**
  * Rewrites a class so that it runs in a {@link VirtualProcess}. It redirects the calls that a method {@link Replaces}

@@ -10,19 +10,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import org.jacoco.core.instr.Instrumenter;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.ClassWriter;
-import org.objectweb.asm.MethodVisitor;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.Type;
-import org.objectweb.asm.tree.AbstractInsnNode;
-import org.objectweb.asm.tree.ClassNode;
-import org.objectweb.asm.tree.InsnList;
-import org.objectweb.asm.tree.InsnNode;
-import org.objectweb.asm.tree.LabelNode;
-import org.objectweb.asm.tree.LineNumberNode;
-import org.objectweb.asm.tree.MethodNode;
+import shaded.schism.org.jacoco.core.instr.Instrumenter;
+import shaded.schism.org.objectweb.asm.ClassReader;
+import shaded.schism.org.objectweb.asm.ClassWriter;
+import shaded.schism.org.objectweb.asm.MethodVisitor;
+import shaded.schism.org.objectweb.asm.Opcodes;
+import shaded.schism.org.objectweb.asm.Type;
+import shaded.schism.org.objectweb.asm.tree.AbstractInsnNode;
+import shaded.schism.org.objectweb.asm.tree.ClassNode;
+import shaded.schism.org.objectweb.asm.tree.InsnList;
+import shaded.schism.org.objectweb.asm.tree.InsnNode;
+import shaded.schism.org.objectweb.asm.tree.LabelNode;
+import shaded.schism.org.objectweb.asm.tree.LineNumberNode;
+import shaded.schism.org.objectweb.asm.tree.MethodNode;
 
 /**
  * Instruments the classes that contain some source lines with JaCoCo. It runs after the {@link CallRewriter}, so it

@@ -4,14 +4,14 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.jacoco.core.internal.flow.ClassProbesAdapter;
-import org.jacoco.core.internal.flow.ClassProbesVisitor;
-import org.jacoco.core.internal.flow.IFrame;
-import org.jacoco.core.internal.flow.LabelInfo;
-import org.jacoco.core.internal.flow.MethodProbesVisitor;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.Label;
-import org.objectweb.asm.Opcodes;
+import shaded.schism.org.jacoco.core.internal.flow.ClassProbesAdapter;
+import shaded.schism.org.jacoco.core.internal.flow.ClassProbesVisitor;
+import shaded.schism.org.jacoco.core.internal.flow.IFrame;
+import shaded.schism.org.jacoco.core.internal.flow.LabelInfo;
+import shaded.schism.org.jacoco.core.internal.flow.MethodProbesVisitor;
+import shaded.schism.org.objectweb.asm.ClassReader;
+import shaded.schism.org.objectweb.asm.Label;
+import shaded.schism.org.objectweb.asm.Opcodes;
 
 /**
  * Finds the lines that lead to each of JaCoCo's probes. Its public {@code Analyzer} parses a class again for each set

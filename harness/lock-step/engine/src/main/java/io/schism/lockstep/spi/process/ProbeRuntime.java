@@ -6,9 +6,9 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.objectweb.asm.MethodVisitor;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.Type;
+import shaded.schism.org.objectweb.asm.MethodVisitor;
+import shaded.schism.org.objectweb.asm.Opcodes;
+import shaded.schism.org.objectweb.asm.Type;
 
 /**
  * Holds the {@link LineProbes} of one {@link RewritingLoader}, and so of one episode at a time. What runs within static

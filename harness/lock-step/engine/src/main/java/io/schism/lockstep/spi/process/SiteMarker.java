@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import org.objectweb.asm.MethodVisitor;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.Type;
+import shaded.schism.org.objectweb.asm.MethodVisitor;
+import shaded.schism.org.objectweb.asm.Opcodes;
+import shaded.schism.org.objectweb.asm.Type;
 
 /**
  * Inserts the calls of {@link Preemption} into the methods of one class.

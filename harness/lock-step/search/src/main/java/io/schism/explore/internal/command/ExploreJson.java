@@ -1,7 +1,5 @@
 package io.schism.explore.internal.command;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.run.Exploration;
@@ -16,6 +14,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonUnwrapped;
 
 /** The output of {@code explore --json}. Its parts are written as one flat object. */
 @JsonInclude(JsonInclude.Include.NON_NULL)

@@ -1,6 +1,5 @@
 package io.schism.explore.internal.run;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.explore.internal.compare.InconclusiveTrials;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 
 /**
  * Saves, counts and compares the episodes of a search that are {@linkplain Episode#inconclusiveReason inconclusive}.

@@ -1,7 +1,5 @@
 package io.schism.explore.internal.run;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.schism.api.application.Application;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
@@ -51,6 +49,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
+import shaded.schism.com.fasterxml.jackson.core.JsonGenerator;
 
 /** The run directory of a search or a replay. It holds the files of one episode. Not thread-safe. */
 final class LockStepRun {

@@ -1,7 +1,7 @@
 package io.schism.etcd.internal.admin;
 
-import io.etcd.jetcd.api.StatusResponse;
 import java.time.Duration;
+import shaded.schism.io.etcd.jetcd.api.StatusResponse;
 
 /**
  * A successful response to the cancellation of a downgrade. Immutable.

@@ -1,15 +1,5 @@
 package io.schism.etcd.internal.admin;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.Empty;
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnknownFieldSet;
-import com.google.protobuf.UnknownFieldSet.Field;
-import io.etcd.jetcd.api.Member;
-import io.etcd.jetcd.api.StatusResponse;
-import io.grpc.MethodDescriptor;
-import io.grpc.MethodDescriptor.MethodType;
-import io.grpc.protobuf.ProtoUtils;
 import io.schism.api.spi.admin.OperatorClient;
 import io.schism.etcd.spi.client.EtcdMembers;
 import io.schism.etcd.spi.server.EtcdVersion;
@@ -26,6 +16,16 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import shaded.schism.com.google.protobuf.ByteString;
+import shaded.schism.com.google.protobuf.Empty;
+import shaded.schism.com.google.protobuf.InvalidProtocolBufferException;
+import shaded.schism.com.google.protobuf.UnknownFieldSet;
+import shaded.schism.com.google.protobuf.UnknownFieldSet.Field;
+import shaded.schism.io.etcd.jetcd.api.Member;
+import shaded.schism.io.etcd.jetcd.api.StatusResponse;
+import shaded.schism.io.grpc.MethodDescriptor;
+import shaded.schism.io.grpc.MethodDescriptor.MethodType;
+import shaded.schism.io.grpc.protobuf.ProtoUtils;
 
 /**
  * Prepares a cluster of etcd 3.6 or later for a downgrade to the previous minor version (see "Downgrading etcd

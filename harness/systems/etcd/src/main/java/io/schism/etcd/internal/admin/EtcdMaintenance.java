@@ -1,20 +1,5 @@
 package io.schism.etcd.internal.admin;
 
-import io.etcd.jetcd.api.ClusterGrpc;
-import io.etcd.jetcd.api.CompactionRequest;
-import io.etcd.jetcd.api.DefragmentRequest;
-import io.etcd.jetcd.api.KVGrpc;
-import io.etcd.jetcd.api.MaintenanceGrpc;
-import io.etcd.jetcd.api.Member;
-import io.etcd.jetcd.api.MemberUpdateRequest;
-import io.etcd.jetcd.api.MoveLeaderRequest;
-import io.etcd.jetcd.api.PutRequest;
-import io.etcd.jetcd.api.RangeRequest;
-import io.etcd.jetcd.api.RangeResponse;
-import io.etcd.jetcd.api.RequestOp;
-import io.etcd.jetcd.api.SnapshotRequest;
-import io.etcd.jetcd.api.StatusResponse;
-import io.etcd.jetcd.api.TxnRequest;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.admin.OperatorClient;
 import io.schism.etcd.spi.client.Bytes;
@@ -31,6 +16,21 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import shaded.schism.io.etcd.jetcd.api.ClusterGrpc;
+import shaded.schism.io.etcd.jetcd.api.CompactionRequest;
+import shaded.schism.io.etcd.jetcd.api.DefragmentRequest;
+import shaded.schism.io.etcd.jetcd.api.KVGrpc;
+import shaded.schism.io.etcd.jetcd.api.MaintenanceGrpc;
+import shaded.schism.io.etcd.jetcd.api.Member;
+import shaded.schism.io.etcd.jetcd.api.MemberUpdateRequest;
+import shaded.schism.io.etcd.jetcd.api.MoveLeaderRequest;
+import shaded.schism.io.etcd.jetcd.api.PutRequest;
+import shaded.schism.io.etcd.jetcd.api.RangeRequest;
+import shaded.schism.io.etcd.jetcd.api.RangeResponse;
+import shaded.schism.io.etcd.jetcd.api.RequestOp;
+import shaded.schism.io.etcd.jetcd.api.SnapshotRequest;
+import shaded.schism.io.etcd.jetcd.api.StatusResponse;
+import shaded.schism.io.etcd.jetcd.api.TxnRequest;
 
 /** Maintenance operations on etcd members: compaction, defragmentation, snapshots and leadership transfer. */
 public final class EtcdMaintenance implements AdminControl {

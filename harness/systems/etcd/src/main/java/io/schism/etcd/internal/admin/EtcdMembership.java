@@ -1,10 +1,5 @@
 package io.schism.etcd.internal.admin;
 
-import io.etcd.jetcd.api.ClusterGrpc;
-import io.etcd.jetcd.api.Member;
-import io.etcd.jetcd.api.MemberAddRequest;
-import io.etcd.jetcd.api.MemberPromoteRequest;
-import io.etcd.jetcd.api.MemberRemoveRequest;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.admin.MemberData;
 import io.schism.api.spi.admin.OperatorClient;
@@ -20,6 +15,11 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import shaded.schism.io.etcd.jetcd.api.ClusterGrpc;
+import shaded.schism.io.etcd.jetcd.api.Member;
+import shaded.schism.io.etcd.jetcd.api.MemberAddRequest;
+import shaded.schism.io.etcd.jetcd.api.MemberPromoteRequest;
+import shaded.schism.io.etcd.jetcd.api.MemberRemoveRequest;
 
 /**
  * Adds and removes etcd members, one at a time. etcd's strict reconfiguration check rejects changes for five seconds

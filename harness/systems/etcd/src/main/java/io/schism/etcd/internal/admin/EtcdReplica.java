@@ -1,10 +1,5 @@
 package io.schism.etcd.internal.admin;
 
-import io.etcd.jetcd.api.HashKVRequest;
-import io.etcd.jetcd.api.HashKVResponse;
-import io.etcd.jetcd.api.MaintenanceGrpc;
-import io.etcd.jetcd.api.Member;
-import io.etcd.jetcd.api.StatusResponse;
 import io.schism.etcd.spi.client.EtcdMembers;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.workloads.client.StoreException;
@@ -18,6 +13,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLSocketFactory;
+import shaded.schism.io.etcd.jetcd.api.HashKVRequest;
+import shaded.schism.io.etcd.jetcd.api.HashKVResponse;
+import shaded.schism.io.etcd.jetcd.api.MaintenanceGrpc;
+import shaded.schism.io.etcd.jetcd.api.Member;
+import shaded.schism.io.etcd.jetcd.api.StatusResponse;
 
 /** Inspects one member through Status, {@code /debug/vars}, HashKV and MemberList. Not thread-safe. */
 public final class EtcdReplica implements Replica {

@@ -1,8 +1,5 @@
 package io.schism.etcd.internal.admin;
 
-import io.etcd.jetcd.api.MaintenanceGrpc;
-import io.etcd.jetcd.api.SnapshotRequest;
-import io.etcd.jetcd.api.SnapshotResponse;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.environment.Provisioning;
 import io.schism.api.spi.admin.OperatorClient;
@@ -20,6 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import shaded.schism.io.etcd.jetcd.api.MaintenanceGrpc;
+import shaded.schism.io.etcd.jetcd.api.SnapshotRequest;
+import shaded.schism.io.etcd.jetcd.api.SnapshotResponse;
 
 /** Saves etcd snapshots and restores them with {@code etcdutl} or {@code etcdctl}, as an operator would. */
 public final class EtcdSnapshots implements SnapshotControl {

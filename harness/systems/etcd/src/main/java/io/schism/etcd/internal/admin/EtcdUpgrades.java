@@ -1,6 +1,5 @@
 package io.schism.etcd.internal.admin;
 
-import io.etcd.jetcd.api.StatusResponse;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.Provisioning;
 import io.schism.api.spi.admin.OperatorClient;
@@ -17,6 +16,7 @@ import io.schism.nemesis.control.UpgradeControl;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.io.etcd.jetcd.api.StatusResponse;
 
 /**
  * Restarts nodes with another etcd release. While any member runs the old minor version, the cluster version stays

@@ -1,23 +1,5 @@
 package io.schism.etcd.internal.compatible;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.Message;
-import io.etcd.jetcd.api.Compare;
-import io.etcd.jetcd.api.Event;
-import io.etcd.jetcd.api.KVGrpc;
-import io.etcd.jetcd.api.KeyValue;
-import io.etcd.jetcd.api.PutRequest;
-import io.etcd.jetcd.api.RangeRequest;
-import io.etcd.jetcd.api.RangeResponse;
-import io.etcd.jetcd.api.WatchResponse;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
-import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.schism.checkers.store.Entry;
 import io.schism.etcd.spi.client.Bytes;
 import io.schism.grpc.spi.PinnedChannel;
@@ -28,6 +10,24 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.google.protobuf.ByteString;
+import shaded.schism.com.google.protobuf.Message;
+import shaded.schism.io.etcd.jetcd.api.Compare;
+import shaded.schism.io.etcd.jetcd.api.Event;
+import shaded.schism.io.etcd.jetcd.api.KVGrpc;
+import shaded.schism.io.etcd.jetcd.api.KeyValue;
+import shaded.schism.io.etcd.jetcd.api.PutRequest;
+import shaded.schism.io.etcd.jetcd.api.RangeRequest;
+import shaded.schism.io.etcd.jetcd.api.RangeResponse;
+import shaded.schism.io.etcd.jetcd.api.WatchResponse;
+import shaded.schism.io.grpc.CallOptions;
+import shaded.schism.io.grpc.Channel;
+import shaded.schism.io.grpc.ClientCall;
+import shaded.schism.io.grpc.ClientInterceptor;
+import shaded.schism.io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import shaded.schism.io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import shaded.schism.io.grpc.Metadata;
+import shaded.schism.io.grpc.MethodDescriptor;
 
 /**
  * Makes a new server look like the empty etcd that the {@code store} workload expects, in the three ways in which it

@@ -1,11 +1,5 @@
 package io.schism.etcd.internal.external;
 
-import io.etcd.jetcd.api.DeleteRangeRequest;
-import io.etcd.jetcd.api.KVGrpc;
-import io.etcd.jetcd.api.RangeRequest;
-import io.etcd.jetcd.api.ResponseHeader;
-import io.etcd.jetcd.api.StatusResponse;
-import io.netty.handler.ssl.SslContext;
 import io.schism.api.environment.Endpoint;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.checkers.UsageException;
@@ -28,6 +22,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import shaded.schism.io.etcd.jetcd.api.DeleteRangeRequest;
+import shaded.schism.io.etcd.jetcd.api.KVGrpc;
+import shaded.schism.io.etcd.jetcd.api.RangeRequest;
+import shaded.schism.io.etcd.jetcd.api.ResponseHeader;
+import shaded.schism.io.etcd.jetcd.api.StatusResponse;
+import shaded.schism.io.netty.handler.ssl.SslContext;
 
 /**
  * The connections to a running cluster. Holds the credentials, and sends the harness's own requests, which are the only

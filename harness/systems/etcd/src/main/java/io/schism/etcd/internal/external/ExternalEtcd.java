@@ -1,7 +1,5 @@
 package io.schism.etcd.internal.external;
 
-import io.etcd.jetcd.api.ResponseHeader;
-import io.etcd.jetcd.api.StatusResponse;
 import io.schism.api.environment.Endpoint;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
@@ -58,6 +56,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import shaded.schism.io.etcd.jetcd.api.ResponseHeader;
+import shaded.schism.io.etcd.jetcd.api.StatusResponse;
 
 /**
  * A running etcd cluster that has other users. Workloads reach it only through a {@link Sandbox}. Sessions offer no

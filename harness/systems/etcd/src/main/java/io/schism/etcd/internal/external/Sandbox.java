@@ -1,19 +1,5 @@
 package io.schism.etcd.internal.external;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.Message;
-import io.etcd.jetcd.api.LeaseGrantRequest;
-import io.etcd.jetcd.api.RangeRequest;
-import io.etcd.jetcd.api.RequestOp;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
-import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.schism.etcd.spi.client.Bytes;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
@@ -25,6 +11,20 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import shaded.schism.com.google.protobuf.ByteString;
+import shaded.schism.com.google.protobuf.Descriptors.FieldDescriptor;
+import shaded.schism.com.google.protobuf.Message;
+import shaded.schism.io.etcd.jetcd.api.LeaseGrantRequest;
+import shaded.schism.io.etcd.jetcd.api.RangeRequest;
+import shaded.schism.io.etcd.jetcd.api.RequestOp;
+import shaded.schism.io.grpc.CallOptions;
+import shaded.schism.io.grpc.Channel;
+import shaded.schism.io.grpc.ClientCall;
+import shaded.schism.io.grpc.ClientInterceptor;
+import shaded.schism.io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import shaded.schism.io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import shaded.schism.io.grpc.Metadata;
+import shaded.schism.io.grpc.MethodDescriptor;
 
 /**
  * Confines clients to their part of a shared cluster. It sits below every session, on the gRPC channel, so no workload

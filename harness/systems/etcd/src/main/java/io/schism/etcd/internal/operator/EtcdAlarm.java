@@ -1,12 +1,12 @@
 package io.schism.etcd.internal.operator;
 
-import io.etcd.jetcd.api.AlarmRequest;
-import io.etcd.jetcd.api.MaintenanceGrpc;
-import io.etcd.jetcd.api.StatusResponse;
 import io.schism.grpc.spi.PinnedChannel;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import shaded.schism.io.etcd.jetcd.api.AlarmRequest;
+import shaded.schism.io.etcd.jetcd.api.MaintenanceGrpc;
+import shaded.schism.io.etcd.jetcd.api.StatusResponse;
 
 /**
  * An alarm of the cluster.

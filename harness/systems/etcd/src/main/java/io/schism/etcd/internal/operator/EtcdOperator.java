@@ -1,10 +1,5 @@
 package io.schism.etcd.internal.operator;
 
-import io.etcd.jetcd.api.ClusterGrpc;
-import io.etcd.jetcd.api.Member;
-import io.etcd.jetcd.api.MemberRemoveRequest;
-import io.etcd.jetcd.api.MemberRemoveResponse;
-import io.etcd.jetcd.api.StatusResponse;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.admin.OperatorClient;
@@ -29,6 +24,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import shaded.schism.io.etcd.jetcd.api.ClusterGrpc;
+import shaded.schism.io.etcd.jetcd.api.Member;
+import shaded.schism.io.etcd.jetcd.api.MemberRemoveRequest;
+import shaded.schism.io.etcd.jetcd.api.MemberRemoveResponse;
+import shaded.schism.io.etcd.jetcd.api.StatusResponse;
 
 /**
  * The control of the faults in {@link EtcdFaults}, and the source of all {@link OperatorEvent}s of a run. Thread-safe.

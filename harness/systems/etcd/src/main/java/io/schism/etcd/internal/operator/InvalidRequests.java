@@ -1,24 +1,5 @@
 package io.schism.etcd.internal.operator;
 
-import io.etcd.jetcd.api.AuthGrpc;
-import io.etcd.jetcd.api.AuthRoleDeleteRequest;
-import io.etcd.jetcd.api.AuthRoleGrantPermissionRequest;
-import io.etcd.jetcd.api.AuthRoleRevokePermissionRequest;
-import io.etcd.jetcd.api.AuthUserAddRequest;
-import io.etcd.jetcd.api.AuthUserDeleteRequest;
-import io.etcd.jetcd.api.AuthUserGrantRoleRequest;
-import io.etcd.jetcd.api.AuthUserRevokeRoleRequest;
-import io.etcd.jetcd.api.ClusterGrpc;
-import io.etcd.jetcd.api.LeaseGrantRequest;
-import io.etcd.jetcd.api.LeaseGrpc;
-import io.etcd.jetcd.api.LeaseRevokeRequest;
-import io.etcd.jetcd.api.Member;
-import io.etcd.jetcd.api.MemberAddRequest;
-import io.etcd.jetcd.api.MemberPromoteRequest;
-import io.etcd.jetcd.api.MemberRemoveRequest;
-import io.etcd.jetcd.api.MemberUpdateRequest;
-import io.etcd.jetcd.api.Permission;
-import io.grpc.MethodDescriptor;
 import io.schism.api.spi.admin.NodePoll;
 import io.schism.api.spi.event.EventStream;
 import io.schism.checkers.Anomaly;
@@ -52,6 +33,25 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import shaded.schism.io.etcd.jetcd.api.AuthGrpc;
+import shaded.schism.io.etcd.jetcd.api.AuthRoleDeleteRequest;
+import shaded.schism.io.etcd.jetcd.api.AuthRoleGrantPermissionRequest;
+import shaded.schism.io.etcd.jetcd.api.AuthRoleRevokePermissionRequest;
+import shaded.schism.io.etcd.jetcd.api.AuthUserAddRequest;
+import shaded.schism.io.etcd.jetcd.api.AuthUserDeleteRequest;
+import shaded.schism.io.etcd.jetcd.api.AuthUserGrantRoleRequest;
+import shaded.schism.io.etcd.jetcd.api.AuthUserRevokeRoleRequest;
+import shaded.schism.io.etcd.jetcd.api.ClusterGrpc;
+import shaded.schism.io.etcd.jetcd.api.LeaseGrantRequest;
+import shaded.schism.io.etcd.jetcd.api.LeaseGrpc;
+import shaded.schism.io.etcd.jetcd.api.LeaseRevokeRequest;
+import shaded.schism.io.etcd.jetcd.api.Member;
+import shaded.schism.io.etcd.jetcd.api.MemberAddRequest;
+import shaded.schism.io.etcd.jetcd.api.MemberPromoteRequest;
+import shaded.schism.io.etcd.jetcd.api.MemberRemoveRequest;
+import shaded.schism.io.etcd.jetcd.api.MemberUpdateRequest;
+import shaded.schism.io.etcd.jetcd.api.Permission;
+import shaded.schism.io.grpc.MethodDescriptor;
 
 /**
  * Sends membership, lease and authentication changes that etcd must reject. Most of them are rejected only as they are

@@ -1,12 +1,5 @@
 package io.schism.etcd.internal.operator;
 
-import io.etcd.jetcd.api.AuthGrpc;
-import io.etcd.jetcd.api.AuthRoleGetRequest;
-import io.etcd.jetcd.api.AuthRoleListRequest;
-import io.etcd.jetcd.api.AuthUserGetRequest;
-import io.etcd.jetcd.api.AuthUserListRequest;
-import io.etcd.jetcd.api.Member;
-import io.etcd.jetcd.api.Permission;
 import io.schism.etcd.spi.client.EtcdLeases;
 import io.schism.etcd.spi.client.EtcdMembers;
 import io.schism.grpc.spi.PinnedChannel;
@@ -17,6 +10,13 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import shaded.schism.io.etcd.jetcd.api.AuthGrpc;
+import shaded.schism.io.etcd.jetcd.api.AuthRoleGetRequest;
+import shaded.schism.io.etcd.jetcd.api.AuthRoleListRequest;
+import shaded.schism.io.etcd.jetcd.api.AuthUserGetRequest;
+import shaded.schism.io.etcd.jetcd.api.AuthUserListRequest;
+import shaded.schism.io.etcd.jetcd.api.Member;
+import shaded.schism.io.etcd.jetcd.api.Permission;
 
 /**
  * What one member reports of the replicated state that its hash of the keys leaves out. Immutable.

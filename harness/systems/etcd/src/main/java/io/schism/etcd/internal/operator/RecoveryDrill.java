@@ -1,7 +1,5 @@
 package io.schism.etcd.internal.operator;
 
-import io.etcd.jetcd.api.KVGrpc;
-import io.etcd.jetcd.api.PutRequest;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.environment.Provisioning;
 import io.schism.api.spi.admin.OperatorClient;
@@ -41,6 +39,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import shaded.schism.io.etcd.jetcd.api.KVGrpc;
+import shaded.schism.io.etcd.jetcd.api.PutRequest;
 
 /**
  * Recovers the cluster's data as a new cluster of one member, as after the loss of a majority. That member runs on a

@@ -1,7 +1,5 @@
 package io.schism.etcd.internal.operator;
 
-import io.etcd.jetcd.api.ClusterGrpc;
-import io.etcd.jetcd.api.MemberAddRequest;
 import io.schism.etcd.internal.admin.EtcdMembership;
 import io.schism.etcd.spi.client.EtcdMembers;
 import io.schism.grpc.spi.PinnedChannel;
@@ -17,6 +15,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import shaded.schism.io.etcd.jetcd.api.ClusterGrpc;
+import shaded.schism.io.etcd.jetcd.api.MemberAddRequest;
 
 /**
  * Adds one learner more than etcd allows by default. Each member decides on that by its own settings, so this is for

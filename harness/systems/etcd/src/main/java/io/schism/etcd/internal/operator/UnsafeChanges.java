@@ -1,8 +1,5 @@
 package io.schism.etcd.internal.operator;
 
-import io.etcd.jetcd.api.ClusterGrpc;
-import io.etcd.jetcd.api.MemberAddRequest;
-import io.etcd.jetcd.api.MemberRemoveRequest;
 import io.schism.api.spi.admin.MemberData;
 import io.schism.checkers.spi.Formats;
 import io.schism.etcd.spi.client.EtcdMembers;
@@ -28,6 +25,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import shaded.schism.io.etcd.jetcd.api.ClusterGrpc;
+import shaded.schism.io.etcd.jetcd.api.MemberAddRequest;
+import shaded.schism.io.etcd.jetcd.api.MemberRemoveRequest;
 
 /**
  * Asks for the membership changes that would cost the quorum, while it has no member to spare. etcd's strict

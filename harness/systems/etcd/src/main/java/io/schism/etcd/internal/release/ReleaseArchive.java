@@ -9,10 +9,10 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.zip.GZIPInputStream;
-import org.apache.commons.compress.archivers.ArchiveEntry;
-import org.apache.commons.compress.archivers.ArchiveInputStream;
-import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
-import org.apache.commons.compress.archivers.zip.ZipArchiveInputStream;
+import shaded.schism.org.apache.commons.compress.archivers.ArchiveEntry;
+import shaded.schism.org.apache.commons.compress.archivers.ArchiveInputStream;
+import shaded.schism.org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import shaded.schism.org.apache.commons.compress.archivers.zip.ZipArchiveInputStream;
 
 /**
  * The archive that the etcd project publishes for one version and platform.

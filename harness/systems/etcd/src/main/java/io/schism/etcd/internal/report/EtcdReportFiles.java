@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.commons.compress.archivers.ArchiveEntry;
-import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import shaded.schism.org.apache.commons.compress.archivers.ArchiveEntry;
+import shaded.schism.org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
 /**
  * A report from etcd's robustness tests: a directory with one subdirectory per client, an archive of it, or a single

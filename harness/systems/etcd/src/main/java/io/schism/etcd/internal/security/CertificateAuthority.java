@@ -1,5 +1,6 @@
 package io.schism.etcd.internal.security;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -12,8 +13,10 @@ import java.security.KeyStore;
 import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.SecureRandom;
+import java.security.Signature;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateEncodingException;
+import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
@@ -25,22 +28,27 @@ import java.util.regex.Pattern;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
-import org.bouncycastle.asn1.x500.X500Name;
-import org.bouncycastle.asn1.x509.BasicConstraints;
-import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
-import org.bouncycastle.asn1.x509.Extension;
-import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.GeneralNames;
-import org.bouncycastle.asn1.x509.KeyPurposeId;
-import org.bouncycastle.asn1.x509.KeyUsage;
-import org.bouncycastle.cert.CertIOException;
-import org.bouncycastle.cert.X509v3CertificateBuilder;
-import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
-import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
-import org.bouncycastle.operator.OperatorCreationException;
-import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
-import org.bouncycastle.util.io.pem.PemObject;
-import org.bouncycastle.util.io.pem.PemWriter;
+import shaded.schism.org.bouncycastle.asn1.ASN1Encodable;
+import shaded.schism.org.bouncycastle.asn1.ASN1Integer;
+import shaded.schism.org.bouncycastle.asn1.DERBitString;
+import shaded.schism.org.bouncycastle.asn1.DERSequence;
+import shaded.schism.org.bouncycastle.asn1.x500.X500Name;
+import shaded.schism.org.bouncycastle.asn1.x509.AlgorithmIdentifier;
+import shaded.schism.org.bouncycastle.asn1.x509.BasicConstraints;
+import shaded.schism.org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import shaded.schism.org.bouncycastle.asn1.x509.Extension;
+import shaded.schism.org.bouncycastle.asn1.x509.ExtensionsGenerator;
+import shaded.schism.org.bouncycastle.asn1.x509.GeneralName;
+import shaded.schism.org.bouncycastle.asn1.x509.GeneralNames;
+import shaded.schism.org.bouncycastle.asn1.x509.KeyPurposeId;
+import shaded.schism.org.bouncycastle.asn1.x509.KeyUsage;
+import shaded.schism.org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import shaded.schism.org.bouncycastle.asn1.x509.TBSCertificate;
+import shaded.schism.org.bouncycastle.asn1.x509.Time;
+import shaded.schism.org.bouncycastle.asn1.x509.V3TBSCertificateGenerator;
+import shaded.schism.org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
+import shaded.schism.org.bouncycastle.util.io.pem.PemObject;
+import shaded.schism.org.bouncycastle.util.io.pem.PemWriter;
 
 /**
  * A certificate authority for one run. Its private key is never written to disk. Keys use P-256, which every TLS
@@ -139,25 +147,35 @@ public final class CertificateAuthority {
             List<String> hosts,
             boolean authority) {
         Instant now = Instant.now();
-        X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
-                issuer,
-                new BigInteger(120, new SecureRandom()),
-                Date.from(now.minus(VALIDITY)),
-                Date.from(now.plus(VALIDITY)),
-                subject,
-                subjectKeys.getPublic());
+        AlgorithmIdentifier algorithm = new AlgorithmIdentifier(X9ObjectIdentifiers.ecdsa_with_SHA256);
+        V3TBSCertificateGenerator fields = new V3TBSCertificateGenerator();
+        fields.setSerialNumber(new ASN1Integer(new BigInteger(120, new SecureRandom())));
+        fields.setSignature(algorithm);
+        fields.setIssuer(issuer);
+        fields.setSubject(subject);
+        fields.setSubjectPublicKeyInfo(
+                SubjectPublicKeyInfo.getInstance(subjectKeys.getPublic().getEncoded()));
+        fields.setStartDate(new Time(Date.from(now.minus(VALIDITY))));
+        fields.setEndDate(new Time(Date.from(now.plus(VALIDITY))));
         try {
-            addExtensions(builder, hosts, authority);
-            return new JcaX509CertificateConverter()
-                    .getCertificate(builder.build(
-                            new JcaContentSignerBuilder("SHA256withECDSA").build(issuerKeys.getPrivate())));
-        } catch (IOException | OperatorCreationException | GeneralSecurityException e) {
+            ExtensionsGenerator extensions = new ExtensionsGenerator();
+            addExtensions(extensions, hosts, authority);
+            fields.setExtensions(extensions.generate());
+            TBSCertificate unsigned = fields.generateTBSCertificate();
+            Signature signature = Signature.getInstance("SHA256withECDSA");
+            signature.initSign(issuerKeys.getPrivate());
+            signature.update(unsigned.getEncoded());
+            // RFC 5280, section 4.1
+            ASN1Encodable[] certificate = {unsigned, algorithm, new DERBitString(signature.sign())};
+            return (X509Certificate) CertificateFactory.getInstance("X.509")
+                    .generateCertificate(new ByteArrayInputStream(new DERSequence(certificate).getEncoded()));
+        } catch (IOException | GeneralSecurityException e) {
             throw new IllegalStateException("cannot create a certificate for " + subject, e);
         }
     }
 
-    private static void addExtensions(X509v3CertificateBuilder builder, List<String> hosts, boolean authority)
-            throws CertIOException {
+    private static void addExtensions(ExtensionsGenerator builder, List<String> hosts, boolean authority)
+            throws IOException {
         builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(authority));
         if (authority) {
             builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));

@@ -1,9 +1,5 @@
 package io.schism.etcd.internal.security;
 
-import io.grpc.netty.GrpcSslContexts;
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
 import io.schism.checkers.UsageException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -24,6 +20,10 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
+import shaded.schism.io.grpc.netty.GrpcSslContexts;
+import shaded.schism.io.netty.handler.ssl.SslContext;
+import shaded.schism.io.netty.handler.ssl.SslContextBuilder;
+import shaded.schism.io.netty.handler.ssl.SslProvider;
 
 /** Builds a client's TLS context from the PEM files that etcdctl's environment variables name. */
 public final class ClientTls {

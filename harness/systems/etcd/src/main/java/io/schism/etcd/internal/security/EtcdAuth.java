@@ -1,25 +1,5 @@
 package io.schism.etcd.internal.security;
 
-import com.google.protobuf.ByteString;
-import io.etcd.jetcd.api.AuthEnableRequest;
-import io.etcd.jetcd.api.AuthGrpc;
-import io.etcd.jetcd.api.AuthRoleAddRequest;
-import io.etcd.jetcd.api.AuthRoleGrantPermissionRequest;
-import io.etcd.jetcd.api.AuthUserAddRequest;
-import io.etcd.jetcd.api.AuthUserGrantRoleRequest;
-import io.etcd.jetcd.api.AuthenticateRequest;
-import io.etcd.jetcd.api.AuthenticateResponse;
-import io.etcd.jetcd.api.ClusterGrpc;
-import io.etcd.jetcd.api.KVGrpc;
-import io.etcd.jetcd.api.MaintenanceGrpc;
-import io.etcd.jetcd.api.Permission;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.stub.MetadataUtils;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.admin.OperatorClient;
@@ -40,6 +20,26 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.google.protobuf.ByteString;
+import shaded.schism.io.etcd.jetcd.api.AuthEnableRequest;
+import shaded.schism.io.etcd.jetcd.api.AuthGrpc;
+import shaded.schism.io.etcd.jetcd.api.AuthRoleAddRequest;
+import shaded.schism.io.etcd.jetcd.api.AuthRoleGrantPermissionRequest;
+import shaded.schism.io.etcd.jetcd.api.AuthUserAddRequest;
+import shaded.schism.io.etcd.jetcd.api.AuthUserGrantRoleRequest;
+import shaded.schism.io.etcd.jetcd.api.AuthenticateRequest;
+import shaded.schism.io.etcd.jetcd.api.AuthenticateResponse;
+import shaded.schism.io.etcd.jetcd.api.ClusterGrpc;
+import shaded.schism.io.etcd.jetcd.api.KVGrpc;
+import shaded.schism.io.etcd.jetcd.api.MaintenanceGrpc;
+import shaded.schism.io.etcd.jetcd.api.Permission;
+import shaded.schism.io.grpc.CallOptions;
+import shaded.schism.io.grpc.Channel;
+import shaded.schism.io.grpc.ClientCall;
+import shaded.schism.io.grpc.ClientInterceptor;
+import shaded.schism.io.grpc.Metadata;
+import shaded.schism.io.grpc.MethodDescriptor;
+import shaded.schism.io.grpc.stub.MetadataUtils;
 
 /**
  * Enables authentication on a cluster that Schism has started, and adds a token to every later call.

@@ -1,7 +1,5 @@
 package io.schism.etcd.internal.security;
 
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.NodeConfig;
 import io.schism.etcd.internal.security.CertificateAuthority.Identity;
@@ -21,6 +19,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.io.netty.handler.ssl.SslContext;
+import shaded.schism.io.netty.handler.ssl.SslContextBuilder;
 
 /**
  * The TLS certificates of one run: a CA, one client certificate, and a server and a peer certificate for each member.

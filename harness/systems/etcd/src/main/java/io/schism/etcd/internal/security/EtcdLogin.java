@@ -1,18 +1,5 @@
 package io.schism.etcd.internal.security;
 
-import io.etcd.jetcd.api.AuthGrpc;
-import io.etcd.jetcd.api.AuthenticateRequest;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
-import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ClientCalls;
 import io.schism.checkers.UsageException;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.workloads.client.StoreException;
@@ -21,6 +8,19 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import shaded.schism.io.etcd.jetcd.api.AuthGrpc;
+import shaded.schism.io.etcd.jetcd.api.AuthenticateRequest;
+import shaded.schism.io.grpc.CallOptions;
+import shaded.schism.io.grpc.Channel;
+import shaded.schism.io.grpc.ClientCall;
+import shaded.schism.io.grpc.ClientInterceptor;
+import shaded.schism.io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import shaded.schism.io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import shaded.schism.io.grpc.Metadata;
+import shaded.schism.io.grpc.MethodDescriptor;
+import shaded.schism.io.grpc.Status;
+import shaded.schism.io.grpc.StatusRuntimeException;
+import shaded.schism.io.grpc.stub.ClientCalls;
 
 /**
  * Adds the token of the user in {@code ETCDCTL_USER}, if any, to every call. A token expires, and a restarted member

@@ -1,7 +1,7 @@
 package io.schism.etcd.spi.client;
 
-import com.google.protobuf.ByteString;
 import java.util.HexFormat;
+import shaded.schism.com.google.protobuf.ByteString;
 
 /** Converts keys and values to and from etcd's wire types. */
 public final class Bytes {

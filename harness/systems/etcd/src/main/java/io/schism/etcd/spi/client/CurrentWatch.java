@@ -1,14 +1,14 @@
 package io.schism.etcd.spi.client;
 
-import io.etcd.jetcd.api.Event;
-import io.etcd.jetcd.api.ResponseHeader;
-import io.etcd.jetcd.api.WatchCreateRequest;
-import io.etcd.jetcd.api.WatchResponse;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.workloads.spi.client.WrongResponseException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import shaded.schism.io.etcd.jetcd.api.Event;
+import shaded.schism.io.etcd.jetcd.api.ResponseHeader;
+import shaded.schism.io.etcd.jetcd.api.WatchCreateRequest;
+import shaded.schism.io.etcd.jetcd.api.WatchResponse;
 
 /**
  * A watch with start_revision 0. Its first response is the confirmation, after whose revision it must deliver every

@@ -1,11 +1,11 @@
 package io.schism.etcd.spi.client;
 
-import io.etcd.jetcd.api.WatchResponse;
-import io.grpc.Status;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
 import java.util.Objects;
 import java.util.Set;
+import shaded.schism.io.etcd.jetcd.api.WatchResponse;
+import shaded.schism.io.grpc.Status;
 
 /**
  * Classifies etcd's gRPC errors by status code, and by text only where two errors share a code. The classification

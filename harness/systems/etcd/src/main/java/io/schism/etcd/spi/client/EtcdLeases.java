@@ -1,22 +1,5 @@
 package io.schism.etcd.spi.client;
 
-import io.etcd.jetcd.api.ClusterGrpc;
-import io.etcd.jetcd.api.KVGrpc;
-import io.etcd.jetcd.api.LeaseGrantRequest;
-import io.etcd.jetcd.api.LeaseGrantResponse;
-import io.etcd.jetcd.api.LeaseGrpc;
-import io.etcd.jetcd.api.LeaseKeepAliveRequest;
-import io.etcd.jetcd.api.LeaseKeepAliveResponse;
-import io.etcd.jetcd.api.LeaseRevokeRequest;
-import io.etcd.jetcd.api.LeaseRevokeResponse;
-import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
-import io.etcd.jetcd.api.Member;
-import io.etcd.jetcd.api.MemberListRequest;
-import io.etcd.jetcd.api.MemberListResponse;
-import io.etcd.jetcd.api.ResponseHeader;
-import io.etcd.jetcd.api.StatusResponse;
-import io.grpc.MethodDescriptor;
-import io.grpc.stub.ClientCallStreamObserver;
 import io.schism.checkers.store.StoreRequest.Put;
 import io.schism.checkers.store.StoreResponse.LeaseList;
 import io.schism.grpc.spi.PinnedChannel;
@@ -29,6 +12,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import shaded.schism.io.etcd.jetcd.api.ClusterGrpc;
+import shaded.schism.io.etcd.jetcd.api.KVGrpc;
+import shaded.schism.io.etcd.jetcd.api.LeaseGrantRequest;
+import shaded.schism.io.etcd.jetcd.api.LeaseGrantResponse;
+import shaded.schism.io.etcd.jetcd.api.LeaseGrpc;
+import shaded.schism.io.etcd.jetcd.api.LeaseKeepAliveRequest;
+import shaded.schism.io.etcd.jetcd.api.LeaseKeepAliveResponse;
+import shaded.schism.io.etcd.jetcd.api.LeaseRevokeRequest;
+import shaded.schism.io.etcd.jetcd.api.LeaseRevokeResponse;
+import shaded.schism.io.etcd.jetcd.api.LeaseTimeToLiveRequest;
+import shaded.schism.io.etcd.jetcd.api.Member;
+import shaded.schism.io.etcd.jetcd.api.MemberListRequest;
+import shaded.schism.io.etcd.jetcd.api.MemberListResponse;
+import shaded.schism.io.etcd.jetcd.api.ResponseHeader;
+import shaded.schism.io.etcd.jetcd.api.StatusResponse;
+import shaded.schism.io.grpc.MethodDescriptor;
+import shaded.schism.io.grpc.stub.ClientCallStreamObserver;
 
 /** Client for etcd's Lease API. Leases are never kept alive automatically. */
 public final class EtcdLeases implements Leases {

@@ -1,17 +1,5 @@
 package io.schism.etcd.spi.client;
 
-import io.etcd.jetcd.api.CampaignRequest;
-import io.etcd.jetcd.api.CampaignResponse;
-import io.etcd.jetcd.api.ElectionGrpc;
-import io.etcd.jetcd.api.LeaderKey;
-import io.etcd.jetcd.api.LeaderRequest;
-import io.etcd.jetcd.api.LeaderResponse;
-import io.etcd.jetcd.api.ProclaimRequest;
-import io.etcd.jetcd.api.ResignRequest;
-import io.etcd.jetcd.api.lock.LockGrpc;
-import io.etcd.jetcd.api.lock.LockRequest;
-import io.etcd.jetcd.api.lock.LockResponse;
-import io.etcd.jetcd.api.lock.UnlockRequest;
 import io.schism.checkers.store.StoreRequest.Acquire;
 import io.schism.checkers.store.StoreRequest.Leader;
 import io.schism.checkers.store.StoreRequest.Proclaim;
@@ -22,6 +10,18 @@ import io.schism.checkers.store.StoreResponse.EmptyResponse;
 import io.schism.checkers.store.StoreResponse.GetResult;
 import io.schism.grpc.spi.PinnedChannel;
 import java.util.List;
+import shaded.schism.io.etcd.jetcd.api.CampaignRequest;
+import shaded.schism.io.etcd.jetcd.api.CampaignResponse;
+import shaded.schism.io.etcd.jetcd.api.ElectionGrpc;
+import shaded.schism.io.etcd.jetcd.api.LeaderKey;
+import shaded.schism.io.etcd.jetcd.api.LeaderRequest;
+import shaded.schism.io.etcd.jetcd.api.LeaderResponse;
+import shaded.schism.io.etcd.jetcd.api.ProclaimRequest;
+import shaded.schism.io.etcd.jetcd.api.ResignRequest;
+import shaded.schism.io.etcd.jetcd.api.lock.LockGrpc;
+import shaded.schism.io.etcd.jetcd.api.lock.LockRequest;
+import shaded.schism.io.etcd.jetcd.api.lock.LockResponse;
+import shaded.schism.io.etcd.jetcd.api.lock.UnlockRequest;
 
 /** Translates store requests into RPCs of etcd's Lock and Election services. */
 final class EtcdLocks {

@@ -1,16 +1,5 @@
 package io.schism.etcd.spi.client;
 
-import com.google.protobuf.ByteString;
-import io.etcd.jetcd.api.ClusterGrpc;
-import io.etcd.jetcd.api.HashRequest;
-import io.etcd.jetcd.api.KVGrpc;
-import io.etcd.jetcd.api.MaintenanceGrpc;
-import io.etcd.jetcd.api.Member;
-import io.etcd.jetcd.api.MemberListRequest;
-import io.etcd.jetcd.api.RangeRequest;
-import io.etcd.jetcd.api.ResponseHeader;
-import io.etcd.jetcd.api.StatusRequest;
-import io.etcd.jetcd.api.StatusResponse;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.admin.NodePoll;
 import io.schism.api.spi.admin.OperatorClient;
@@ -20,6 +9,17 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import shaded.schism.com.google.protobuf.ByteString;
+import shaded.schism.io.etcd.jetcd.api.ClusterGrpc;
+import shaded.schism.io.etcd.jetcd.api.HashRequest;
+import shaded.schism.io.etcd.jetcd.api.KVGrpc;
+import shaded.schism.io.etcd.jetcd.api.MaintenanceGrpc;
+import shaded.schism.io.etcd.jetcd.api.Member;
+import shaded.schism.io.etcd.jetcd.api.MemberListRequest;
+import shaded.schism.io.etcd.jetcd.api.RangeRequest;
+import shaded.schism.io.etcd.jetcd.api.ResponseHeader;
+import shaded.schism.io.etcd.jetcd.api.StatusRequest;
+import shaded.schism.io.etcd.jetcd.api.StatusResponse;
 
 /** Common queries to an etcd member. */
 public final class EtcdMembers {

@@ -1,6 +1,5 @@
 package io.schism.etcd.spi.client;
 
-import io.etcd.jetcd.api.WatchCreateRequest;
 import io.schism.checkers.store.KeyRange;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreRequest.Acquire;
@@ -35,6 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import shaded.schism.io.etcd.jetcd.api.WatchCreateRequest;
 
 /** Translates store requests one-to-one into etcd RPCs to a single member. */
 public final class EtcdStore implements MultiVersionStore, FilteredWatchStore, LockStore {

@@ -1,14 +1,5 @@
 package io.schism.etcd.spi.client;
 
-import com.google.protobuf.ByteString;
-import io.etcd.jetcd.api.Event;
-import io.etcd.jetcd.api.WatchCancelRequest;
-import io.etcd.jetcd.api.WatchCreateRequest;
-import io.etcd.jetcd.api.WatchGrpc;
-import io.etcd.jetcd.api.WatchProgressRequest;
-import io.etcd.jetcd.api.WatchRequest;
-import io.etcd.jetcd.api.WatchResponse;
-import io.grpc.stub.ClientCallStreamObserver;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
@@ -27,6 +18,15 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.google.protobuf.ByteString;
+import shaded.schism.io.etcd.jetcd.api.Event;
+import shaded.schism.io.etcd.jetcd.api.WatchCancelRequest;
+import shaded.schism.io.etcd.jetcd.api.WatchCreateRequest;
+import shaded.schism.io.etcd.jetcd.api.WatchGrpc;
+import shaded.schism.io.etcd.jetcd.api.WatchProgressRequest;
+import shaded.schism.io.etcd.jetcd.api.WatchRequest;
+import shaded.schism.io.etcd.jetcd.api.WatchResponse;
+import shaded.schism.io.grpc.stub.ClientCallStreamObserver;
 
 /** A gRPC watch stream to one member that returns etcd's raw responses. Not thread-safe, except for {@link #close}. */
 final class GrpcWatchStream implements WatchSource {

@@ -1,6 +1,5 @@
 package io.schism.etcd.spi.client;
 
-import io.etcd.jetcd.api.WatchCreateRequest;
 import io.schism.api.spi.system.CapabilityProbe;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.store.KeyRange;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import shaded.schism.io.etcd.jetcd.api.WatchCreateRequest;
 
 /**
  * A part of etcd's API that a server may lack, with a request that finds out. No probe creates a revision, and each

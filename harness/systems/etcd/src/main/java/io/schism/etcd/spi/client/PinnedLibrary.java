@@ -1,11 +1,5 @@
 package io.schism.etcd.spi.client;
 
-import io.etcd.jetcd.api.ElectionGrpc;
-import io.etcd.jetcd.api.LeaderKey;
-import io.etcd.jetcd.api.LeaderRequest;
-import io.etcd.jetcd.api.ProclaimRequest;
-import io.grpc.Status;
-import io.grpc.stub.ClientCallStreamObserver;
 import io.schism.checkers.store.Entry;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreRequest.Acquire;
@@ -28,6 +22,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import shaded.schism.io.etcd.jetcd.api.ElectionGrpc;
+import shaded.schism.io.etcd.jetcd.api.LeaderKey;
+import shaded.schism.io.etcd.jetcd.api.LeaderRequest;
+import shaded.schism.io.etcd.jetcd.api.ProclaimRequest;
+import shaded.schism.io.grpc.Status;
+import shaded.schism.io.grpc.stub.ClientCallStreamObserver;
 
 /**
  * Schism's own client as a {@link ClientLibrary}: the control for a library under test. It talks to one member and

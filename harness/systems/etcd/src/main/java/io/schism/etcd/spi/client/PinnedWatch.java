@@ -1,12 +1,5 @@
 package io.schism.etcd.spi.client;
 
-import io.etcd.jetcd.api.WatchCreateRequest;
-import io.etcd.jetcd.api.WatchCreateRequest.FilterType;
-import io.etcd.jetcd.api.WatchGrpc;
-import io.etcd.jetcd.api.WatchProgressRequest;
-import io.etcd.jetcd.api.WatchRequest;
-import io.etcd.jetcd.api.WatchResponse;
-import io.grpc.stub.ClientCallStreamObserver;
 import io.schism.checkers.store.Entry;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.workloads.client.ClientLibrary;
@@ -18,6 +11,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.io.etcd.jetcd.api.WatchCreateRequest;
+import shaded.schism.io.etcd.jetcd.api.WatchCreateRequest.FilterType;
+import shaded.schism.io.etcd.jetcd.api.WatchGrpc;
+import shaded.schism.io.etcd.jetcd.api.WatchProgressRequest;
+import shaded.schism.io.etcd.jetcd.api.WatchRequest;
+import shaded.schism.io.etcd.jetcd.api.WatchResponse;
+import shaded.schism.io.grpc.stub.ClientCallStreamObserver;
 
 /**
  * A watch at one member that resumes after every error, at the revision after the last event or progress notification.

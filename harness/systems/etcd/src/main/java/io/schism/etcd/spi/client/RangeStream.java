@@ -1,11 +1,5 @@
 package io.schism.etcd.spi.client;
 
-import io.etcd.jetcd.api.KVGrpc;
-import io.etcd.jetcd.api.RangeRequest;
-import io.etcd.jetcd.api.RangeResponse;
-import io.etcd.jetcd.api.ResponseOp;
-import io.grpc.MethodDescriptor;
-import io.grpc.protobuf.ProtoUtils;
 import io.schism.checkers.store.Entry;
 import io.schism.checkers.store.KeyRange;
 import io.schism.checkers.store.StoreRequest;
@@ -16,6 +10,12 @@ import io.schism.workloads.client.RevisionedStore.StreamingStore;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
 import java.util.List;
+import shaded.schism.io.etcd.jetcd.api.KVGrpc;
+import shaded.schism.io.etcd.jetcd.api.RangeRequest;
+import shaded.schism.io.etcd.jetcd.api.RangeResponse;
+import shaded.schism.io.etcd.jetcd.api.ResponseOp;
+import shaded.schism.io.grpc.MethodDescriptor;
+import shaded.schism.io.grpc.protobuf.ProtoUtils;
 
 /**
  * Client for the RangeStream RPC of etcd 3.7 and later, which jetcd has no stub for. Each chunk is a message whose

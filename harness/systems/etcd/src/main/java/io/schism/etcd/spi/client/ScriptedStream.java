@@ -1,13 +1,13 @@
 package io.schism.etcd.spi.client;
 
-import io.etcd.jetcd.api.WatchCreateRequest;
-import io.etcd.jetcd.api.WatchResponse;
 import io.schism.checkers.store.StreamStep;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.Polling;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import shaded.schism.io.etcd.jetcd.api.WatchCreateRequest;
+import shaded.schism.io.etcd.jetcd.api.WatchResponse;
 
 /**
  * A watch that a script of {@link StreamStep}s opens. It gets the first watch_id that the member assigns, and the

@@ -1,11 +1,11 @@
 package io.schism.etcd.spi.client;
 
-import io.etcd.jetcd.api.WatchCreateRequest;
-import io.etcd.jetcd.api.WatchResponse;
 import io.schism.grpc.spi.PinnedChannel;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import shaded.schism.io.etcd.jetcd.api.WatchCreateRequest;
+import shaded.schism.io.etcd.jetcd.api.WatchResponse;
 
 /**
  * A watch whose client does not read the stream for a while. Rival watches of the same keys fill the stream's buffers,

@@ -1,28 +1,5 @@
 package io.schism.etcd.spi.client;
 
-import com.google.protobuf.ByteString;
-import io.etcd.jetcd.api.CompactionRequest;
-import io.etcd.jetcd.api.Compare;
-import io.etcd.jetcd.api.DeleteRangeRequest;
-import io.etcd.jetcd.api.DeleteRangeResponse;
-import io.etcd.jetcd.api.Event;
-import io.etcd.jetcd.api.KVGrpc;
-import io.etcd.jetcd.api.KeyValue;
-import io.etcd.jetcd.api.LeaseGrantRequest;
-import io.etcd.jetcd.api.LeaseGrpc;
-import io.etcd.jetcd.api.LeaseKeepAliveRequest;
-import io.etcd.jetcd.api.LeaseKeepAliveResponse;
-import io.etcd.jetcd.api.LeaseRevokeRequest;
-import io.etcd.jetcd.api.PutRequest;
-import io.etcd.jetcd.api.RangeRequest;
-import io.etcd.jetcd.api.RangeResponse;
-import io.etcd.jetcd.api.RequestOp;
-import io.etcd.jetcd.api.ResponseHeader;
-import io.etcd.jetcd.api.ResponseOp;
-import io.etcd.jetcd.api.TxnRequest;
-import io.etcd.jetcd.api.WatchCreateRequest;
-import io.etcd.jetcd.api.WatchCreateRequest.FilterType;
-import io.grpc.MethodDescriptor;
 import io.schism.checkers.store.Column;
 import io.schism.checkers.store.Comparison;
 import io.schism.checkers.store.Entry;
@@ -58,6 +35,29 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.google.protobuf.ByteString;
+import shaded.schism.io.etcd.jetcd.api.CompactionRequest;
+import shaded.schism.io.etcd.jetcd.api.Compare;
+import shaded.schism.io.etcd.jetcd.api.DeleteRangeRequest;
+import shaded.schism.io.etcd.jetcd.api.DeleteRangeResponse;
+import shaded.schism.io.etcd.jetcd.api.Event;
+import shaded.schism.io.etcd.jetcd.api.KVGrpc;
+import shaded.schism.io.etcd.jetcd.api.KeyValue;
+import shaded.schism.io.etcd.jetcd.api.LeaseGrantRequest;
+import shaded.schism.io.etcd.jetcd.api.LeaseGrpc;
+import shaded.schism.io.etcd.jetcd.api.LeaseKeepAliveRequest;
+import shaded.schism.io.etcd.jetcd.api.LeaseKeepAliveResponse;
+import shaded.schism.io.etcd.jetcd.api.LeaseRevokeRequest;
+import shaded.schism.io.etcd.jetcd.api.PutRequest;
+import shaded.schism.io.etcd.jetcd.api.RangeRequest;
+import shaded.schism.io.etcd.jetcd.api.RangeResponse;
+import shaded.schism.io.etcd.jetcd.api.RequestOp;
+import shaded.schism.io.etcd.jetcd.api.ResponseHeader;
+import shaded.schism.io.etcd.jetcd.api.ResponseOp;
+import shaded.schism.io.etcd.jetcd.api.TxnRequest;
+import shaded.schism.io.etcd.jetcd.api.WatchCreateRequest;
+import shaded.schism.io.etcd.jetcd.api.WatchCreateRequest.FilterType;
+import shaded.schism.io.grpc.MethodDescriptor;
 
 /** Converts between store requests and etcd's messages. Immutable. */
 public final class StoreRpcs {
@@ -181,7 +181,8 @@ public final class StoreRpcs {
      * Converts a watch response. A response with events is complete only up to its last event, because its header
      * revision may be ahead of that. A response without events is a progress notification for its header revision.
      */
-    public static WatchResponse toWatchResponse(io.etcd.jetcd.api.WatchResponse message, boolean progress) {
+    public static WatchResponse toWatchResponse(
+            shaded.schism.io.etcd.jetcd.api.WatchResponse message, boolean progress) {
         List<Entry> changes =
                 message.getEventsList().stream().map(StoreRpcs::change).toList();
         if (changes.isEmpty()) {
@@ -339,7 +340,7 @@ public final class StoreRpcs {
                         : entries);
     }
 
-    private static PutResult toPutResponse(io.etcd.jetcd.api.PutResponse response) {
+    private static PutResult toPutResponse(shaded.schism.io.etcd.jetcd.api.PutResponse response) {
         return new PutResult(
                 response.getHeader().getRevision(), response.hasPrevKv() ? entry(response.getPrevKv()) : null);
     }
@@ -349,7 +350,7 @@ public final class StoreRpcs {
                 response.getHeader().getRevision(), response.getDeleted(), entries(response.getPrevKvsList()));
     }
 
-    private TxnResult toTxnResponse(Txn txn, io.etcd.jetcd.api.TxnResponse response) {
+    private TxnResult toTxnResponse(Txn txn, shaded.schism.io.etcd.jetcd.api.TxnResponse response) {
         List<StoreRequest> steps = response.getSucceeded() ? txn.then() : txn.otherwise();
         List<StoreResponse> responses = new ArrayList<>();
         for (int i = 0; i < response.getResponsesCount(); i++) {

@@ -1,7 +1,7 @@
 package io.schism.etcd.spi.client;
 
-import com.google.protobuf.Message;
-import com.google.protobuf.UnknownFieldSet;
+import shaded.schism.com.google.protobuf.Message;
+import shaded.schism.com.google.protobuf.UnknownFieldSet;
 
 /** Reads and writes the integer fields of etcd's {@code rpc.proto} that jetcd's protocol classes lack, by number. */
 final class UnknownFields {

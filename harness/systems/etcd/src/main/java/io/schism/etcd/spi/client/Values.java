@@ -1,11 +1,11 @@
 package io.schism.etcd.spi.client;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import java.nio.charset.StandardCharsets;
 import java.util.SplittableRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import shaded.schism.com.google.protobuf.ByteString;
+import shaded.schism.com.google.protobuf.UnsafeByteOperations;
 
 /**
  * Converts values to and from their bytes. A history describes a large value as {@code NAME*BYTES}. Its bytes are that

@@ -1,9 +1,9 @@
 package io.schism.etcd.spi.client;
 
-import io.etcd.jetcd.api.WatchResponse;
 import io.schism.workloads.client.StoreException;
 import java.time.Duration;
 import java.util.Optional;
+import shaded.schism.io.etcd.jetcd.api.WatchResponse;
 
 /** The raw events and progress notifications of a watch. Not thread-safe, except for {@link #close}. */
 interface WatchSource extends AutoCloseable {

@@ -1,7 +1,5 @@
 package io.schism.etcd.spi.raft;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedOutputStream;
 import io.schism.api.spi.tap.FrameBuffer;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -9,6 +7,8 @@ import java.io.IOException;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import shaded.schism.com.google.protobuf.ByteString;
+import shaded.schism.com.google.protobuf.CodedOutputStream;
 
 /**
  * One end of etcd's {@code msgappv2} stream. An append that continues the previous one has a compact form, which

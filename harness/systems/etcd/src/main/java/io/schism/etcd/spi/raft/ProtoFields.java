@@ -1,11 +1,11 @@
 package io.schism.etcd.spi.raft;
 
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import shaded.schism.com.google.protobuf.CodedInputStream;
+import shaded.schism.com.google.protobuf.WireFormat;
 
 /** The fields of a protobuf message by number. etcd publishes no Java classes for its internal messages. */
 final class ProtoFields {

@@ -1,18 +1,5 @@
 package io.schism.etcd.spi.raft;
 
-import io.netty.buffer.Unpooled;
-import io.netty.buffer.UnpooledByteBufAllocator;
-import io.netty.channel.ChannelHandler;
-import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.handler.codec.http.HttpContent;
-import io.netty.handler.codec.http.HttpObject;
-import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.HttpRequestDecoder;
-import io.netty.handler.codec.http.HttpResponse;
-import io.netty.handler.codec.http.HttpResponseDecoder;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpUtil;
-import io.netty.util.ReferenceCountUtil;
 import io.schism.api.spi.tap.FrameBuffer;
 import io.schism.api.system.RaftProtocol;
 import io.schism.checkers.raft.RaftMessage;
@@ -22,6 +9,19 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.io.netty.buffer.Unpooled;
+import shaded.schism.io.netty.buffer.UnpooledByteBufAllocator;
+import shaded.schism.io.netty.channel.ChannelHandler;
+import shaded.schism.io.netty.channel.embedded.EmbeddedChannel;
+import shaded.schism.io.netty.handler.codec.http.HttpContent;
+import shaded.schism.io.netty.handler.codec.http.HttpObject;
+import shaded.schism.io.netty.handler.codec.http.HttpRequest;
+import shaded.schism.io.netty.handler.codec.http.HttpRequestDecoder;
+import shaded.schism.io.netty.handler.codec.http.HttpResponse;
+import shaded.schism.io.netty.handler.codec.http.HttpResponseDecoder;
+import shaded.schism.io.netty.handler.codec.http.HttpResponseStatus;
+import shaded.schism.io.netty.handler.codec.http.HttpUtil;
+import shaded.schism.io.netty.util.ReferenceCountUtil;
 
 /**
  * Decodes one connection of etcd's {@code rafthttp}. The two streams are responses, so their receiver is the client.

@@ -3,10 +3,6 @@ package io.schism.etcd.internal.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.BoolValue;
-import com.google.protobuf.UnknownFieldSet;
-import com.google.protobuf.UnknownFieldSet.Field;
-import io.etcd.jetcd.api.StatusResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +10,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import shaded.schism.com.google.protobuf.BoolValue;
+import shaded.schism.com.google.protobuf.UnknownFieldSet;
+import shaded.schism.com.google.protobuf.UnknownFieldSet.Field;
+import shaded.schism.io.etcd.jetcd.api.StatusResponse;
 
 class EtcdDowngradeTest {
     private final List<CancelAcknowledgement> effects = new ArrayList<>();

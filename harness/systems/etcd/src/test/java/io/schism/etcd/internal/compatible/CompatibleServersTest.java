@@ -3,15 +3,6 @@ package io.schism.etcd.internal.compatible;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.etcd.jetcd.api.Compare;
-import io.etcd.jetcd.api.Event;
-import io.etcd.jetcd.api.KeyValue;
-import io.etcd.jetcd.api.RangeRequest;
-import io.etcd.jetcd.api.RangeResponse;
-import io.etcd.jetcd.api.RequestOp;
-import io.etcd.jetcd.api.TxnRequest;
-import io.etcd.jetcd.api.WatchResponse;
-import io.grpc.Status;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.system.Database;
 import io.schism.api.system.SystemOptions;
@@ -35,6 +26,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import shaded.schism.io.etcd.jetcd.api.Compare;
+import shaded.schism.io.etcd.jetcd.api.Event;
+import shaded.schism.io.etcd.jetcd.api.KeyValue;
+import shaded.schism.io.etcd.jetcd.api.RangeRequest;
+import shaded.schism.io.etcd.jetcd.api.RangeResponse;
+import shaded.schism.io.etcd.jetcd.api.RequestOp;
+import shaded.schism.io.etcd.jetcd.api.TxnRequest;
+import shaded.schism.io.etcd.jetcd.api.WatchResponse;
+import shaded.schism.io.grpc.Status;
 
 class CompatibleServersTest {
     private static final ServerDialect KINE = new ServerDialect(Set.of(Bytes.of("/own")), false, false);

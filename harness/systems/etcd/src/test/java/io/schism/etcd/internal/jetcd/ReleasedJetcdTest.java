@@ -35,7 +35,7 @@ class ReleasedJetcdTest {
                             .getPath())
                     .endsWith("jetcd-core-" + release.release + ".jar");
             assertThat(client.getClassLoader()).isSameAs(loader);
-            assertThat(ownChannel).isNotSameAs(io.grpc.ManagedChannel.class);
+            assertThat(ownChannel.getClassLoader()).isSameAs(loader);
             assertThat(loader.loadClass(SessionFactory.class.getName())).isSameAs(SessionFactory.class);
             assertThatThrownBy(() -> loader.loadClass(EtcdSystem.class.getName()))
                     .isInstanceOf(ClassNotFoundException.class);

@@ -2,7 +2,6 @@ package io.schism.etcd.internal.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.etcd.jetcd.api.StatusResponse;
 import io.schism.api.spi.event.RunEvent;
 import io.schism.api.spi.event.RunEvent.OperationRecorded;
 import io.schism.checkers.Anomaly;
@@ -26,6 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import shaded.schism.io.etcd.jetcd.api.StatusResponse;
 
 class OperatorCheckTest {
     private static final long SECOND = 1_000_000_000;

@@ -28,12 +28,12 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
-import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
-import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import shaded.schism.org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import shaded.schism.org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
 /** Fetches from a local server that is laid out like etcd's releases. Shell scripts stand in for etcd and Go. */
 class EtcdFetcherTest {

@@ -2,12 +2,12 @@ package io.schism.etcd.spi.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.Status;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import shaded.schism.io.grpc.Status;
 
 class EtcdErrorsTest {
     @ParameterizedTest

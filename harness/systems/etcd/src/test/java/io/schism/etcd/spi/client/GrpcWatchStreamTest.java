@@ -3,15 +3,6 @@ package io.schism.etcd.spi.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.etcd.jetcd.api.Event;
-import io.etcd.jetcd.api.ResponseHeader;
-import io.etcd.jetcd.api.WatchCreateRequest;
-import io.etcd.jetcd.api.WatchGrpc;
-import io.etcd.jetcd.api.WatchRequest;
-import io.etcd.jetcd.api.WatchResponse;
-import io.grpc.Server;
-import io.grpc.netty.NettyServerBuilder;
-import io.grpc.stub.StreamObserver;
 import io.schism.checkers.Guarantee;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.control.Node;
@@ -25,6 +16,15 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import shaded.schism.io.etcd.jetcd.api.Event;
+import shaded.schism.io.etcd.jetcd.api.ResponseHeader;
+import shaded.schism.io.etcd.jetcd.api.WatchCreateRequest;
+import shaded.schism.io.etcd.jetcd.api.WatchGrpc;
+import shaded.schism.io.etcd.jetcd.api.WatchRequest;
+import shaded.schism.io.etcd.jetcd.api.WatchResponse;
+import shaded.schism.io.grpc.Server;
+import shaded.schism.io.grpc.netty.NettyServerBuilder;
+import shaded.schism.io.grpc.stub.StreamObserver;
 
 /** Tests a stream that reports watch 1 among others, against a server with scripted responses. */
 class GrpcWatchStreamTest {

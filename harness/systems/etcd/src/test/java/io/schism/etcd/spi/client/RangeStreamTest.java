@@ -3,13 +3,13 @@ package io.schism.etcd.spi.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.etcd.jetcd.api.RangeResponse;
-import io.etcd.jetcd.api.ResponseHeader;
 import io.schism.checkers.store.Entry;
 import io.schism.checkers.store.StoreResponse.GetResult;
 import io.schism.workloads.client.StoreException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import shaded.schism.io.etcd.jetcd.api.RangeResponse;
+import shaded.schism.io.etcd.jetcd.api.ResponseHeader;
 
 class RangeStreamTest {
     private static RangeResponse chunk(String... keys) {

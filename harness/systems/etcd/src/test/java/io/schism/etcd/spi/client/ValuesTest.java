@@ -2,10 +2,10 @@ package io.schism.etcd.spi.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import shaded.schism.com.google.protobuf.ByteString;
 
 class ValuesTest {
     private static final String LARGE = "v17*300000";

@@ -2,8 +2,6 @@ package io.schism.etcd.spi.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedOutputStream;
 import io.schism.api.spi.tap.FrameBuffer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -11,6 +9,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import shaded.schism.com.google.protobuf.ByteString;
+import shaded.schism.com.google.protobuf.CodedOutputStream;
 
 class AppendStreamTest {
     @Test

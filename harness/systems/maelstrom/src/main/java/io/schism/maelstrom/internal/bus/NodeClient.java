@@ -1,7 +1,5 @@
 package io.schism.maelstrom.internal.bus;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.maelstrom.internal.bus.ProtocolViolations.Severity;
 import io.schism.workloads.client.Outcome;
@@ -13,6 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
 /**
  * A client of one node. Requests have a timeout and are never retried. Not thread-safe, except that any thread may call

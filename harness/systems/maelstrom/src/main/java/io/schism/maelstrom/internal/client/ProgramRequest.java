@@ -1,13 +1,13 @@
 package io.schism.maelstrom.internal.client;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.schism.maelstrom.internal.bus.ResponseSchema;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import shaded.schism.com.fasterxml.jackson.databind.DeserializationFeature;
+import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
 /**
  * A request to a client program.

@@ -1,8 +1,5 @@
 package io.schism.maelstrom.internal.client;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.schism.api.cluster.NotAppliedException;
 import io.schism.maelstrom.internal.bus.ErrorCodes;
 import io.schism.maelstrom.internal.bus.ProtocolViolations;
@@ -11,6 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
+import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
 /** A well-formed response of a client program. */
 sealed interface ProgramResponse {

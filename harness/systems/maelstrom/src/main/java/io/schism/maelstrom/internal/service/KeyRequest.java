@@ -1,11 +1,11 @@
 package io.schism.maelstrom.internal.service;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.com.fasterxml.jackson.databind.node.NullNode;
+import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
 /**
  * A read, write or compare-and-set request to a key-value service.

@@ -1,10 +1,10 @@
 package io.schism.maelstrom.internal.service;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
 /** The {@code lin-kv} service: a single map that processes one request at a time. */
 final class LinearizableStore implements Services.Service {

@@ -1,9 +1,5 @@
 package io.schism.maelstrom.internal.service;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.schism.maelstrom.internal.bus.Envelope;
 import io.schism.maelstrom.internal.bus.Mailbox;
 import io.schism.maelstrom.internal.bus.MessageBus;
@@ -12,6 +8,10 @@ import io.schism.maelstrom.internal.bus.ProtocolViolations.Severity;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
+import shaded.schism.com.fasterxml.jackson.databind.DeserializationFeature;
+import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
 /**
  * Maelstrom's built-in services: three key-value stores and a timestamp oracle. Nodes send them messages as they would

@@ -1,8 +1,5 @@
 package io.schism.maelstrom.spi.raft;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.schism.api.spi.process.CrashReport;
 import io.schism.maelstrom.internal.bus.ProtocolViolations;
 import io.schism.maelstrom.spi.raft.RaftVocabulary.MappingKey;
@@ -18,6 +15,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.com.fasterxml.jackson.databind.node.ArrayNode;
+import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
 /** The body of a message between nodes, or a log entry in one, read with a vocabulary. Nesting does not matter. */
 final class PeerBody {

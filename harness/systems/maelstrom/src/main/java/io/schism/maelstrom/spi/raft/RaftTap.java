@@ -1,7 +1,5 @@
 package io.schism.maelstrom.spi.raft;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
@@ -26,6 +24,8 @@ import java.util.WeakHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
+import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 
 /**
  * Writes the Raft trace that the nodes could have supplied, from their messages. There is no trace if the messages do

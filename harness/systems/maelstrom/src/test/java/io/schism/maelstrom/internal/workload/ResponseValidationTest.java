@@ -2,9 +2,6 @@ package io.schism.maelstrom.internal.workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.api.system.CompositeSession;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
@@ -23,6 +20,9 @@ import java.util.List;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import shaded.schism.com.fasterxml.jackson.databind.DeserializationFeature;
+import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 
 /**
  * Checks the outcome, value and violation severity for each kind of response. In the JSON, a dot stands for a double

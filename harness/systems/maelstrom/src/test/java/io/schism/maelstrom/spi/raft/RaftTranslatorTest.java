@@ -3,8 +3,6 @@ package io.schism.maelstrom.spi.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.maelstrom.spi.raft.RaftTranslator.NotUnderstoodException;
 import java.io.IOException;
@@ -15,6 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import shaded.schism.com.fasterxml.jackson.core.json.JsonReadFeature;
+import shaded.schism.com.fasterxml.jackson.databind.json.JsonMapper;
 
 /** In the transcripts, {@code >} is a message from n0 to n1, and {@code <} one from n1 to n0. */
 class RaftTranslatorTest {

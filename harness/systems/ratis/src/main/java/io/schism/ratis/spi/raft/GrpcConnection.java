@@ -1,19 +1,5 @@
 package io.schism.ratis.spi.raft;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-import io.netty.buffer.UnpooledByteBufAllocator;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.handler.codec.DecoderException;
-import io.netty.handler.codec.http2.DefaultHttp2FrameReader;
-import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
-import io.netty.handler.codec.http2.Http2CodecUtil;
-import io.netty.handler.codec.http2.Http2Exception;
-import io.netty.handler.codec.http2.Http2FrameAdapter;
-import io.netty.handler.codec.http2.Http2FrameListener;
-import io.netty.handler.codec.http2.Http2Headers;
 import io.schism.api.spi.tap.FrameBuffer;
 import io.schism.api.system.RaftProtocol;
 import java.io.IOException;
@@ -23,6 +9,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import shaded.schism.io.netty.buffer.ByteBuf;
+import shaded.schism.io.netty.buffer.Unpooled;
+import shaded.schism.io.netty.buffer.UnpooledByteBufAllocator;
+import shaded.schism.io.netty.channel.ChannelHandlerContext;
+import shaded.schism.io.netty.channel.embedded.EmbeddedChannel;
+import shaded.schism.io.netty.handler.codec.ByteToMessageDecoder;
+import shaded.schism.io.netty.handler.codec.DecoderException;
+import shaded.schism.io.netty.handler.codec.http2.DefaultHttp2FrameReader;
+import shaded.schism.io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
+import shaded.schism.io.netty.handler.codec.http2.Http2CodecUtil;
+import shaded.schism.io.netty.handler.codec.http2.Http2Exception;
+import shaded.schism.io.netty.handler.codec.http2.Http2FrameAdapter;
+import shaded.schism.io.netty.handler.codec.http2.Http2FrameListener;
+import shaded.schism.io.netty.handler.codec.http2.Http2Headers;
 
 /** Splits a cleartext HTTP/2 connection into the messages of its gRPC calls, without taking part in it. */
 final class GrpcConnection implements RaftProtocol.ConnectionDecoder {

@@ -1,7 +1,5 @@
 package io.schism.learn.internal.lessons;
 
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,6 +8,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import shaded.schism.com.fasterxml.jackson.core.type.TypeReference;
+import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 
 /** The best score of each lesson, stored in a per-user file. Not thread-safe. */
 public final class Scores {

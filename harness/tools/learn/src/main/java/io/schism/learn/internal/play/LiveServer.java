@@ -1,6 +1,5 @@
 package io.schism.learn.internal.play;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import io.schism.api.environment.EnvironmentException;
@@ -20,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
 
 /**
  * Serves pages, the JSON that they fetch, and the commands that they send. Thread-safe.

@@ -2,7 +2,6 @@ package io.schism.learn.internal.play;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.learn.internal.play.ClusterSampler.Sample;
 import io.schism.learn.internal.play.Frame.LinkState;
@@ -14,6 +13,7 @@ import io.schism.results.spi.store.Json;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 
 /** n1 leads, loses one link, and is paused at 100; n2 takes over at 130 and is killed at 300; n3 takes over at 345. */
 class FrameTest {

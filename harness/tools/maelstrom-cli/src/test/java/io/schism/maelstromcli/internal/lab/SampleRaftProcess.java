@@ -1,6 +1,5 @@
 package io.schism.maelstromcli.internal.lab;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.schism.maelstromcli.internal.lab.SampleRaft.Bug;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.ByteArrayOutputStream;
@@ -16,6 +15,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
 
 /** A thread that runs a {@link SampleRaft} behind the standard streams of a process. */
 final class SampleRaftProcess extends Process {

@@ -1,6 +1,5 @@
 package io.schism.nightly.internal.kubernetes;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.schism.api.environment.EnvironmentException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -9,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
 
 /** A snapshot of the Job and its pods. Shards are numbered from 1, and the Job's indexes from 0. Not thread-safe. */
 final class JobStatus {

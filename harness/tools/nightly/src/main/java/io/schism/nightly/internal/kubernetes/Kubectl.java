@@ -1,8 +1,5 @@
 package io.schism.nightly.internal.kubernetes;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.process.Subprocess;
 import io.schism.nemesis.spi.thread.DaemonThread;
@@ -17,6 +14,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
+import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.com.fasterxml.jackson.databind.json.JsonMapper;
 
 /**
  * Runs {@code kubectl}, which brings the user's contexts and login plug-ins. Immutable.

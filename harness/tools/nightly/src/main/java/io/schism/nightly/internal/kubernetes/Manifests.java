@@ -1,11 +1,5 @@
 package io.schism.nightly.internal.kubernetes;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.schism.checkers.UsageException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +11,12 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
+import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.com.fasterxml.jackson.databind.node.ArrayNode;
+import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
+import shaded.schism.com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 
 /**
  * Builds the Kubernetes objects of a campaign. The templates hold only constants; the user's values are set in the

@@ -1,6 +1,5 @@
 package io.schism.nightly.internal.report;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.spi.comparison.SideBySide;
 import io.schism.results.spi.page.Page;
@@ -17,6 +16,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonUnwrapped;
 
 /** Exports a campaign as console text, a Markdown build summary, JSON and Prometheus metrics. */
 final class CampaignExports {

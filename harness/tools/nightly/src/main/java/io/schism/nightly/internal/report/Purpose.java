@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.report;
 
-import com.fasterxml.jackson.annotation.JsonSubTypes;
-import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonSubTypes;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonTypeInfo;
 
 /** Why a campaign made a run. A retry has the same purpose as the attempt that it repeats. Immutable. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")

@@ -1,10 +1,10 @@
 package io.schism.nightly.internal.report;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonProperty;
 
 /**
  * When a {@link CampaignRun} took place, and what it exercised. Immutable.

@@ -1,12 +1,5 @@
 package io.schism.nightly.internal.report;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
-import com.fasterxml.jackson.databind.annotation.JsonSerialize;
-import com.fasterxml.jackson.databind.util.StdConverter;
 import io.schism.checkers.Verdict;
 import io.schism.results.spi.verdict.Failure;
 import java.io.IOException;
@@ -14,6 +7,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
+import shaded.schism.com.fasterxml.jackson.core.JsonGenerator;
+import shaded.schism.com.fasterxml.jackson.databind.JsonSerializer;
+import shaded.schism.com.fasterxml.jackson.databind.SerializerProvider;
+import shaded.schism.com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import shaded.schism.com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import shaded.schism.com.fasterxml.jackson.databind.util.StdConverter;
 
 /**
  * What the checkers found in a {@link CampaignRun}, before a baseline is applied. Immutable.

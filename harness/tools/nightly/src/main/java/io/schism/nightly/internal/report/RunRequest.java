@@ -1,9 +1,9 @@
 package io.schism.nightly.internal.report;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.schism.results.spi.spec.TestSpec;
 import java.util.List;
 import java.util.Objects;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 
 /**
  * What a campaign has asked of a {@link CampaignRun}. Immutable.

@@ -1,6 +1,5 @@
 package io.schism.tune.internal.command;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.UsageException;
@@ -18,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonUnwrapped;
 
 /**
  * {@code schism tune} for a plugin system: measures failovers with each value listed in {@code --try} and reports the

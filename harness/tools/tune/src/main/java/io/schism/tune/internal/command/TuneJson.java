@@ -1,6 +1,5 @@
 package io.schism.tune.internal.command;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.Verdict;
 import io.schism.simulation.StallForecast;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonUnwrapped;
 
 /** Converts the measured and simulated results of timeout settings to JSON. Times are in milliseconds. */
 final class TuneJson {

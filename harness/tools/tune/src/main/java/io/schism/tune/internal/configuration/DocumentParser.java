@@ -1,6 +1,5 @@
 package io.schism.tune.internal.configuration;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.checkers.UsageException;
 import io.schism.tune.internal.configuration.Section.Kind;
 import io.schism.tune.internal.configuration.Section.Overrides;
@@ -14,11 +13,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.constructor.SafeConstructor;
-import org.yaml.snakeyaml.error.MarkedYAMLException;
-import org.yaml.snakeyaml.error.YAMLException;
+import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.org.yaml.snakeyaml.LoaderOptions;
+import shaded.schism.org.yaml.snakeyaml.Yaml;
+import shaded.schism.org.yaml.snakeyaml.constructor.SafeConstructor;
+import shaded.schism.org.yaml.snakeyaml.error.MarkedYAMLException;
+import shaded.schism.org.yaml.snakeyaml.error.YAMLException;
 
 /**
  * Parses YAML and JSON: a server's own file, Compose files, Kubernetes objects, and the values of charts and

@@ -24,10 +24,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.apache.commons.compress.archivers.ArchiveEntry;
-import org.apache.commons.compress.archivers.ArchiveInputStream;
-import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
-import org.apache.commons.compress.archivers.zip.ZipArchiveInputStream;
+import shaded.schism.org.apache.commons.compress.archivers.ArchiveEntry;
+import shaded.schism.org.apache.commons.compress.archivers.ArchiveInputStream;
+import shaded.schism.org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import shaded.schism.org.apache.commons.compress.archivers.zip.ZipArchiveInputStream;
 
 /** Finds and opens the files that hold logs and metrics. */
 public final class InputFiles {

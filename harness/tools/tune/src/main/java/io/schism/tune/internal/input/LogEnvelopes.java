@@ -1,10 +1,5 @@
 package io.schism.tune.internal.input;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.MappingIterator;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.results.spi.logtext.LineSplitter;
 import io.schism.results.spi.logtext.TimestampParser;
@@ -21,6 +16,11 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
+import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.com.fasterxml.jackson.databind.MappingIterator;
+import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
 /** Removes what log collectors wrap around the messages in one file. Envelopes may be nested. Not thread-safe. */
 public final class LogEnvelopes {

@@ -1,9 +1,5 @@
 package io.schism.tune.internal.input;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.MappingIterator;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.checkers.history.MalformedHistoryException;
 import java.io.IOException;
 import java.io.Reader;
@@ -22,6 +18,10 @@ import java.util.OptionalDouble;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
+import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.com.fasterxml.jackson.databind.MappingIterator;
+import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 
 /**
  * Reads a page in the Prometheus text exposition format, or JSON responses to range queries. See

@@ -18,12 +18,12 @@ import java.util.Optional;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
-import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
-import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import shaded.schism.org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import shaded.schism.org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
 /** Tests that what is missing, damaged or set aside is named, and that it rules out a healthy cluster. */
 class IncompleteLogsTest {

@@ -2,7 +2,6 @@ package io.schism.tune.internal.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.cli.CommandRun;
 import io.schism.core.spi.plugin.Plugins;
@@ -38,6 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 
 /**
  * Tests the diagnosis and the properties of the advice on etcd 3.7.5, as recorded by {@code scripts/tune-record}.

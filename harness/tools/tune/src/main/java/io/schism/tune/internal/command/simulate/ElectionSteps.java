@@ -1,6 +1,5 @@
 package io.schism.tune.internal.command.simulate;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.schism.nemesis.control.Link;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.spi.cluster.Diagram;
@@ -24,6 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 
 /** Traces one simulated cluster through scripted faults, and renders the trace as text, JSON or HTML. */
 final class ElectionSteps {

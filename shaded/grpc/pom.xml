@@ -1,0 +1,104 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.schism</groupId>
+    <artifactId>schism-shaded-parent</artifactId>
+    <version>0.1.0</version>
+  </parent>
+  <artifactId>schism-shaded-grpc</artifactId>
+  <description>Relocated copies of gRPC, Netty, protobuf, jetcd's stubs and Bouncy Castle's certificates.</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.etcd</groupId>
+      <artifactId>jetcd-grpc</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-jdk18on</artifactId>
+      <optional>true</optional>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-shade-plugin</artifactId>
+        <configuration>
+          <artifactSet>
+            <excludes>
+              <exclude>javax.annotation:*</exclude>
+              <exclude>org.slf4j:*</exclude>
+            </excludes>
+          </artifactSet>
+          <relocations>
+            <relocation>
+              <pattern>com.google.</pattern>
+              <shadedPattern>shaded.schism.com.google.</shadedPattern>
+            </relocation>
+            <relocation>
+              <pattern>io.etcd.</pattern>
+              <shadedPattern>shaded.schism.io.etcd.</shadedPattern>
+            </relocation>
+            <relocation>
+              <pattern>io.grpc.</pattern>
+              <shadedPattern>shaded.schism.io.grpc.</shadedPattern>
+            </relocation>
+            <relocation>
+              <pattern>io.netty.</pattern>
+              <shadedPattern>shaded.schism.io.netty.</shadedPattern>
+            </relocation>
+            <relocation>
+              <pattern>io.perfmark.</pattern>
+              <shadedPattern>shaded.schism.io.perfmark.</shadedPattern>
+            </relocation>
+            <relocation>
+              <pattern>org.bouncycastle.</pattern>
+              <shadedPattern>shaded.schism.org.bouncycastle.</shadedPattern>
+            </relocation>
+          </relocations>
+          <filters combine.children="append">
+            <filter>
+              <artifact>com.google.api.grpc:proto-google-common-protos</artifact>
+              <includes>
+                <include>com/google/api/**</include>
+                <include>com/google/rpc/**</include>
+              </includes>
+            </filter>
+            <!-- Schism encodes certificates with it, and leaves the cryptography to the JDK. -->
+            <filter>
+              <artifact>org.bouncycastle:*</artifact>
+              <includes>
+                <include>org/bouncycastle/asn1/**</include>
+                <include>org/bouncycastle/internal/asn1/**</include>
+                <include>org/bouncycastle/util/**</include>
+              </includes>
+            </filter>
+            <filter>
+              <artifact>io.netty:netty-codec-http</artifact>
+              <excludes>
+                <exclude>**/multipart/**</exclude>
+                <exclude>**/rtsp/**</exclude>
+                <exclude>**/spdy/**</exclude>
+                <exclude>**/websocketx/**</exclude>
+              </excludes>
+            </filter>
+          </filters>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+</project>
