@@ -55,6 +55,7 @@
 
     <!-- Runtime dependencies. -->
     <ratis.version>3.3.0</ratis.version>
+    <jraft.version>1.4.1</jraft.version>
     <jetcd.version>0.8.7</jetcd.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <docker-java.version>3.7.1</docker-java.version>
@@ -392,6 +393,11 @@
         <groupId>org.apache.ratis</groupId>
         <artifactId>ratis-metrics-default</artifactId>
         <version>${ratis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.alipay.sofa</groupId>
+        <artifactId>jraft-core</artifactId>
+        <version>${jraft.version}</version>
       </dependency>
       <dependency>
         <groupId>io.etcd</groupId>

@@ -24,6 +24,10 @@
       <artifactId>schism-docker</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.testcontainers</groupId>
+      <artifactId>testcontainers</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.schism</groupId>
       <artifactId>schism-ssh</artifactId>
     </dependency>
@@ -34,6 +38,18 @@
     <dependency>
       <groupId>io.schism</groupId>
       <artifactId>schism-ratis</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.ratis</groupId>
+      <artifactId>ratis-server</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.ratis</groupId>
+      <artifactId>ratis-grpc</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.ratis</groupId>
+      <artifactId>ratis-metrics-default</artifactId>
     </dependency>
     <dependency>
       <!-- Only the command line has a logging backend. A user's tests keep their own. -->

@@ -31,10 +31,12 @@
     <dependency>
       <groupId>org.testcontainers</groupId>
       <artifactId>testcontainers</artifactId>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>com.github.docker-java</groupId>
       <artifactId>docker-java-core</artifactId>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>io.schism</groupId>

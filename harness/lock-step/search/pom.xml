@@ -41,8 +41,10 @@
       <artifactId>schism-core</artifactId>
     </dependency>
     <dependency>
+      <!-- Only the command needs it, so it stays off the class path of a user's tests. -->
       <groupId>io.schism</groupId>
       <artifactId>schism-cli</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.schism</groupId>
@@ -55,6 +57,7 @@
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
+      <optional>true</optional>
     </dependency>
   </dependencies>
 

@@ -12,7 +12,6 @@
   <description>Tests state machines on SOFAJRaft. It is not part of the distribution; load it with --plugin.</description>
 
   <properties>
-    <jraft.version>1.4.1</jraft.version>
     <!-- The version that SOFAJRaft's RPC library, Bolt, declares. -->
     <netty.version>4.1.42.Final</netty.version>
   </properties>
@@ -35,9 +34,10 @@
       <artifactId>schism-state-machine</artifactId>
     </dependency>
     <dependency>
+      <!-- SOFAJRaft is the user's own. -->
       <groupId>com.alipay.sofa</groupId>
       <artifactId>jraft-core</artifactId>
-      <version>${jraft.version}</version>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>io.schism</groupId>
@@ -73,7 +73,8 @@
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
-              <includeScope>runtime</includeScope>
+              <includeScope>compile</includeScope>
+              <excludeGroupIds>io.schism,org.jspecify</excludeGroupIds>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
             </configuration>
           </execution>
