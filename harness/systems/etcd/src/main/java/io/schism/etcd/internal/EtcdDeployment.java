@@ -16,7 +16,7 @@ enum EtcdDeployment implements DeploymentProfile {
     FLAGS("etcd flags"),
     ENV("Environment variables"),
     /** Keeps etcd's defaults; see {@code cmd/kubeadm/app/phases/etcd/local.go} in kubernetes/kubernetes. */
-    KUBEADM("kubeadm ClusterConfiguration (v1beta4)", "/etc/kubernetes/pki/etcd/", "kubeadm.k"),
+    KUBEADM("kubeadm ClusterConfiguration (v1beta4)", "/etc/kubernetes/pki/etcd/", "kubeadm.k", "kubeadmConfig"),
     /** See {@code pkg/etcd/etcd.go} in k3s-io/k3s. */
     K3S(
             "k3s /etc/rancher/k3s/config.yaml",
@@ -25,6 +25,9 @@ enum EtcdDeployment implements DeploymentProfile {
             "/k3s/",
             "-k3s1",
             "etcd-arg",
+            "etcd-expose-metrics: ",
+            "etcd-snapshot-retention: ",
+            "etcd-snapshot-schedule-cron: ",
             "cluster-init: ",
             "tls-san: ",
             "write-kubeconfig-mode: "),

@@ -48,7 +48,7 @@ record GivenSettings(
                 && checked.or(() -> running).filter(Configuration::assumed).isPresent()) {
             throw new UsageException(
                     "--check needs the timeouts that " + argument.setting().orElse(String.valueOf(current))
-                            + " leaves to its chart or installer; pass the configuration that it generates, or the timeouts");
+                            + " leaves to its chart, installer or image; pass the configuration that it generates, or the timeouts");
         }
         return new GivenSettings(running, checked, argument.session(), known);
     }
@@ -59,7 +59,7 @@ record GivenSettings(
         if (!found.stated()) {
             notes.println("note: " + text + " sets no timeout"
                     + (found.assumed()
-                            ? ", and its chart or installer may have its own defaults"
+                            ? ", and its chart, installer or image may have its own defaults"
                             : ", so the default is " + model.describe(found.timeouts())));
         }
         return found;

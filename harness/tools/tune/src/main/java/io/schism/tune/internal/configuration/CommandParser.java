@@ -13,10 +13,11 @@ import java.util.stream.IntStream;
 
 /** Parses command lines, files of variables, and shell scripts. Not thread-safe. */
 final class CommandParser {
-    private static final Pattern ASSIGNMENT = Pattern.compile("(?s)(?:-D|--?)?([A-Za-z_][\\w.-]*)=(.*)");
+    private static final Pattern ASSIGNMENT = Pattern.compile("(?s)(?:-D|--?)?([A-Za-z_][\\w.-]*)\\+?=(.*)");
     private static final Pattern FLAG = Pattern.compile("--?([A-Za-z][\\w.-]*)");
     private static final Pattern VARIABLE = Pattern.compile("\\$(?:(\\w+)|[{(](\\w+)[})])");
-    private static final Pattern MORE_FLAGS = Pattern.compile("(?i)\\$.*(?:opts|options|args|flags|@)\\W*");
+    private static final Pattern MORE_FLAGS = Pattern.compile("(?i)\\$.*(?:opts|options|args|flags|extra|@)\\W*");
+    private static final Pattern LOADS_VARIABLES = Pattern.compile("(?s)(?:source |\\. |(?:eval|export) [$`]).*");
 
     private final ConfigurationParser parser;
     private final String program;
@@ -29,12 +30,14 @@ final class CommandParser {
     /** Reads variables and commands. Each start of the system becomes a section with the variables so far. */
     void readScript(String text, Section section) {
         int conditions = 0;
+        boolean afterTest = false;
         for (List<String> words : ShellWords.commands(text)) {
             String first = words.get(0);
             conditions += first.matches("if|case") ? 1 : first.matches("fi|esac") ? -1 : 0;
-            if (first.matches("source|\\.") && words.size() > 1) {
+            if (words.size() > 1
+                    && LOADS_VARIABLES.matcher(first + " " + words.get(1)).matches()) {
                 section.refer(words.get(1), Overrides.VARIABLES);
-            } else if (conditions > 0 && start(words).isEmpty()) {
+            } else if ((conditions > 0 || afterTest) && start(words).isEmpty()) {
                 words.stream()
                         .map(ASSIGNMENT::matcher)
                         .filter(Matcher::matches)
@@ -42,6 +45,7 @@ final class CommandParser {
             } else {
                 run(words, section);
             }
+            afterTest = first.matches("\\[\\[?|test");
         }
     }
 
@@ -109,7 +113,9 @@ final class CommandParser {
                 .filter(i -> words.get(i).matches("(?:[^=]*/)?" + program + "(?::v?\\d[\\w.-]*|:latest)?"))
                 .filter(i -> i + 1 == words.size() || words.get(i + 1).matches("(?s)[-${>].*|\\d>.*"))
                 .filter(i -> !words.contains("--version") && !words.contains("--help"))
-                .filter(i -> i == 0 || isLauncher(words.get(0), words.get(i - 1)))
+                .filter(i -> i == 0
+                        || isLauncher(words.get(0), words.get(i - 1))
+                        || (words.get(i).endsWith("bin/" + program) && i + 1 < words.size()))
                 .boxed()
                 .findFirst();
     }

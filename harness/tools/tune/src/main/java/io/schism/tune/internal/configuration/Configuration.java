@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param deployment the deployment whose keys and defaults it uses
  * @param timeouts the timeouts of every member, with defaults for those that it omits
  * @param stated whether it sets a timeout
- * @param assumed whether it omits a timeout for which a chart or an installer may have its own default
+ * @param assumed whether it omits a timeout for which a chart, an installer or an image may have its own default
  * @param members the size of the cluster, if it shows one
  * @param otherKeys the members' other keys and their values
  */

@@ -6,6 +6,7 @@ import io.schism.tune.internal.configuration.Section.Overrides;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -27,11 +28,12 @@ import org.xml.sax.helpers.DefaultHandler;
  */
 final class ConfigurationParser {
     /** Matches a key, or text with a key, that may set a timeout. */
-    static final Pattern TIMEOUT = Pattern.compile(
-            "(?i)(?<!first.)election[\\w.-]{0,20}timeout|heartbeat.?interval|rpc.timeout.m(?:in|ax)|HardwareSpeed");
+    static final Pattern TIMEOUT =
+            Pattern.compile("(?i)(?<!first.)election[\\w.-]{0,20}timeout|heartbeat.?interval|rpc.timeout.m(?:in|ax)"
+                    + "|ratis.minimum.timeout|HardwareSpeed");
 
     private static final Pattern DOCUMENT =
-            Pattern.compile("---.*|%YAML.*|\\{.*|\\[(?![\\w:. -]+]$).*|-(?: .*)?|[\"']?[\\w./-]+[\"']? *:(?:\\s.*)?");
+            Pattern.compile("---.*|%YAML.*|\\{.*|\\[(?![\\w:. -]+]$).*|-(?: .*)?|[\"']?[\\w./+-]+[\"']? *:(?:\\s.*)?");
     private static final Pattern PROPERTY = Pattern.compile("!.*|[\\w-]+\\.[\\w.-]+(?:=\\S*| +[^- ].*)|[\\w.-]+ +=.*");
     private static final Pattern UNIT = Pattern.compile("(?m)^\\s*\\[(?:Service|Container)]\\s*$");
 
@@ -41,17 +43,18 @@ final class ConfigurationParser {
     /** The keys that name a file with more keys. */
     private static final Map<Overrides, Pattern> REFERENCES = Map.of(
             Overrides.NOTHING,
-            Pattern.compile("(?i)(?:.*\\.)?(?:env[-_]file|extraEnvVars(?:CM|Secret)|include(?:_vars)?|vars_files"
+            Pattern.compile("(?i)(?:.*\\.)?(?:env[-_]file|extraEnvVars(?:CM|Secret)|include(?:_vars)?|import|vars_files"
                     + "|valueFiles)|(?:.*\\.)?(?:env_file|extends|build|envFrom|valuesFrom)\\.(?:.*\\.)?"
                     + "(?:name|path|file|service|context)|extends|build"),
             Overrides.VARIABLES,
             Pattern.compile("EnvironmentFile"),
             Overrides.EVERYTHING,
-            Pattern.compile("(?i)(?:etcd_)?config[-_]file|existingConfigmap|external\\.endpoints|datastore-endpoint"));
+            Pattern.compile("(?i)(?:etcd_|k3s_|rke2_)?config[-_]file|existingConfigmap|external\\.endpoints"
+                    + "|datastore-endpoint|include(?:\\.path)?|(?:.*\\.)?patches\\.directory"));
 
     /** The keys whose value is a list of variables or arguments, or a map of them. */
     static final Pattern CARRIER =
-            Pattern.compile("(?i)e|set|.*(?:args?|flags|options|env|envs|environment|vars)|config(?:uration)?");
+            Pattern.compile("(?i)e|set|.*(?:args?\\+?|flags|options|env|envs|environment|vars)|config(?:uration)?");
 
     private static final int MAX_NESTING = 8;
 
@@ -92,6 +95,9 @@ final class ConfigurationParser {
                 section.refer(text, keys.getKey());
             }
         }
+        if (CARRIER.matcher(key).matches() && Section.PLACEHOLDER.matcher(text).lookingAt()) {
+            section.refer(text, Overrides.NOTHING);
+        }
         boolean holdsKeys = text.contains("\n")
                 || text.matches("--?[A-Za-z].*|.* --[a-z].*|\\{\\s*\".*")
                 || (CARRIER.matcher(key).matches() && text.matches("[\\w.-]+=.*"));
@@ -122,7 +128,7 @@ final class ConfigurationParser {
         } else if (DOCUMENT.matcher(first).matches()) {
             documents.read(text, section);
         } else if (UNIT.matcher(text).find()) {
-            readUnit(text, section);
+            readUnits(text, section);
         } else if (PROPERTY.matcher(first).matches()) {
             readProperties(text, section);
         } else {
@@ -154,25 +160,42 @@ final class ConfigurationParser {
         return text.toString();
     }
 
-    /** Reads a systemd unit, and the drop-ins that {@code systemctl cat} prints after it. */
+    /** Reads systemd units, each with the drop-ins that {@code systemctl cat} prints after it. */
+    private void readUnits(String text, Section section) {
+        String joined = text.replaceAll("(?m)^[ \\t]*[#;].*\\n", "").replaceAll("\\\\[ \\t]*\\n", " ");
+        for (String unit : joined.split("(?m)^\\s*\\[Unit]", -1)) {
+            readUnit(unit, open(section.name, Kind.KEYS));
+        }
+    }
+
     private void readUnit(String text, Section section) {
         List<String> command = List.of();
-        String joined = text.replaceAll("(?m)^[ \\t]*[#;].*\\n", "").replaceAll("\\\\[ \\t]*\\n", " ");
-        for (String line : joined.lines().toList()) {
+        Map<String, String> variables = new LinkedHashMap<>(); // the last assignment wins
+        for (String line : text.lines().toList()) {
             String[] sides = line.split("=", 2);
             String value = sides.length == 2 ? sides[1].strip() : "";
             switch (sides[0].strip()) {
-                case "[Unit]" -> {
-                    commands.run(command, section);
-                    command = List.of();
+                case "Environment" -> {
+                    if (value.isEmpty()) {
+                        variables.clear();
+                    }
+                    ShellWords.words(value).forEach(word -> variables.put(word.replaceFirst("=.*", ""), word));
                 }
-                case "Environment" -> commands.readArguments(ShellWords.words(value), section);
                 case "EnvironmentFile" -> add(section, "EnvironmentFile", value.replaceFirst("^-", ""), false);
                 case "ExecStart", "Exec" -> command = ShellWords.words(value.replaceFirst("^[-@+!:]+", ""));
                 default -> {}
             }
         }
+        commands.readArguments(List.copyOf(variables.values()), section);
         commands.run(command, section);
+        if (!section.entries.isEmpty() || !command.isEmpty()) {
+            // A drop-in amends a unit, and a program that embeds or wraps the system has a configuration of its own.
+            section.refer(
+                    command.isEmpty()
+                            ? "the unit that it amends, which systemctl cat prints"
+                            : "the configuration of " + command.get(0),
+                    Overrides.NOTHING);
+        }
     }
 
     private void readProperties(String text, Section section) {
@@ -216,6 +239,10 @@ final class ConfigurationParser {
                             values.item(value).getTextContent(),
                             false);
                 }
+            } else if (element.hasAttribute("name")) {
+                add(section, element.getAttribute("name"), element.getAttribute("value"), false);
+            } else if (TIMEOUT.matcher(element.getTagName()).find()) {
+                add(section, element.getTagName(), element.getTextContent(), false);
             }
         }
     }

@@ -26,6 +26,10 @@ final class ConfigurationReader {
             + "|ELECTION_TIMEOUT|HEARTBEAT_INTERVAL)|(?:listen|advertise)-\\w+-urls|initial-cluster.*|election-timeout"
             + "|heartbeat-interval|snapshot-count|quota-backend-bytes|raft\\..*|rpc\\.timeout\\..*");
 
+    /** Keys that only a member has, and not its clients. */
+    private static final Pattern MEMBER_KEY = Pattern.compile(
+            "(?i:(?:etcd_)?(?:listen|initial.advertise).peer.urls)|ETCD_ELECTION_TIMEOUT|ETCD_HEARTBEAT_INTERVAL");
+
     private final String path;
     private final TimeoutModel system;
     private final Optional<DeploymentProfile> known;
@@ -55,9 +59,9 @@ final class ConfigurationReader {
                 ? deployment
                 : plain;
         boolean stated = entries(members).anyMatch(entry -> isTimeout(entry, spelling));
-        boolean ofInstaller = named.isEmpty() && members.stream().anyMatch(this::isOfInstaller);
+        boolean unknownDefaults = members.stream().anyMatch(member -> hasUnknownDefaults(member, named));
         boolean recognized = stated
-                || ofInstaller
+                || unknownDefaults
                 || !named.isEmpty()
                 || known.isPresent()
                 || members.stream().anyMatch(member -> isOfServer(member) || !member.references.isEmpty());
@@ -81,13 +85,14 @@ final class ConfigurationReader {
         Map<String, String> otherKeys = new LinkedHashMap<>();
         entries(members)
                 .filter(entry -> !isTimeout(entry, spelling) && !listsMembers(entry, deployment))
-                .filter(entry -> !PRE_VOTE.matcher(entry.key()).matches())
+                .filter(entry -> !entry.value().isEmpty()
+                        && !PRE_VOTE.matcher(entry.key()).matches())
                 .forEach(entry -> otherKeys.put(entry.key(), entry.value()));
         return new Configuration(
                 deployment,
                 settings.keySet().iterator().next(),
                 stated,
-                ofInstaller && !members.stream().allMatch(member -> setsAll(member, spelling, any -> true)),
+                unknownDefaults && !members.stream().allMatch(member -> setsAll(member, spelling, any -> true)),
                 size(members, deployment),
                 otherKeys);
     }
@@ -96,11 +101,11 @@ final class ConfigurationReader {
     private List<Section> members() {
         List<Section> servers =
                 sections.stream().filter(section -> section.kind == Kind.SERVER).toList();
+        List<Section> evident =
+                sections.stream().filter(section -> isMember(section, servers)).toList();
         List<Section> found = sections.stream()
-                .filter(section -> servers.isEmpty()
-                        ? isOfServer(section) || mentionsTimeout(section.entries)
-                        : section.kind == Kind.SERVER
-                                || (section.kind != Kind.OTHER && mentionsTimeout(notPassedOn(section, servers))))
+                .filter(section -> evident.contains(section)
+                        || (servers.isEmpty() && evident.stream().anyMatch(section::isSiblingOf)))
                 .toList();
         List<Section> values =
                 sections.stream().filter(section -> section.kind == Kind.VALUES).toList();
@@ -115,11 +120,17 @@ final class ConfigurationReader {
         return List.of(whole);
     }
 
-    /** Returns the entries that no server has inherited, as it does the variables of a script. */
-    private static List<Entry> notPassedOn(Section section, List<Section> servers) {
-        return section.entries.stream()
+    private boolean isMember(Section section, List<Section> servers) {
+        if (servers.isEmpty() || section.kind == Kind.SERVER) {
+            return isOfServer(section) || mentionsTimeout(section.entries);
+        }
+        // A server inherits the variables of the script or the container that starts it.
+        List<Entry> own = section.entries.stream()
                 .filter(entry -> servers.stream().noneMatch(server -> server.entries.contains(entry)))
                 .toList();
+        return section.kind == Kind.OTHER
+                ? own.stream().anyMatch(entry -> MEMBER_KEY.matcher(entry.key()).matches())
+                : mentionsTimeout(own);
     }
 
     /** Returns whether an entry sets a timeout, or is one of this system that may. */
@@ -165,7 +176,12 @@ final class ConfigurationReader {
     /** Throws if something that the file does not contain, or that tune does not understand, could set a timeout. */
     private void requireComplete(Section member, DeploymentProfile spelling) {
         boolean setsAll = setsAll(member, spelling, any -> true);
-        for (Section.Reference reference : member.references) {
+        // Compose's includes and kubeadm's patches are at the top level, and can replace any member.
+        List<Section.Reference> references = new ArrayList<>(member.references);
+        sections.get(0).references.stream()
+                .filter(reference -> reference.overrides() == Section.Overrides.EVERYTHING)
+                .forEach(references::add);
+        for (Section.Reference reference : references) {
             boolean harmless =
                     switch (reference.overrides()) {
                         case NOTHING -> setsAll;
@@ -199,6 +215,14 @@ final class ConfigurationReader {
         List<Entry> entries = member.entries.stream()
                 .filter(entry -> entry.isResolved() && isTimeout(entry, spelling))
                 .toList();
+        long names = member.entries.stream()
+                .filter(entry -> entry.key().equals("ETCD_NAME"))
+                .distinct()
+                .count();
+        if (member.kind == Kind.KEYS && names > 1 && entries.size() % names != 0) {
+            throw new UsageException("has members that differ (only some of the " + names
+                    + " set a timeout); give all members the same setting");
+        }
         Map<String, String> values = new LinkedHashMap<>();
         for (Entry entry : entries) {
             String earlier = values.put(entry.key(), entry.value());
@@ -259,11 +283,17 @@ final class ConfigurationReader {
                                         entry -> SERVER_KEY.matcher(entry.key()).matches()));
     }
 
-    private boolean isOfInstaller(Section section) {
-        return !isOfServer(section)
-                && (section.kind == Kind.VALUES
-                        || section.entries.stream()
-                                .anyMatch(entry -> entry.key().contains(program + "_")));
+    /** Returns whether an installer, a chart or an unknown image comes between a member and its server. */
+    private boolean hasUnknownDefaults(Section member, List<DeploymentProfile> named) {
+        return switch (member.kind) {
+            case SERVER -> false;
+            case VALUES, OTHER -> named.isEmpty() || hasInstallerVariables(member);
+            case KEYS -> hasInstallerVariables(member);
+        };
+    }
+
+    private boolean hasInstallerVariables(Section section) {
+        return section.entries.stream().anyMatch(entry -> entry.key().matches("(?:.*\\.)?" + program + "_.*"));
     }
 
     /** Returns the length of the longest list of members, or else the number of servers. */
@@ -275,7 +305,8 @@ final class ConfigurationReader {
                         .filter(name -> !name.isEmpty())
                         .distinct()
                         .toList())
-                .filter(names -> !names.isEmpty() && names.stream().allMatch(name -> name.matches("[\\w.:-]+")))
+                .filter(names ->
+                        !names.isEmpty() && names.stream().allMatch(name -> name.matches("(?:[\\w.:-]|\\$\\{\\w+})+")))
                 .map(List::size)
                 .max(Integer::compare)
                 .or(() -> Optional.of(members.stream()

@@ -54,8 +54,11 @@ final class DocumentParser {
     }
 
     void read(String text, Section section) {
-        for (Object document : load(text)) {
-            walk("", document, section, 1);
+        List<Object> documents = load(text);
+        for (int i = 0; i < documents.size(); i++) {
+            // Objects with a kind complement each other, whereas other documents are one member's file each.
+            boolean separate = i > 0 && text(documents.get(i), "kind").isEmpty();
+            walk("", documents.get(i), separate ? parser.open("document " + (i + 1), Kind.KEYS) : section, 1);
         }
     }
 
@@ -110,11 +113,12 @@ final class DocumentParser {
         } else if (node instanceof List<?> list
                 && isCarrier(path)
                 && list.stream().allMatch(String.class::isInstance)) {
+            parser.add(section, lastKey(path), "", false); // the key can reveal the deployment
             commands.readFlags(words(list), section);
         } else if (node instanceof List<?> list) {
             list.forEach(item -> walk(path, item, section, replicas));
         } else if (node != null) {
-            parser.add(section, isCarrier(path) ? "args" : path, node.toString(), false);
+            parser.add(section, isCarrier(path) ? lastKey(path) : path, node.toString(), false);
         } else if (ConfigurationParser.TIMEOUT.matcher(path).find()) {
             parser.add(section, path, "$" + path, false); // Compose takes it from the shell
         }
@@ -122,15 +126,19 @@ final class DocumentParser {
     }
 
     private void walkMap(String path, Map<?, ?> map, Section section, int replicas) {
-        String key = path.substring(path.lastIndexOf('.') + 1);
+        String key = lastKey(path);
         if (map.keySet().stream().anyMatch(Map.class::isInstance)) {
             parser.add(section, path, "{{ … }}", false);
         } else if (map.get("name") instanceof String name
                 && (map.containsKey("value") || map.containsKey("valueFrom"))) {
             parser.add(section, name, Objects.toString(map.get("value"), valueFrom(map)), false);
+        } else if (map.containsKey("op") && map.get("path") instanceof String target) { // a JSON patch
+            walk(target.replaceFirst("^/", "").replace('/', '.'), map.get("value"), section, replicas);
         } else if ("ConfigMap".equals(map.get("kind")) && map.get("data") instanceof Map<?, ?> data) {
             readConfigMap(text(map.get("metadata"), "name"), data);
         } else if (key.equals(program)
+                || (path.isEmpty() && map.containsKey("replicaCount"))
+                || path.matches("services\\.[^.]+|(?:.*\\.)?hosts\\.[^.]+")
                 || map.keySet().stream().anyMatch(each -> PROCESS.contains(String.valueOf(each)))) {
             readProcess(map.get("name") instanceof String name ? name : key, path.isEmpty(), map, replicas);
         } else if (!String.valueOf(map.get("kind")).endsWith("Job")) {
@@ -181,22 +189,26 @@ final class DocumentParser {
         boolean ownImage = repository.matches("(?i)(?:.*[/${-])?" + program + "(?:_image.*|-a\\w+64)?(?:[:@].*)?");
         Section section = parser.open(name.isEmpty() ? "the top level" : name, topLevel ? Kind.KEYS : Kind.OTHER);
         section.replicas = count(map.get("replicaCount"), count(map.get("replicas"), replicas));
+        if (map.get("deploy") instanceof Map<?, ?> deploy) {
+            section.replicas = count(deploy.get("replicas"), section.replicas);
+        }
 
         Map<Object, Object> others = new LinkedHashMap<>(map);
         others.keySet().removeAll(COMMAND);
         others.keySet().removeAll(List.of("name", "image", "replicas", "replicaCount"));
         walkMembers("", others, section, 1);
-        if (others.get("volumes") instanceof List<?> volumes) {
-            // Some images read a mounted configuration file by default, without a flag that names it.
-            volumes.stream()
-                    .map(String::valueOf)
-                    .filter(volume -> volume.matches(".*:.*/" + program + "/conf\\b.*"))
-                    .forEach(volume -> section.refer(volume.replaceFirst(":.*", ""), Overrides.EVERYTHING));
-        }
+        // Some images read a mounted configuration file by default, without a flag that names it.
+        Pattern.compile("/opt/\\w+/" + program + "/conf\\b")
+                .matcher(map.get("volumes") + " " + map.get("volumeMounts"))
+                .results()
+                .forEach(mount -> section.refer("a file that is mounted in " + mount.group(), Overrides.EVERYTHING));
 
         List<String> command =
                 COMMAND.stream().flatMap(key -> words(map.get(key)).stream()).toList();
         boolean own = ownImage || name.matches(program + "[-_]?\\d*");
+        if (own && Boolean.FALSE.equals(map.get("enabled"))) {
+            section.refer("another cluster, because " + name + " is not enabled", Overrides.EVERYTHING);
+        }
         if (own && (command.isEmpty() || command.get(0).matches("(?s)[-$].*"))) {
             // The chart that includes another one can have its own defaults for it.
             section.kind = chart && !(topLevel && ownImage) ? Kind.VALUES : Kind.SERVER;
@@ -220,9 +232,11 @@ final class DocumentParser {
     }
 
     private static boolean isCarrier(String path) {
-        return ConfigurationParser.CARRIER
-                .matcher(path.substring(path.lastIndexOf('.') + 1))
-                .matches();
+        return ConfigurationParser.CARRIER.matcher(lastKey(path)).matches();
+    }
+
+    private static String lastKey(String path) {
+        return path.substring(path.lastIndexOf('.') + 1);
     }
 
     private static String text(@Nullable Object node, String key) {

@@ -66,6 +66,13 @@ final class Section {
         return values.size() == 1 ? Optional.of(values.get(0)) : Optional.empty();
     }
 
+    /** Returns whether both are processes whose names differ only in a number, such as {@code om1} and {@code om2}. */
+    boolean isSiblingOf(Section other) {
+        return kind == Kind.OTHER
+                && other.kind == Kind.OTHER
+                && name.replaceAll("\\d+", "0").equals(other.name.replaceAll("\\d+", "0"));
+    }
+
     void refer(String target, Overrides overrides) {
         references.add(new Reference(target, overrides));
     }

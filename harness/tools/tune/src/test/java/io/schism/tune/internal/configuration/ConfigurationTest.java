@@ -48,7 +48,23 @@ class ConfigurationTest {
             etcd | docker run -d --name etcd -e ETCD_ELECTION_TIMEOUT=3000 bitnami/etcd:3.5 | flags: 100 ms/3 s
             etcd | services:~  etcd:~    extra_args: {election-timeout: 5000, heartbeat-interval: 500} | flags: 500 ms/5 s
             etcd | machine: {type: controlplane}~cluster:~  etcd: {ca: {crt: x}} | talos: 100 ms/1 s by default
-            etcd | [Service]~ExecStart=/bin/k3s server --etcd-arg election-timeout=8000 | k3s: 500 ms/8 s
+            etcd | [Service]~ExecStart=/bin/k3s server --etcd-arg election-timeout=8000 --etcd-arg=heartbeat-interval=400 | k3s: 400 ms/8 s
+            etcd | etcd-arg: [election-timeout=8000] | k3s: 500 ms/8 s
+            etcd | etcd-arg+: election-timeout=8000 | k3s: 500 ms/8 s
+            etcd | etcd-snapshot-retention: 10 | k3s: 500 ms/5 s by default
+            etcd | [Service]~Environment=ETCD_ELECTION_TIMEOUT=1000~ExecStart=/bin/etcd~[Service]~Environment=ETCD_ELECTION_TIMEOUT=5000 | flags: 100 ms/5 s
+            etcd | [Service]~Environment=ETCD_ELECTION_TIMEOUT=5000~ExecStart=/bin/etcd~[Service]~Environment= | flags: 100 ms/1 s by default
+            etcd | [Service]~Environment=ETCD_ELECTION_TIMEOUT=5000 ETCD_HEARTBEAT_INTERVAL=500 | flags: 500 ms/5 s
+            etcd | - {op: add, path: /cluster/etcd/extraArgs, value: {election-timeout: 5000, heartbeat-interval: 500}} | flags: 500 ms/5 s
+            etcd | replicaCount: 5~extraEnvVars: [{name: ETCD_ELECTION_TIMEOUT, value: "2500"}] | flags: 100 ms/2.5 s, 5 members
+            etcd | services: {etcd: {image: bitnami/etcd, deploy: {replicas: 5}}} | flags: 100 ms/1 s by default, 5 members
+            etcd | ETCD_INITIAL_CLUSTER=${A}=http://a,${B}=http://b,${C}=http://c | flags: 100 ms/1 s by default, 3 members
+            etcd | etcd_cert_dir: /etc/kubernetes/pki/etcd/ | kubeadm: 100 ms/1 s by default (assumed)
+            etcd | etcd_version: 3.6.0~etcd_env: {ETCD_NAME: a} | flags: 100 ms/1 s by default (assumed)
+            etcd | services: {a: {environment: {ETCD_HEARTBEAT_INTERVAL: 200}}} | flags: 200 ms/1 s (assumed)
+            ratis | <property name="ozone.om.ratis.minimum.timeout" value="1s"/> | ozone-om: min 1 s/max 1.2 s
+            ratis | <raft.server.rpc.timeout.max>1s</raft.server.rpc.timeout.max> | properties: min 150 ms/max 1 s
+            ratis | OPTS+=" -Draft.server.rpc.timeout.max=2s" | properties: min 150 ms/max 2 s
             ratis | ozone-site.xml | ozone-om: min 3 s/max 3.2 s, 5 members
             ratis | raft.server.storage.dir = /the owner's data | properties: min 150 ms/max 300 ms by default
             ratis | raft: {server: {rpc: {timeout: {min: 1s, max: 2s}}}} | properties: min 1 s/max 2 s
@@ -81,7 +97,25 @@ class ConfigurationTest {
             etcd | services: {m1: {image: bitnami/etcd, env_file: [m1.env]}} | refers to m1.env
             etcd | services: {etcd1: {extends: {file: base.yaml, service: member}}} | refers to base.yaml
             etcd | services: {m1: {image: bitnami/etcd, entrypoint: /start.sh}} | refers to /start.sh
-            etcd | services: {m1: {image: bitnami/etcd, volumes: ["./m1.yml:/opt/bitnami/etcd/conf/etcd.yaml"]}} | refers to ./m1.yml
+            etcd | services: {m1: {image: bitnami/etcd, volumes: ["./m1.yml:/opt/bitnami/etcd/conf/etcd.yaml"]}} | is mounted in /opt/bitnami/etcd/conf
+            etcd | containers: [{image: bitnami/etcd, volumeMounts: [{mountPath: /opt/bitnami/etcd/conf/}]}] | is mounted in
+            etcd | [Service]~Environment=ETCD_ELECTION_TIMEOUT=3000 | refers to the unit that it amends
+            etcd | [Service]~Environment=ETCD_NAME=m1~ExecStart=/opt/wrapper | refers to the configuration of /opt/wrapper
+            etcd | [Service]~ExecStart=/bin/k3s server --etcd-arg election-timeout=8000 | refers to the configuration of /bin/k3s
+            etcd | kind: InitConfiguration~patches: {directory: /patches}~---~kind: ClusterConfiguration~etcd: {local: {}} | refers to /patches
+            etcd | include: [members.yaml]~services: {m1: {image: bitnami/etcd}} | refers to members.yaml
+            etcd | etcd: {enabled: false, extraEnvVars: [{name: ETCD_ELECTION_TIMEOUT, value: "2500"}]} | refers to another cluster
+            etcd | services: {m1: {image: bitnami/etcd, environment: "{{ variables }}"}} | refers to {{ variables }}
+            etcd | export $(cat m1.env)~exec etcd | refers to $(cat m1.env)
+            etcd | set -e~[ -n "$SLOW" ] && export ETCD_ELECTION_TIMEOUT=5000~etcd | leaves ETCD_ELECTION_TIMEOUT to
+            etcd | [Unit]~[Service]~Environment=ETCD_ELECTION_TIMEOUT=5000~ExecStart=/bin/etcd~[Unit]~[Service]~ExecStart=/bin/etcd | members that differ
+            etcd | election-timeout: 5000~---~listen-peer-urls: http://m2:2380 | members that differ
+            etcd | ETCD_NAME=a~ETCD_ELECTION_TIMEOUT=5000~ETCD_NAME=b | members that differ
+            etcd | root 7 /usr/bin/etcd --name=a --election-timeout=5000~root 8 /usr/bin/etcd --name=b | members that differ
+            etcd | services: {a: {image: bitnami/etcd}, b: {extends: a, environment: [ETCD_ELECTION_TIMEOUT=5000, ETCD_HEARTBEAT_INTERVAL=500]}} | members that differ
+            etcd | all: {hosts: {node1: {etcd_election_timeout: 5000}, node2: {port: 22}}} | members that differ
+            ratis | services: {om1: {image: ozone, environment: [ozone.om.ratis.minimum.timeout=1s]}, om2: {image: ozone}} | members that differ
+            ratis | <name>ozone.om.ratis.minimum.timeout.service.om3</name><value>1s</value> | cannot interpret
             etcd | services: {m1: {image: bitnami/etcd, environment: [ETCD_ELECTION_TIMEOUT]}} | leaves ETCD_ELECTION_TIMEOUT to
             etcd | services: {m1: {image: bitnami/etcd, command: "etcd --election-timeout ${T:-1000}"}} | leaves election-timeout to ${T:-1000}
             etcd | containers: [{image: etcd, envFrom: [{secretRef: {name: tuning}}]}] | refers to tuning
