@@ -145,7 +145,7 @@ public final class Advisor {
     /** Chooses among the settings that pass, or else among those that a measurement may show to pass. */
     private Advice replace(Forecast current, Grid grid) {
         Grid possible = grid.filter(each -> expectedVerdict(each) != Verdict.INVALID
-                && !deployment.stalls().mayOutlast(each.timeouts().election()));
+                && deployment.doubtAbout(each.timeouts().election()).isEmpty());
         if (possible.settings().isEmpty()) {
             return fix(current, grid);
         }

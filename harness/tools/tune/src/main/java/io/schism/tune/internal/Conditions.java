@@ -177,13 +177,18 @@ public record Conditions(
         return !isPlugin() && timeouts().timer() == TimeoutModel.Timer.SLEEPING;
     }
 
+    /** Returns the longest election timeout that is considered. etcd does not start with one above 50 s. */
+    Duration maxTimeout() {
+        return followersSleep() ? Duration.ofHours(1) : Duration.ofSeconds(50);
+    }
+
     /** Returns whether a leader keeps sending heartbeats during a slow fsync. */
     public boolean syncsInBackground() {
         return followersSleep();
     }
 
     /** Returns whether a leader sends to each follower on its own, so that its failure often leaves their logs uneven. */
-    boolean replicatesUnevenly() {
+    public boolean replicatesUnevenly() {
         return followersSleep();
     }
 
@@ -315,6 +320,10 @@ public record Conditions(
      * @throws UsageException if the system rejects the timeouts
      */
     ClusterModel model(Timeouts timeouts, Duration disk) {
+        if (timeouts.election().compareTo(maxTimeout()) > 0) {
+            throw new UsageException("the election timeout (" + Timeouts.format(timeouts.election())
+                    + ") must not exceed " + Timeouts.format(maxTimeout()));
+        }
         ClusterModel model;
         try {
             model = timeouts().timer() == TimeoutModel.Timer.TICKING

@@ -77,6 +77,13 @@ public final class Distribution {
             return low.filter(least -> least.compareTo(limit) > 0).isPresent() ? Verdict.INVALID : Verdict.UNKNOWN;
         }
 
+        /** Returns the smallest interval that contains both, and with them the percentile of any mix of the two. */
+        Interval span(Interval other) {
+            return new Interval(
+                    low.flatMap(one -> other.low.map(another -> Grid.min(one, another))),
+                    high.flatMap(one -> other.high.map(another -> Grid.max(one, another))));
+        }
+
         /** Widens the interval of a simulated time by the error of the model. */
         Interval withModelError() {
             return new Interval(

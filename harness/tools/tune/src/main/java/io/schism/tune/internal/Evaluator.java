@@ -165,15 +165,21 @@ public final class Evaluator {
                     Verdict.UNKNOWN,
                     "No failover was measured in real time.");
         }
-        Distribution outages = measured.sample().outages();
-        String clock = measured.sample().equals(measured) ? " in real time" : " on the virtual clock";
+        Measurement sample = measured.sample();
+        Distribution outages = sample.outages();
+        boolean virtual = !sample.equals(measured);
+        // The virtual clock alternates between even and uneven logs. Their real share depends on the load, so a verdict
+        // must hold for both.
+        boolean alternates = virtual && conditions.replicatesUnevenly();
+        Distribution even = alternates ? sample.everySecondOutage(0) : outages;
+        Distribution uneven = alternates ? sample.everySecondOutage(1) : outages;
         Requirement row = Requirement.ofTime(
                 Requirement.FAILOVER,
                 FAILOVER_TIME,
                 limit,
                 outages.percentile(90),
-                outages.strictInterval(90),
-                Formats.count(outages.count(), "failover") + clock);
+                even.strictInterval(90).span(uneven.strictInterval(90)),
+                Formats.count(outages.count(), "failover") + (virtual ? " on the virtual clock" : " in real time"));
         if (row.verdict() == Verdict.INVALID) {
             return row;
         }
@@ -189,11 +195,18 @@ public final class Evaluator {
                             + ", but none on the virtual clock took more than " + format(outages.max())
                             + ". See the logs of the nodes, or repeat on an idle machine.");
         }
-        return row.verdict() == Verdict.UNKNOWN || outages.count() < MIN_FAILOVERS
-                ? row.and(
-                        Verdict.UNKNOWN,
-                        "Too few failovers were measured (" + outages.count() + "); increase --budget.")
-                : row;
+        if (row.verdict() == Verdict.VALID && outages.count() >= MIN_FAILOVERS) {
+            return row;
+        }
+        boolean dependsOnLoad = limit.filter(most -> even.percentile(90).compareTo(most) <= 0
+                        && uneven.percentile(90).compareTo(most) > 0)
+                .isPresent();
+        return row.and(
+                Verdict.UNKNOWN,
+                dependsOnLoad
+                        ? "That depends on the load: it is " + format(even.percentile(90)) + " if no follower is behind"
+                                + " when the leader fails, and " + format(uneven.percentile(90)) + " if one is."
+                        : "Too few failovers were measured (" + outages.count() + "); increase --budget.");
     }
 
     private List<Requirement> zoneLosses(Timeouts setting) {

@@ -6,9 +6,11 @@ import io.schism.simulation.ClusterModel;
 import io.schism.simulation.FailoverStatistics;
 import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.simulation.LeaderPauses;
+import io.schism.simulation.Protocol;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The simulated behavior of one setting: a heartbeat interval and an election timeout. Immutable.
@@ -16,7 +18,7 @@ import java.util.Optional;
  * @param timeouts the setting
  * @param median the p50 failover time
  * @param p90 the p90 failover time
- * @param p90Interval the range of the real p90, given the errors of the sample and of the model
+ * @param p90Interval the range of the real p90, given the errors of the sample and of the model, at any load
  * @param toleratedPause the longest leader pause that causes no election, even in an idle cluster
  * @param works whether elections converge
  */
@@ -60,12 +62,14 @@ public record Forecast(
     }
 
     static Forecast of(ClusterModel model, Timeouts timeouts, Way way, long seed) {
-        FailoverStatistics outages = FailoverStatistics.simulate(model, way, FAILOVERS, seed);
+        Function<ClusterModel, FailoverStatistics> trials =
+                each -> FailoverStatistics.simulate(each, way, FAILOVERS, seed);
+        FailoverStatistics outages = trials.apply(model);
         return new Forecast(
                 timeouts,
                 outages.served().median(),
                 outages.served().percentile(90),
-                p90Interval(outages),
+                p90Interval(model, outages, trials),
                 // Simulate without clients: followers of an idle leader time out soonest during a pause, and the
                 // simulation is much faster.
                 LeaderPauses.longestToleratedPause(model.withClients(false), PAUSES, seed),
@@ -75,10 +79,22 @@ public record Forecast(
     /** Simulates the loss of these nodes, one of which leads. */
     static AfterLoss afterLoss(Conditions conditions, Timeouts timeouts, List<Integer> lost, long seed) {
         return LOSSES.computeIfAbsent(new Loss(conditions, timeouts, lost, seed), any -> {
-            FailoverStatistics outages = FailoverStatistics.simulateLoss(
-                    conditions.model(timeouts, conditions.sync()), lost, FAILOVERS, seed);
-            return new AfterLoss(outages.served().percentile(90), p90Interval(outages), converges(outages));
+            ClusterModel model = conditions.model(timeouts, conditions.sync());
+            Function<ClusterModel, FailoverStatistics> trials =
+                    each -> FailoverStatistics.simulateLoss(each, lost, FAILOVERS, seed);
+            FailoverStatistics outages = trials.apply(model);
+            return new AfterLoss(
+                    outages.served().percentile(90), p90Interval(model, outages, trials), converges(outages));
         });
+    }
+
+    /** The load decides how often the followers of Ratis have uneven logs, so its interval covers never and always. */
+    private static Distribution.Interval p90Interval(
+            ClusterModel model, FailoverStatistics outages, Function<ClusterModel, FailoverStatistics> trials) {
+        return model.protocol() == Protocol.RATIS
+                ? p90Interval(trials.apply(model.withDifferentLogs(0)))
+                        .span(p90Interval(trials.apply(model.withDifferentLogs(1))))
+                : p90Interval(outages);
     }
 
     private static Distribution.Interval p90Interval(FailoverStatistics outages) {

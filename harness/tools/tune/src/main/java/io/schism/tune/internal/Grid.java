@@ -16,7 +16,6 @@ import java.util.function.Predicate;
  */
 public record Grid(List<Forecast> settings) {
     private static final int[] STEPS = {50, 60, 80, 100, 120, 150, 200, 250, 300, 400};
-    private static final Duration MAX_ELECTION_TIMEOUT = Duration.ofSeconds(50);
     private static final Duration MIN_HEARTBEAT = Duration.ofMillis(5);
 
     /** Two failover times count as equal if they differ by less than this factor. */
@@ -41,17 +40,21 @@ public record Grid(List<Forecast> settings) {
                 max(Duration.ofMillis(600), max(roundTrip.multipliedBy(10), pause.multipliedBy(sleeping ? 4 : 3)));
         Duration shortest = min(
                 min(pause, current.election()).dividedBy(3),
-                maxOutage.orElse(MAX_ELECTION_TIMEOUT).dividedBy(4));
+                maxOutage.orElse(upperBound).dividedBy(4));
         Duration lowerBound = max(max(roundTrip.multipliedBy(4), Duration.ofMillis(50)), shortest);
         int[] percents = sleeping ? new int[] {10, 20, 30, 40} : new int[] {5, 10, 20};
         Set<Timeouts> candidates = new LinkedHashSet<>();
-        for (Duration election : elections(lowerBound, upperBound)) {
+        for (Duration election : elections(lowerBound, min(upperBound, conditions.maxTimeout()))) {
             for (int percent : percents) {
                 Duration heartbeat = Duration.ofMillis(election.toMillis() * percent / 100);
                 if (heartbeat.compareTo(MIN_HEARTBEAT) >= 0) {
                     candidates.add(new Timeouts(heartbeat, election));
                 }
             }
+        }
+        if (!sleeping && upperBound.compareTo(conditions.maxTimeout()) > 0) {
+            // The timeout cannot grow, but more frequent heartbeats let it tolerate a longer pause.
+            candidates.add(new Timeouts(conditions.defaultTimeouts().heartbeat(), conditions.maxTimeout()));
         }
         candidates.addAll(List.of(conditions.defaultTimeouts(), current));
         return List.copyOf(candidates);
@@ -62,7 +65,7 @@ public record Grid(List<Forecast> settings) {
         for (long unit = 1; ; unit *= 10) {
             for (int step : STEPS) {
                 Duration election = Duration.ofMillis(step * unit);
-                if (election.compareTo(upperBound) > 0 || election.compareTo(MAX_ELECTION_TIMEOUT) > 0) {
+                if (election.compareTo(upperBound) > 0) {
                     return elections;
                 }
                 if (election.compareTo(lowerBound) >= 0) {

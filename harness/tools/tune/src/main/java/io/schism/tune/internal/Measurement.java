@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -168,6 +169,13 @@ public record Measurement(
     /** Returns the distribution of failover times. */
     public Distribution outages() {
         return new Distribution(lost.stream().map(Failover::outage).toList());
+    }
+
+    /** Returns the times of every second failover, beginning with this index. There must be at least two. */
+    Distribution everySecondOutage(int first) {
+        return new Distribution(IntStream.iterate(first, i -> i < lost.size(), i -> i + 2)
+                .mapToObj(i -> lost.get(i).outage())
+                .toList());
     }
 
     /** Returns the median of a failover phase; empty if it was never logged. */

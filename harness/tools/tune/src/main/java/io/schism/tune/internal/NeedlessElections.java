@@ -139,10 +139,18 @@ final class NeedlessElections {
 
     private Requirement predict(Forecast setting) {
         Requirement row = predictFromForecast(setting);
+        if (row.verdict() != Verdict.VALID || row.onlyReports()) {
+            return row;
+        }
+        return deployment
+                .doubtAbout(setting.timeouts().election())
+                .map(row::undecided)
+                .orElseGet(() -> unlessBorderline(row, setting));
+    }
+
+    private Requirement unlessBorderline(Requirement row, Forecast setting) {
         Duration pause = deployment.mandatoryPause();
-        if (row.verdict() != Verdict.VALID
-                || row.onlyReports()
-                || pause.toNanos() <= BORDERLINE * setting.toleratedPause().toNanos()) {
+        if (pause.toNanos() <= BORDERLINE * setting.toleratedPause().toNanos()) {
             return row;
         }
         ClusterModel idle =

@@ -369,13 +369,6 @@ public record StallProfile(
                 .findFirst();
     }
 
-    /** Returns whether a timeout lies in a {@code +Inf} bucket with stalls, which may be longer by any amount. */
-    boolean mayOutlast(Duration timeout) {
-        return longestBucket()
-                .filter(bucket -> bucket.open() && bucket.low().compareTo(timeout) < 0)
-                .isPresent();
-    }
-
     /** Returns how many stalls in the data may be longer than this. Logs and metrics can show the same ones. */
     long countLongerThan(Duration length) {
         long logged = observed.logs().stream()

@@ -73,6 +73,20 @@ public record TunedDeployment(
         return stalls.observed().isEmpty() ? pause.isPresent() : stalls.isExhaustive(conditions.nodes());
     }
 
+    /** Returns why even an election timeout this long may not help against the longest stalls; empty if it does. */
+    Optional<String> doubtAbout(Duration timeout) {
+        double weeks = (double) stalls.observed().span().toSeconds()
+                / Duration.ofDays(7).toSeconds();
+        // Only the stalls of the leader count against the limit.
+        double allowed = limits.elections.orElse(Double.POSITIVE_INFINITY) * weeks * conditions.nodes();
+        return stalls.longestBucket()
+                .filter(bucket -> bucket.open() && bucket.low().compareTo(timeout) < 0)
+                .filter(bucket -> stalls.countLongerThan(bucket.low()) > allowed)
+                .map(bucket -> "Some fsyncs exceed the last bucket of the histogram, so they may outlast any timeout."
+                        + " Add --from-logs for their lengths.")
+                .or(() -> conditions.timeouts().pauseWarning(Grid.min(timeout, stalls.longest())));
+    }
+
     /** Returns the check of the lease TTL, if one is required. */
     Optional<SessionCheck> leases(Timeouts setting) {
         return limits.session.map(ttl -> new SessionCheck(conditions, setting, ttl, stalls.longest()));

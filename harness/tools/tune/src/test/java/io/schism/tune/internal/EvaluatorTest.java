@@ -114,6 +114,21 @@ class EvaluatorTest {
         assertThat(evaluate(evaluator(ETCD, 500, 2000), both).verdict()).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({"2000, INVALID, the limit is 2 s", "2900, UNKNOWN, depends on the load", "4500, VALID, ''"})
+    void theAssumedShareOfUnevenLogsDecidesNothing(int limit, Verdict expected, String finding) {
+        Conditions ratis = SampleConditions.of("ratis", 3, Duration.ofMillis(2), Duration.ZERO, 0, Duration.ZERO);
+        Timeouts setting = new Timeouts(Duration.ofMillis(500), Duration.ofSeconds(2));
+        IntStream alternating = IntStream.range(0, 200).map(i -> i % 2 == 0 ? 2500 : 4000);
+        Measurement both = measured(setting, IntStream.range(2500, 2506), 0, Verdict.VALID)
+                .withVirtual(measured(setting, alternating, 0, Verdict.VALID), Duration.ZERO);
+
+        Requirement failover = evaluate(evaluator(ratis, 0, limit), both).rows().get(0);
+
+        assertThat(failover.verdict()).isEqualTo(expected);
+        assertThat(failover.finding()).contains(finding);
+    }
+
     @Test
     void aimsBothKindsOfStallAtTheLeaderExceptThoseThatMayCauseAnElection() {
         FailoverTrials trials = evaluator(ETCD, 500, 0, "300ms/10s", "5s/2000h").trials(DEFAULTS);

@@ -16,6 +16,7 @@ import io.schism.tune.internal.Requirement;
 import io.schism.tune.internal.StallProfile;
 import io.schism.tune.internal.Topology;
 import io.schism.tune.internal.observation.ClusterLogs;
+import io.schism.tune.internal.observation.Histogram;
 import io.schism.tune.internal.observation.Observations;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,12 +71,11 @@ final class AdviceText {
 
     /** Returns the decision, and what it trades. */
     String decision() {
-        boolean guessed = assumed && !stalls.observed().isEmpty();
-        boolean isDefault = !guessed && advice.current().timeouts().equals(conditions.defaultTimeouts());
+        boolean isDefault = advice.current().timeouts().equals(conditions.defaultTimeouts());
         return switch (advice.decision()) {
             case KEEP ->
                 "Keep the " + (isDefault ? "default, " : "current setting, ") + name(advice.current())
-                        + (assumed && !isDefault ? " (assumed)." : ".") + longOutage();
+                        + (assumed ? " (assumed)." : ".") + longOutage();
             case CHANGE ->
                 assumed
                         ? "Use " + name(advice.proposed())
@@ -89,7 +89,9 @@ final class AdviceText {
     private String remedy() {
         boolean given = !advisor.preferences().choices().isEmpty();
         if (advice.reason() == Reason.STALLS_TOO_LONG && !given) {
-            return "No timeout fixes this: fix the " + cause() + ".";
+            boolean unbounded =
+                    stalls.longestBucket().filter(Histogram.Bucket::open).isPresent();
+            return "No timeout " + (unbounded ? "is known to fix" : "fixes") + " this: fix the " + cause() + ".";
         }
         return "No setting " + (given ? "in --try " : "") + "meets every requirement. " + name(advice.current())
                 + " fails on "

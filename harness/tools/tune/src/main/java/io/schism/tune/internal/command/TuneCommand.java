@@ -78,6 +78,11 @@ public final class TuneCommand extends Subcommand {
 
     private static final String DEFAULT_SYSTEM = "etcd";
 
+    private static final List<Integer> LARGER_SIZES = List.of(5, 7);
+
+    /** The longest plausible round trip, about that across a continent. */
+    private static final Duration LONG_ROUND_TRIP = Duration.ofMillis(100);
+
     /** The options that a search for a stated pause replaces. */
     private static final Pattern OF_STALLS =
             Pattern.compile("--(?:from-.*|group|since|selector|fsync-spikes|pause|confirm|current|deployment|system)");
@@ -269,7 +274,7 @@ public final class TuneCommand extends Subcommand {
             return print(HealthReport.withoutFailover(diagnosis));
         }
         GivenSettings given = model == null ? GivenSettings.NONE : readSettings(model, name, observed);
-        Optional<Integer> members = observed.clusterSize().or(given::members).filter(size -> size >= 3 && size <= 9);
+        Optional<Integer> members = shownSize(observed, given).filter(size -> size >= 3 && size <= 9);
         Conditions conditions = cluster.measured(cluster.conditions(
                 plugins(), keys, name, observed.metrics().flatMap(ClusterMetrics::roundTrip), members));
 
@@ -376,14 +381,51 @@ public final class TuneCommand extends Subcommand {
                 this::isGiven,
                 servers.ignored(),
                 sizeSource(conditions.nodes(), observed, given),
+                assumptions(evaluator.deployment(), observed, given),
                 commandWithoutStalls(conditions, setting));
+    }
+
+    private List<Assumption> assumptions(TunedDeployment deployment, Observations observed, GivenSettings given) {
+        int nodes = deployment.conditions().nodes();
+        Duration roundTrip = deployment.conditions().roundTrip();
+        List<Assumption> assumptions = new ArrayList<>();
+        if (!isSizeStated(nodes, observed) && !given.members().equals(Optional.of(nodes))) {
+            // Any other size that the input shows is too small or too large to simulate.
+            boolean simulated = shownSize(observed, given).orElse(nodes) == nodes;
+            List<Evaluator> larger = LARGER_SIZES.stream()
+                    .filter(size -> simulated && size > nodes)
+                    .map(size -> alternative(deployment, size, roundTrip))
+                    .toList();
+            assumptions.add(new Assumption("the size of the cluster", "--nodes", larger));
+        }
+        if (roundTrip.isZero() && Stream.of("--rtt", "--topology").noneMatch(this::isGiven)) {
+            assumptions.add(new Assumption(
+                    "the round trip", "--rtt", List.of(alternative(deployment, nodes, LONG_ROUND_TRIP))));
+        }
+        return assumptions;
+    }
+
+    private Evaluator alternative(TunedDeployment base, int nodes, Duration roundTrip) {
+        Conditions conditions = cluster.conditions(
+                plugins(), keys, base.conditions().system(), Optional.of(roundTrip), Optional.of(nodes));
+        return evaluator(conditions, base.current(), base.stalls().observed(), base.limits());
+    }
+
+    /** Returns the size that a member reports, or else the larger of the configured one and that of the data. */
+    private static Optional<Integer> shownSize(Observations observed, GivenSettings given) {
+        return observed.reportedSize()
+                .or(() -> Stream.concat(given.members().stream(), observed.clusterSize().stream())
+                        .max(Integer::compare));
+    }
+
+    private boolean isSizeStated(int nodes, Observations observed) {
+        return Stream.of("--nodes", "--zones", "--topology", "--hosts").anyMatch(this::isGiven)
+                || observed.clusterSize().equals(Optional.of(nodes));
     }
 
     /** Returns how the size of the cluster is known; empty if the options or the data state it. */
     private String sizeSource(int nodes, Observations observed, GivenSettings given) {
-        boolean stated =
-                Stream.of("--nodes", "--zones", "--topology", "--hosts").anyMatch(this::isGiven)
-                        || observed.clusterSize().equals(Optional.of(nodes));
+        boolean stated = isSizeStated(nodes, observed);
         return given.members()
                 .map(size -> size == nodes
                         ? "as configured"

@@ -30,6 +30,7 @@ import java.util.stream.Stream;
  * @param given returns whether the command line or the file has an option
  * @param ignoredKeys the keys of the servers' configuration that cannot be applied
  * @param sizeSource how the size of the cluster is known; empty if the options or the data state it
+ * @param assumptions the values on which no change may depend
  * @param command the command that tunes the same cluster if {@code --pause} is added
  */
 record TuneRequest(
@@ -42,6 +43,7 @@ record TuneRequest(
         Predicate<String> given,
         List<String> ignoredKeys,
         String sizeSource,
+        List<Assumption> assumptions,
         String command) {
 
     /** A report, and the directory for its files. */
@@ -51,11 +53,11 @@ record TuneRequest(
     Response run(Path newDirectory, PrintWriter progress) throws IOException {
         Evaluator evaluator = advisor.evaluator();
         Optional<StallForecast> predicted = concernsObservedSetting() ? advisor.replayObserved() : Optional.empty();
-        List<Objection> objections = objections(predicted);
+        List<Objection> objections = new ArrayList<>(objections(predicted));
         Recommendation result = checked.map(
                         setting -> new Recommendation(evaluator.evaluate(setting), Optional.empty(), List.of()))
                 .orElseGet(() -> Recommendation.simulated(advisor));
-        List<String> remarks = assumptions();
+        List<String> remarks = describeInput();
         Optional<String> software = Optional.empty();
         Path directory = newDirectory;
         if (checked.isPresent() || confirm) {
@@ -76,6 +78,9 @@ record TuneRequest(
                 result = measure(directory, progress);
             }
         }
+        result.advice()
+                .ifPresent(advice -> assumptions.forEach(
+                        each -> each.objectTo(advice, advisor.preferences()).ifPresent(objections::add)));
         TuneReport.Provenance provenance =
                 new TuneReport.Provenance(current, software, ignored(software.isPresent()), remarks, command);
         return new Response(new TuneReport(result, advisor, objections, predicted, provenance), directory);
@@ -124,7 +129,7 @@ record TuneRequest(
                 : Objection.toInput(observed, pauseStated);
     }
 
-    private List<String> assumptions() {
+    private List<String> describeInput() {
         List<String> remarks = new ArrayList<>();
         Conditions conditions = deployment().conditions();
         boolean concernsCurrent = !deployment().stalls().observed().isEmpty()
@@ -135,8 +140,12 @@ record TuneRequest(
                                 ? ", " + conditions.describe(current.timeouts()) + " (" + current.source() + ")"
                                 : "")
                         + ".");
-        if (conditions.roundTrip().isZero() && !given.test("--rtt")) {
-            remarks.add("The round trip is taken to be zero; see --rtt.");
+        if (assumptions.stream().anyMatch(each -> each.option().equals("--rtt"))) {
+            remarks.add("The round trip is assumed to be zero; see --rtt.");
+        }
+        if (conditions.replicatesUnevenly()) {
+            remarks.add("Simulated and virtual failovers assume that a follower is behind in half of them, as under"
+                    + " load. The intervals of the requirements hold for any share.");
         }
         return remarks;
     }

@@ -101,12 +101,17 @@ public record Observations(Optional<ClusterLogs> logs, Optional<ClusterMetrics> 
                 .orElse(Duration.ZERO);
     }
 
-    /** Returns the size that the members report, or else their number if that is a usual size. */
-    public Optional<Integer> clusterSize() {
+    /** Returns the size of the cluster, if a member reports it. */
+    public Optional<Integer> reportedSize() {
         return logs.flatMap(ClusterLogs::voters)
                 .or(() -> measured().stream()
                         .flatMap(member -> member.clusterSize().stream())
-                        .max(Comparator.naturalOrder()))
+                        .max(Comparator.naturalOrder()));
+    }
+
+    /** Returns the size that the members report, or else their number if that is a usual size. */
+    public Optional<Integer> clusterSize() {
+        return reportedSize()
                 .or(() -> Optional.of(Math.max(measured().size(), membersCovering(span().dividedBy(2))))
                         .filter(List.of(3, 5, 7)::contains));
     }

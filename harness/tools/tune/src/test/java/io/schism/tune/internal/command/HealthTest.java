@@ -40,7 +40,7 @@ class HealthTest {
             logs | peer-is-rejected | 2 | UNHEALTHY & certificates are rejected: cp3 ( & certificate has expired | packet loss
             logs | four-pasted-lines.log | 2 | UNHEALTHY & b2b2b2b2b2b2b2b2, c3c3c3c3c3c3c3c3, d4d4d4d4d4d4d4d4 & TLS handshake timeout | No cause
             logs | journal-without-a-start | 0 | UNHEALTHY & KEEP & 500 ms/5 s (the default of k3s | CHANGE
-            logs | setting-of-ozone | 0 | UNHEALTHY & KEEP & min 5 s/max 5.2 s (from src | assumed
+            logs | setting-of-ozone | 0 | UNHEALTHY & KEEP & min 5 s/max 5.2 s (from src | was assumed
             logs | ratis-hour-of-campaigns | 2 | UNHEALTHY & om1 lost its majority & om2 campaigned in vain for 60 min | No cause
             logs | ratis-follower-times-out | 0 | UNHEALTHY & heard nothing from its leader: om2 (5 times; for up to 7 s) | in vain
             logs | managers-and-datanodes | 2 | group-0A0B0C0D0E0F of om1, om2, om3 & group-1A1B1C1D1E1F of dn1, dn2, dn3 & --group | same setting & UNHEALTHY

@@ -84,6 +84,19 @@ class OperatorDataTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"1, UNKNOWN  Some fsyncs exceed the last bucket", "10, KEEP"})
+    void keepsNoTimeoutForFsyncsOfUnknownLengthUnlessTheLimitAllowsAnElectionForEach(int limit, String decision)
+            throws IOException {
+        String page = Files.readString(Path.of(INPUTS, "fsyncs-beyond-the-last-bucket.prom"));
+        Path metrics = Files.writeString(directory.resolve("n1.prom"), page.replace("seen_total 4", "seen_total 1"));
+
+        CommandRun run =
+                tune("--from-metrics=" + metrics, "--current=2s/30s", "--pause=500ms", "--max-elections=" + limit);
+
+        assertThat(run.out()).contains("\n\n" + decision);
+    }
+
+    @ParameterizedTest
     @CsvSource({"0, CHANGE  Change to 120 ms/1.2 s", "4000, KEEP"})
     void shortensOnlyIfNoMemberSentLateHeartbeats(String late, String decision) throws IOException {
         String page = Files.readString(Path.of(INPUTS, "late-heartbeats-in-metrics.prom"));

@@ -50,12 +50,21 @@ class PlannedDeploymentTest {
             --from-metrics @wal-fsync-p99-of-227ms --max-outage 3s | 2 | does not state your setting
             --from-metrics @wal-fsync-p99-of-227ms --check | 2 | does not state your setting
             --rtt 2ms --current 100ms/1s --fsync-spikes 300ms/1d | 0 | KEEP & 3 members (assumed; see --nodes)
+            --rtt 2ms --current 100ms/1s --max-outage 1300ms | 2 | depends on the size of the cluster & --nodes
+            --rtt 2ms --current 100ms/1s --max-outage 1300ms --nodes 3 | 0 | CHANGE
+            --rtt 2ms --current 500ms/5s --max-outage 6500ms --pause 500ms | 0 | CHANGE & 3 members (assumed
+            --rtt 2ms --pause 3s --current @../configurations/static-pod.yaml | 2 | depends on the size & the configuration has 1
+            --current 100ms/1s --pause 1500ms --max-outage 5s | 2 | depends on the round trip & assumed to be zero
+            --current 100ms/1s --pause 1500ms | 0 | CHANGE & assumed to be zero
+            --rtt 2ms --current 10s/100s --pause 60s | 64 | must not exceed 50 s
+            --rtt 2ms --system ratis --current 1s/2s --max-outage 2900ms --nodes 3 | 2 | may exceed the limit & assume that a follower is behind
+            --rtt 2ms --system ratis --current 200s/250s --pause 70s | 2 | shuts down after a pause
             --rtt 2ms --current 100ms/1s --survive-zone-loss | 64 | needs the zone of each member
             --rtt 1ms,70ms --current 100ms/1s --survive-zone-loss | 64 | needs the zone of each member
             --rtt 2ms --pause 1500ms --current @../configurations/unit-with-environment-file.service | 64 | refers to /etc/etcd.env
             --rtt 2ms --pause 500ms --current @../configurations/five-members.env | 0 | KEEP & 5 members (as configured)
             --rtt 2ms --pause 1500ms --current @../configurations/installer-variables.yml | 0 | USE & was assumed
-            --rtt 2ms --check @../configurations/installer-variables.yml | 64 | leaves to its chart or installer
+            --rtt 2ms --check @../configurations/installer-variables.yml | 64 | leaves to its chart, installer or image
             --from-logs @eight-seconds-of-log.log --check @../configurations/k3s-config.yaml | 2 | the default is 500 ms/5 s
             --zones east,west,west --rtt east:wset=9ms | 64 | given for east:wset, but the nodes are in east, west
             --rtt 70ms --current 100ms/1s --max-elections 0 | 0 | without stalls: --max-elections
@@ -83,6 +92,8 @@ class PlannedDeploymentTest {
     @CsvSource(delimiter = '|', textBlock = """
             --system ratis --rtt 70ms --fsync-spikes 20s/1m --current 1s/2s | 0 | KEEP & Slow fsyncs block writes
             --system ratis --rtt 70ms --fsync-spikes 20s/1m --current 1s/2s --max-write-latency 1s | 1 | write latency
+            --system ratis --rtt 2ms --current 1s/2s --pause 40s | 0 | Change to min 80 s/max 100 s
+            --rtt 2ms --current 100ms/1s --pause 47s | 0 | Change to 100 ms/50 s
             --current 100ms/1s --pause 100ms | 0 | KEEP & State it with --rtt
             --zones a,a,a,b,b --rtt 1ms,20ms --pause 500ms | 0 | zone a leaves no quorum & slower under a leader in zone b
             --zones a,a,a,b,b --rtt 1ms,20ms --pause 500ms --survive-zone-loss | 1 | fails on loss of zone a.

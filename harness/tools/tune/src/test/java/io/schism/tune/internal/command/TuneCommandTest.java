@@ -148,7 +148,7 @@ class TuneCommandTest {
 
         assertThat(run.exit()).isZero();
         assertThat(run.out())
-                .startsWith("KEEP  Keep the default, 100 ms/1 s.")
+                .startsWith("KEEP  Keep the default, 100 ms/1 s (assumed).")
                 .contains("This advice is simulated")
                 .doesNotContain("--election-timeout");
     }
