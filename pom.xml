@@ -58,7 +58,7 @@
     <jraft.version>1.4.1</jraft.version>
     <jetcd.version>0.8.7</jetcd.version>
     <testcontainers.version>2.0.5</testcontainers.version>
-    <docker-java.version>3.7.1</docker-java.version>
+    <immutables.version>2.12.2</immutables.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <!-- These override the versions that jetcd brings. Protobuf stays at 3.25, which jetcd's messages are built for. -->
     <grpc.version>1.85.1</grpc.version>
@@ -422,9 +422,9 @@
         <version>${testcontainers.version}</version>
       </dependency>
       <dependency>
-        <groupId>com.github.docker-java</groupId>
-        <artifactId>docker-java-core</artifactId>
-        <version>${docker-java.version}</version>
+        <groupId>org.immutables</groupId>
+        <artifactId>value-annotations</artifactId>
+        <version>${immutables.version}</version>
       </dependency>
       <dependency>
         <groupId>org.bouncycastle</groupId>

@@ -11,6 +11,11 @@
   <artifactId>schism-docker</artifactId>
   <description>Runs nodes in Docker containers.</description>
 
+  <properties>
+    <!-- The verifier loads classes, so DockerProviderTest needs it to see which ones the provider requires. -->
+    <schism.test.verifier/>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.schism</groupId>
@@ -34,8 +39,9 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
-      <groupId>com.github.docker-java</groupId>
-      <artifactId>docker-java-core</artifactId>
+      <!-- docker-java's transport uses these annotations; the compiler warns if they are missing. -->
+      <groupId>org.immutables</groupId>
+      <artifactId>value-annotations</artifactId>
       <scope>provided</scope>
     </dependency>
     <dependency>

@@ -2,6 +2,7 @@ package io.schism.docker;
 
 import io.schism.api.cluster.ApplicationProcess;
 import io.schism.docker.internal.InstanceContainer;
+import io.schism.docker.internal.TestcontainersLibrary;
 import io.schism.nemesis.ActiveFault;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -31,6 +32,7 @@ public final class ApplicationContainer implements ApplicationProcess {
     private @Nullable InstanceContainer container;
 
     private ApplicationContainer(Function<List<String>, GenericContainer<?>> definition, boolean running) {
+        TestcontainersLibrary.require();
         this.definition = definition;
         this.running = running;
     }

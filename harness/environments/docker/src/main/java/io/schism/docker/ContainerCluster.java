@@ -17,6 +17,7 @@ import io.schism.docker.internal.DockerCleanup;
 import io.schism.docker.internal.MappedPorts;
 import io.schism.docker.internal.NodeDefinition;
 import io.schism.docker.internal.PreparedContainers;
+import io.schism.docker.internal.TestcontainersLibrary;
 import io.schism.docker.internal.UserContainers;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
@@ -60,6 +61,7 @@ public class ContainerCluster implements Cluster, OwnEnvironment {
     /** Creates a cluster with further containers by name, such as a database, which the service faults target. */
     public ContainerCluster(
             List<? extends GenericContainer<?>> nodes, Map<String, ? extends GenericContainer<?>> services) {
+        TestcontainersLibrary.require();
         nodeCount = nodes.size();
         for (GenericContainer<?> node : nodes) {
             containers.put(new Node("n" + (containers.size() + 1)), node);

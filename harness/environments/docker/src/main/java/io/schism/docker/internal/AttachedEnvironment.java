@@ -33,7 +33,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 
 /**
  * Attaches faults to {@link UserContainers}. Where it can, it prepares them before they start: a holder owns a node's
@@ -44,10 +43,6 @@ import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 public final class AttachedEnvironment extends ContainerEnvironment {
     private static final Duration LISTEN_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
-
-    /** {@link RestartPolicy#noRestart} has an empty name, which an update ignores. */
-    private static final RestartPolicy NO_RESTART =
-            new ObjectMapper().convertValue(Map.of("Name", "no"), RestartPolicy.class);
 
     private static final String RUNNING =
             "the containers were running already; let Schism start them, such as from a field that is not static";
@@ -284,7 +279,7 @@ public final class AttachedEnvironment extends ContainerEnvironment {
         RestartPolicy policy = config.getRestartPolicy();
         if (policy != null && !Set.of("", "no").contains(policy.getName())) {
             suspendedPolicies.put(id, policy);
-            client.updateContainerCmd(id).withRestartPolicy(NO_RESTART).exec();
+            setRestartPolicy(id, "no", 0);
         }
     }
 
@@ -447,7 +442,7 @@ public final class AttachedEnvironment extends ContainerEnvironment {
         try {
             volumes.forEach(this::reportIfUnused);
             super.close();
-            suspendedPolicies.forEach(this::restorePolicy);
+            suspendedPolicies.forEach(AttachedEnvironment::restorePolicy);
         } finally {
             watchdog.close();
             containers.stop();
@@ -465,11 +460,16 @@ public final class AttachedEnvironment extends ContainerEnvironment {
         }
     }
 
-    private void restorePolicy(String container, RestartPolicy policy) {
+    private static void restorePolicy(String container, RestartPolicy policy) {
         try {
-            client.updateContainerCmd(container).withRestartPolicy(policy).exec();
+            setRestartPolicy(container, policy.getName(), policy.getMaximumRetryCount());
         } catch (NotFoundException removed) {
             return; // it belonged to the run
         }
+    }
+
+    private static void setRestartPolicy(String container, String name, int maximumRetries) {
+        ContainerUpdate.apply(
+                container, Map.of("RestartPolicy", Map.of("Name", name, "MaximumRetryCount", maximumRetries)));
     }
 }

@@ -96,6 +96,21 @@ final class ContainerLimits implements MemoryControl {
         return cpu + " --memory=" + bytes + " --memory-swap=" + orDefault(original.getMemorySwap(), bytes);
     }
 
+    /** Returns the settings that limit a container to {@code cores}, or restore its original limit if that is empty. */
+    private static Map<String, Long> cpuSettings(HostConfig original, OptionalDouble cores) {
+        long nanoCpus = orDefault(original.getNanoCPUs(), 0);
+        if (nanoCpus > 0) { // the engine refuses a quota beside --cpus
+            return Map.of(
+                    "NanoCpus", cores.isPresent() ? Math.round(Math.max(0.01, cores.getAsDouble()) * 1e9) : nanoCpus);
+        }
+        if (cores.isPresent()) {
+            return Map.of("CpuPeriod", CpuLimits.PERIOD_MICROS, "CpuQuota", CpuLimits.quota(cores.getAsDouble()));
+        }
+        return Map.of(
+                "CpuPeriod", orDefault(original.getCpuPeriod(), DEFAULT_PERIOD_MICROS),
+                "CpuQuota", orDefault(original.getCpuQuota(), NO_QUOTA));
+    }
+
     private static long orDefault(@Nullable Long limit, long fallback) {
         return limit == null || limit == 0 ? fallback : limit;
     }
@@ -159,19 +174,7 @@ final class ContainerLimits implements MemoryControl {
         @Override
         public void applyLimit(Node node, OptionalDouble cores) {
             try {
-                HostConfig original = original(node);
-                long nanoCpus = orDefault(original.getNanoCPUs(), 0);
-                var update = client.updateContainerCmd(container(node));
-                if (nanoCpus > 0) { // the engine refuses a quota beside --cpus
-                    update.withNanoCPUs(
-                            cores.isPresent() ? Math.round(Math.max(0.01, cores.getAsDouble()) * 1e9) : nanoCpus);
-                } else if (cores.isPresent()) {
-                    update.withCpuPeriod(CpuLimits.PERIOD_MICROS).withCpuQuota(CpuLimits.quota(cores.getAsDouble()));
-                } else {
-                    update.withCpuPeriod(orDefault(original.getCpuPeriod(), DEFAULT_PERIOD_MICROS))
-                            .withCpuQuota(orDefault(original.getCpuQuota(), NO_QUOTA));
-                }
-                update.exec();
+                ContainerUpdate.apply(container(node), cpuSettings(original(node), cores));
             } catch (DockerException e) {
                 throw failed("set the CPU quota of " + node, e);
             }
@@ -227,10 +230,7 @@ final class ContainerLimits implements MemoryControl {
 
         private boolean trySetLimit(long bytes, long withSwap) {
             try {
-                client.updateContainerCmd(container(node))
-                        .withMemory(bytes)
-                        .withMemorySwap(withSwap)
-                        .exec();
+                ContainerUpdate.apply(container(node), Map.of("Memory", bytes, "MemorySwap", withSwap));
                 return true;
             } catch (DockerException e) {
                 String message = String.valueOf(e.getMessage());

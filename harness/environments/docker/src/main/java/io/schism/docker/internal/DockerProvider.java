@@ -1,42 +1,36 @@
 package io.schism.docker.internal;
 
-import com.github.dockerjava.api.exception.DockerException;
 import io.schism.api.environment.ContainerImages;
 import io.schism.api.environment.DoctorCheck;
 import io.schism.api.environment.Environment;
-import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.provider.EnvironmentRequest;
 import io.schism.api.environment.provider.EnvironmentRequest.Compose;
 import io.schism.api.spi.environment.EnvironmentProvider;
 import io.schism.api.spi.environment.Placement;
 import io.schism.api.spi.image.ImageStore;
 import io.schism.api.spi.process.SearchPath;
-import io.schism.api.system.DataFiles;
 import io.schism.api.system.Database;
 import io.schism.api.system.NodeRequirements;
 import io.schism.api.system.Packaged;
-import io.schism.docker.internal.DockerEngine.EngineLimits;
 import io.schism.docker.internal.image.LocalImages;
-import io.schism.docker.internal.sidecar.PortForwarder;
-import io.schism.docker.internal.sidecar.Sidecar;
 import io.schism.linux.spi.image.ImageSpec;
-import io.schism.linux.spi.machine.MachineShell;
-import io.schism.nemesis.FaultException;
-import io.schism.nemesis.control.Node;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.UUID;
 import java.util.function.Consumer;
 
-/** Provides {@code --env docker}; see {@link DockerEnvironment}. */
+/**
+ * Provides {@code --env docker}; see {@link DockerEnvironment}. Every run instantiates this class, so it must link
+ * without Testcontainers, and each method must check for that library before it uses another class of this module.
+ */
 public final class DockerProvider implements EnvironmentProvider, ContainerImages, ImageStore.Provider {
+    static final String NAME = "docker";
+
     @Override
     public String name() {
-        return "docker";
+        return NAME;
     }
 
     @Override
@@ -46,11 +40,13 @@ public final class DockerProvider implements EnvironmentProvider, ContainerImage
 
     @Override
     public Compose readCompose(Path file, List<String> nodes, String system, OptionalInt defaultPort) {
+        TestcontainersLibrary.require();
         return ComposeProject.resolve(file, nodes, system, defaultPort);
     }
 
     @Override
     public Environment create(EnvironmentRequest request) {
+        TestcontainersLibrary.require();
         if (request.containers().supplied().isPresent()) {
             return request.containers().supplied().get().createEnvironment(request);
         }
@@ -86,68 +82,16 @@ public final class DockerProvider implements EnvironmentProvider, ContainerImage
                 HostProcesses.ofThisMachine());
     }
 
-    /** Checks that the engine is usable, and lists the features that are unavailable with its configuration. */
     @Override
     public List<DoctorCheck> check(List<String> hosts) {
-        Optional<String> reason = DockerEngine.unsupportedReason();
-        if (reason.isPresent()) {
-            return List.of(new DoctorCheck(name(), false, reason.get()));
-        }
-        try {
-            DockerEngine engine = DockerEngine.connect();
-            EngineLimits limits = engine.limits();
-            List<DoctorCheck> checks = new ArrayList<>();
-            String image = engine.sidecarImage(Optional.empty(), line -> {});
-
-            checks.add(new DoctorCheck(
-                    name(),
-                    true,
-                    engine.description() + "; disks were not tried, because they need a root-equivalent container"));
-            tryHelpers(engine, image).ifPresent(missing -> checks.add(new DoctorCheck("docker agent", false, missing)));
-            limits.control().ifPresent(limit -> checks.add(new DoctorCheck("docker cgroups", false, limit)));
-            return checks;
-        } catch (EnvironmentException e) {
-            return List.of(new DoctorCheck(name(), false, String.valueOf(e.getMessage())));
-        }
-    }
-
-    /** Starts a sidecar, the tunnel and the agent, as a confined run does. Returns what it lacks without the proxy. */
-    private static Optional<String> tryHelpers(DockerEngine engine, String image) {
-        String run = "doctor-" + UUID.randomUUID();
-        try {
-            Helpers helpers = new Helpers(engine.client(), run, image);
-            Sidecar sidecar = helpers.sidecar(Node.CLIENTS, () -> {});
-            try (MachineShell shell = sidecar.shell();
-                    PortForwarder ports = new PortForwarder(sidecar, LocalImages.tunnel(), () -> {})) {
-                ports.awaitStart();
-                shell.run("nft list tables");
-                var confined = new Instrumentation.Wanted(
-                        true,
-                        false,
-                        Optional.empty(),
-                        Optional.of(Instrumentation.CONFINED),
-                        DataFiles.UNKNOWN,
-                        line -> {});
-                Instrumentation tried = new Instrumentation(
-                        confined, List.of(new Node("n1")), helpers, sidecar, errors -> {}, () -> {});
-                tried.agent().ifPresent(agent -> {
-                    try (agent) {
-                        agent.control.flush(); // fails unless the agent responds
-                    }
-                });
-                return tried.noProxy()
-                        .map(reason -> "not available: " + Instrumentation.PROXY_FEATURES + " (" + reason + ")");
-            }
-        } catch (DockerException | FaultException e) {
-            throw new EnvironmentException("helper containers do not work: " + e.getMessage(), e);
-        } finally {
-            new DockerCleanup(engine).removeOwn(run);
-        }
+        Optional<String> reason = TestcontainersLibrary.unsupportedReason();
+        return reason.isPresent() ? List.of(new DoctorCheck(NAME, false, reason.get())) : DockerDoctor.check();
     }
 
     @Override
     public Optional<String> clean(Optional<String> run, List<String> hosts, Consumer<String> progress) {
-        Optional<String> unreachable = DockerEngine.unsupportedReason();
+        Optional<String> missing = TestcontainersLibrary.unsupportedReason();
+        Optional<String> unreachable = missing.isPresent() ? missing : DockerEngine.unsupportedReason();
         if (unreachable.isPresent()) {
             return Optional.of(
                     "containers were not checked: " + (isInstalled() ? unreachable.get() : "Docker is not installed"));
@@ -167,11 +111,13 @@ public final class DockerProvider implements EnvironmentProvider, ContainerImage
 
     @Override
     public Optional<String> pullIfMissing(String image, Duration timeout) {
+        TestcontainersLibrary.require();
         return DockerEngine.connect().pullIfMissing(image, timeout);
     }
 
     @Override
     public String run(String image, List<String> command) {
+        TestcontainersLibrary.require();
         DockerEngine engine = DockerEngine.connect();
         engine.requireImage(image);
         return engine.runCommand(image, command);
@@ -179,6 +125,7 @@ public final class DockerProvider implements EnvironmentProvider, ContainerImage
 
     @Override
     public ImageStore images(Consumer<String> progress) {
+        TestcontainersLibrary.require();
         return new LocalImages(DockerEngine.connect().client(), progress);
     }
 }
