@@ -2,6 +2,8 @@ package io.schism.junit;
 
 import io.schism.api.cluster.Cluster;
 import io.schism.api.process.ProcessCluster;
+import io.schism.api.spi.library.LibraryUse;
+import io.schism.api.spi.library.UserLibrary;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.workload.ModelWorkload;
@@ -132,6 +134,7 @@ final class ConsistencyExtension implements InvocationInterceptor, ParameterReso
 
     /** Returns the test that the annotation configures, and starts its cluster if that is static. */
     private static ClusterTest test(ExtensionContext context) {
+        UserLibrary.require("junit", LibraryUse.ANNOTATIONS, ConsistencyExtension.class);
         Field clusterField = clusterField(context.getRequiredTestClass());
         Object system = ReflectionSupport.tryToReadFieldValue(clusterField, context.getRequiredTestInstance())
                 .toOptional()
