@@ -6,7 +6,6 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.application.ApplicationProvider;
-import io.schism.api.spi.process.JvmOptions;
 import io.schism.workloads.SessionWorkload;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +16,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /** The system whose nodes run a user's application. */
 final class JraftApplicationCluster extends JraftCluster implements ApplicationProvider {
@@ -75,13 +73,9 @@ final class JraftApplicationCluster extends JraftCluster implements ApplicationP
 
     @Override
     List<String> jvmOptions() {
-        return Stream.concat(
-                        JvmOptions.moduleOptions().stream(),
-                        Stream.of(
-                                "-Xmx512m",
-                                JraftNode.option(
-                                        JraftNode.APPLICATION, applicationFile().toString())))
-                .toList();
+        return List.of(
+                "-Xmx512m",
+                JraftNode.option(JraftNode.APPLICATION, applicationFile().toString()));
     }
 
     @Override

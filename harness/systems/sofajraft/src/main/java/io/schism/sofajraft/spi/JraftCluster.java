@@ -1,12 +1,17 @@
 package io.schism.sofajraft.spi;
 
 import io.schism.api.application.Application;
+import io.schism.api.environment.Environment;
 import io.schism.api.process.LeadershipTransfer;
 import io.schism.api.process.ProcessNode;
 import io.schism.api.process.Reconfigurable;
 import io.schism.api.process.SnapshotTrigger;
 import io.schism.api.process.StateMachineCluster;
+import io.schism.api.spi.library.LibraryUse;
+import io.schism.api.spi.library.UserLibrary;
+import io.schism.api.spi.process.JvmOptions;
 import io.schism.api.system.ElectionTimeout;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,12 +44,28 @@ public abstract class JraftCluster extends StateMachineCluster
         return deviations(settings, Map.of());
     }
 
+    /**
+     * Checks the version of SOFAJRaft on the class path.
+     *
+     * @throws io.schism.checkers.UsageException if it is absent, or too old for {@code use}
+     */
+    public static void requireLibrary(LibraryUse use) {
+        UserLibrary.require(JraftLibrary.NAME, use, JraftCluster.class);
+    }
+
+    @Override
+    public void prepare(Environment environment, Path runDirectory) {
+        requireLibrary(LibraryUse.REAL_TIME);
+        super.prepare(environment, runDirectory);
+    }
+
     /** Returns the JVM options that select and configure the application. */
     abstract List<String> jvmOptions();
 
     @Override
     protected List<String> command(ProcessNode node, List<ProcessNode> all) {
         List<String> command = new ArrayList<>(List.of("java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+        command.addAll(JvmOptions.moduleOptions());
         command.addAll(jvmOptions());
         command.addAll(List.of(
                 // RocksDB extracts a native library into java.io.tmpdir, and a killed node would leave it behind.

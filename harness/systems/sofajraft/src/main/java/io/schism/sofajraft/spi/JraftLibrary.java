@@ -8,6 +8,7 @@ import io.schism.api.application.ApplicationResponse;
 import io.schism.api.application.Payload;
 import io.schism.api.application.RaftLibrary;
 import io.schism.api.application.StandaloneReplica;
+import io.schism.api.spi.library.LibraryUse;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.UsageException;
 import io.schism.sofajraft.binding.ClosureFactory;
@@ -54,6 +55,7 @@ public record JraftLibrary<S extends StateMachine>(
 
     @Override
     public StandaloneReplica<S> open(Application<S> application, int node, Path directory) throws Exception {
+        JraftCluster.requireLibrary(LibraryUse.STANDALONE);
         requireQueryHandler(application);
         return StandaloneJraft.open(this, application, node, directory);
     }

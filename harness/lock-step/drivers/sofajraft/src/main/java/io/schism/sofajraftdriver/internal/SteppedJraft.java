@@ -4,7 +4,9 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import io.schism.api.application.Application;
 import io.schism.api.spi.application.ApplicationProvider;
+import io.schism.api.spi.library.LibraryUse;
 import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.SystemOptions;
 import io.schism.lockstep.EmbeddedLibrary;
 import io.schism.sofajraft.spi.JraftCluster;
 import io.schism.sofajraft.spi.JraftOptions;
@@ -40,6 +42,12 @@ final class SteppedJraft implements EmbeddedLibrary {
     @Override
     public Class<EmbeddedJraft> nodeClass() {
         return EmbeddedJraft.class;
+    }
+
+    @Override
+    public Servers lockStep(SystemOptions options) {
+        JraftCluster.requireLibrary(LibraryUse.LOCK_STEP);
+        return EmbeddedLibrary.super.lockStep(options);
     }
 
     @Override
