@@ -164,6 +164,24 @@
           <scope>test</scope>
         </dependency>
         <dependency>
+          <!-- Not part of the distribution, but part of the API. -->
+          <groupId>io.schism</groupId>
+          <artifactId>schism-sofajraft</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>com.alipay.sofa</groupId>
+          <artifactId>jraft-core</artifactId>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
           <groupId>io.schism</groupId>
           <artifactId>schism-workloads</artifactId>
           <version>${project.version}</version>

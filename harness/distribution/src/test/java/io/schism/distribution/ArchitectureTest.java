@@ -14,6 +14,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
+import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,8 +55,17 @@ class ArchitectureTest {
                         "shaded.schism.io.etcd..",
                         "shaded.schism.io.grpc..",
                         "picocli..")),
+        // The user's project provides these libraries, and may have none of them.
+        ONLY_THE_ANNOTATIONS_NEED_JUNIT(() -> onlyIn(List.of("io.schism.junit.."), "org.junit..", "org.opentest4j..")),
+        ONLY_DOCKER_NEEDS_TESTCONTAINERS(
+                () -> onlyIn(List.of("io.schism.docker.."), "org.testcontainers..", "com.github.dockerjava..")),
+        ONLY_RAFT_LIBRARIES_NEED_SLF4J(
+                () -> onlyIn(List.of("io.schism.ratis..", "io.schism.sofajraft.."), "org.slf4j..")),
         ONLY_MAIN_EXITS(() -> noClasses()
                 .that(not(named("io.schism.cli.Main")))
+                .and()
+                // This is the main class of a node.
+                .doNotHaveFullyQualifiedName("io.schism.sofajraft.spi.JraftLauncher")
                 .should()
                 .callMethod(System.class, "exit", int.class)),
         // The standard streams of an embedded node lead to its own log.
@@ -65,8 +75,10 @@ class ArchitectureTest {
                 .and()
                 .doNotImplement("io.schism.lockstep.EmbeddedNode")
                 .and()
-                // The standard error of a node is its log.
+                // The standard streams of a node are its log.
                 .doNotHaveFullyQualifiedName("io.schism.ratis.spi.node.NodeLogging")
+                .and()
+                .doNotHaveFullyQualifiedName("io.schism.sofajraft.spi.ObservedStateMachine")
                 .and()
                 // This check has no run directory in which to say what it left out.
                 .doNotHaveFullyQualifiedName("io.schism.api.application.StandaloneCheck")
@@ -118,6 +130,15 @@ class ArchitectureTest {
         Rule(Supplier<ArchRule> rule) {
             this.rule = rule;
         }
+    }
+
+    private static ArchRule onlyIn(List<String> packages, String... libraries) {
+        return noClasses()
+                .that()
+                .resideOutsideOfPackages(packages.toArray(String[]::new))
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(libraries);
     }
 
     private static DescribedPredicate<JavaClass> named(String name) {
