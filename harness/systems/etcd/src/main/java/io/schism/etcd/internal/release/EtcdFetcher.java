@@ -149,8 +149,9 @@ public final class EtcdFetcher implements ReleaseFetcher {
         String reported =
                 binaries.contains(server) ? EtcdVersion.of(server.toString()).text() : "missing";
         if (!reported.equals(version)) {
-            throw new EnvironmentException("the server in the release of etcd " + version + " is " + reported
-                    + "; nothing was installed; check your mirror");
+            throw new EnvironmentException("the server that was fetched as etcd " + version + " is " + reported
+                    + "; nothing was installed; use another --mirror, or unpack a release into "
+                    + installed(version).directory());
         }
         Path directory = Files.createDirectories(installed(version).directory());
         for (Path binary : binaries) {

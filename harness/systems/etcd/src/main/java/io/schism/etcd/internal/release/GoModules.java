@@ -19,8 +19,8 @@ import java.util.stream.Stream;
  */
 final class GoModules {
     private static final String SERVER = "go.etcd.io/etcd/server/v3";
-    private static final String ETCDCTL = "go.etcd.io/etcd/etcdctl/v3";
-    private static final String ETCDUTL = "go.etcd.io/etcd/etcdutl/v3";
+    private static final List<String> PROGRAMS =
+            List.of(SERVER, "go.etcd.io/etcd/etcdctl/v3", "go.etcd.io/etcd/etcdutl/v3");
     private static final Duration LIST_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(30);
 
@@ -41,21 +41,37 @@ final class GoModules {
         return go(directory, LIST_TIMEOUT, "list", "-m", "-versions", module);
     }
 
-    /** Builds {@link EtcdFetcher#PROGRAMS} in the given directory. */
+    /** Builds {@link EtcdFetcher#PROGRAMS} in the given directory. {@code .ci/fetch-etcd} has the same recipe. */
     void build(String version, Path directory) throws IOException {
         if (!EtcdVersion.tryParse(version).orElseThrow().atLeast(3, 5)) {
             throw new IOException("releases before 3.5 are not published as Go modules");
         }
-        build(version, directory, "", SERVER, ETCDCTL, ETCDUTL);
+        pin(version, directory, PROGRAMS);
+        // The go.mod of a pre-release may require etcd's other modules at an older version, so pin those too.
+        // Only the modules of the same major version share the release's number; client/v2 of 3.5 does not.
+        List<String> modules = go(directory, BUILD_TIMEOUT, "list", "-m", "-f", "{{.Path}}", "go.etcd.io/etcd/...")
+                .lines()
+                .filter(line -> line.matches("go\\.etcd\\.io/etcd/\\S+/v3"))
+                .toList();
+        pin(version, directory, modules);
+        compile(directory, "", PROGRAMS);
         Files.move(directory.resolve("server"), directory.resolve(EtcdRelease.PROGRAM));
     }
 
     /** Builds the main package of each module in the given directory, with additional flags for the linker. */
     void build(String version, Path directory, String linkerFlags, String... modules) throws IOException {
-        Stream<String> pinned = Stream.of(modules).map(module -> module + "@v" + version);
+        pin(version, directory, List.of(modules));
+        compile(directory, linkerFlags, List.of(modules));
+    }
+
+    private void pin(String version, Path directory, List<String> modules) throws IOException {
+        Stream<String> pinned = modules.stream().map(module -> module + "@v" + version);
         go(directory, BUILD_TIMEOUT, Stream.concat(Stream.of("get"), pinned).toArray(String[]::new));
+    }
+
+    private void compile(Path directory, String linkerFlags, List<String> modules) throws IOException {
         Stream<String> build = Stream.of("build", "-trimpath", ("-ldflags=-s -w " + linkerFlags).strip(), "-o", ".");
-        go(directory, BUILD_TIMEOUT, Stream.concat(build, Stream.of(modules)).toArray(String[]::new));
+        go(directory, BUILD_TIMEOUT, Stream.concat(build, modules.stream()).toArray(String[]::new));
     }
 
     private String go(Path directory, Duration timeout, String... arguments) throws IOException {

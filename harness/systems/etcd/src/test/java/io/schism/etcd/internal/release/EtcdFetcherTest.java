@@ -124,6 +124,15 @@ class EtcdFetcherTest {
     }
 
     @Test
+    void buildsAllModulesOfAPreReleaseAtItsVersion() throws IOException {
+        installGo();
+
+        Path etcd = fetch("3.8.0-alpha.0").directory().resolve("etcd");
+
+        assertThat(EtcdVersion.of(etcd.toString()).text()).isEqualTo("3.8.0-alpha.0");
+    }
+
+    @Test
     void asksGoForTheLatestReleaseWhenTheSiteIsDown() throws IOException {
         installGo();
         files.clear();
@@ -220,13 +229,18 @@ class EtcdFetcherTest {
         }
     }
 
+    /** As in etcd, the version comes from the api module, which the server requires at an older version. */
     private void installGo() throws IOException {
         Path go = Files.writeString(home.resolve("go"), """
                 #!/bin/sh
-                case $1 in
-                  list) echo go.etcd.io/etcd/server/v3 v3.7.9 v3.7.10 v3.8.0-alpha.0 ;;
-                  get) echo "${2##*@v}" >version ;;
-                  build) printf '#!/bin/sh\\necho etcd Version: %s\\n' "$(cat version)" >server ;;
+                case $* in
+                  list*-versions*) echo go.etcd.io/etcd/server/v3 v3.7.9 v3.7.10 v3.8.0-alpha.0 ;;
+                  list*) echo 'go: downloading go.etcd.io/etcd/api/v3'
+                    printf 'go.etcd.io/etcd/%s\\n' api/v3 client/v2 server/v3 ;;
+                  get*client/v2* | get*downloading*) echo unknown revision; exit 1 ;;
+                  get*api/v3@v*) echo "${2##*@v}" >version ;;
+                  get*) echo 3.7.0-beta.0 >version ;;
+                  build*) printf '#!/bin/sh\\necho etcd Version: %s\\n' "$(cat version)" >server ;;
                 esac
                 """);
         assertThat(go.toFile().setExecutable(true)).isTrue();
