@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +44,8 @@ class CheckStoredRunTest extends RecognitionFixture {
 
     @TempDir
     Path directory;
+
+    private Map<String, String> description = RATIS;
 
     @Test
     void validRunIsValidAndUnknownWithoutItsVerdict() throws IOException {
@@ -72,6 +75,45 @@ class CheckStoredRunTest extends RecognitionFixture {
         Files.delete(directory.resolve("verdict.json"));
         assertCheck(1, "invalid");
         assertThat(assertCheck(2, "unknown", "--baseline", baselineFile())).contains("the run did not finish");
+    }
+
+    @Test
+    void unfixedBugIsNamedOnANewerVersionWithTheLastThatIsKnownToHaveIt() throws IOException {
+        useVersion("9.0.0-SNAPSHOT");
+        staleRead("a", 2);
+        assertThat(store(baseline(), false).status()).isEqualTo("accepted");
+
+        String label = "Known bug " + BUG + ": it is known up to 3.";
+        assertThat(directory.resolve("verdict.json")).content().contains(label, "reported (known up to 3.");
+        assertThat(directory.resolve("report.html")).content().contains("known up to 3.");
+        assertThat(assertCheck(1, "invalid")).contains(label);
+        assertThat(assertCheck(0, "accepted", "--baseline", Baseline.KNOWN_BUGS))
+                .containsPattern("accepted  " + BUG + ".*\\(known up to 3\\.");
+    }
+
+    @Test
+    void unfixedBugHidesNoOtherOnANewerVersion() throws IOException {
+        useVersion("9.0.0");
+        staleRead("a", 2);
+        staleRead("b", 0);
+        store(baseline(), false);
+
+        assertThat(assertCheck(1, "invalid", "--baseline", Baseline.KNOWN_BUGS))
+                .contains("NEW", "Resembles the known bug " + BUG + ", but it (known up to 3.");
+    }
+
+    @Test
+    void notesThatAnExcusedRuleIsKnownOnlyOfOlderReleases() throws IOException {
+        correctRead();
+        CheckResult excused = RaftTraceReader.check(Files.writeString(directory.resolve("raft.jsonl"), DOUBLE_VOTE))
+                .excusing(finding -> Optional.of("ratis-double-vote"))
+                .result(ProtocolMode.AUTO);
+        store(Baseline.EMPTY, false, excused);
+        assertThat(directory.resolve("verdict.json")).content().doesNotContain("known up to");
+
+        useVersion("9.0.0");
+        assertThat(store(Baseline.EMPTY, false, excused).status()).isEqualTo("valid");
+        assertThat(directory.resolve("verdict.json")).content().contains("ratis-double-vote is known up to 3.");
     }
 
     @Test
@@ -158,6 +200,11 @@ class CheckStoredRunTest extends RecognitionFixture {
                 Files.writeString(file, entry.formatted("true")).toString());
     }
 
+    private void useVersion(String version) {
+        description = new HashMap<>(RATIS);
+        description.put("version", version);
+    }
+
     private void correctRead() {
         call("a", 0, 10, "write", 3L, 3L);
         call("a", 1, 11, "read", null, 3L);
@@ -166,7 +213,7 @@ class CheckStoredRunTest extends RecognitionFixture {
     /** Stores the run and concludes it, as {@code test} does. */
     private RunVerdict store(Baseline baseline, boolean failedFast, CheckResult... others) throws IOException {
         RunInfo info = new RunInfo(
-                workload, "ratis", "local", NODES, 3, 1, Instant.EPOCH, null, null, List.of(), Map.of(), RATIS);
+                workload, "ratis", "local", NODES, 3, 1, Instant.EPOCH, null, null, List.of(), Map.of(), description);
         History history = history();
         Files.write(
                 directory.resolve("history.jsonl"),

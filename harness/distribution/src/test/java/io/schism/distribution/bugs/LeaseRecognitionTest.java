@@ -24,11 +24,13 @@ class LeaseRecognitionTest extends RecognitionFixture {
     @CsvSource({
         "3.7.5,  pause,     10, 2, etcd-leases-after-pause",
         "3.7.5,  partition, 10, 2, etcd-leases-after-partition",
+        "3.8.0-alpha.0, partition, 10, 2, etcd-leases-after-partition",
         "3.4.23, disk,      10, 2, etcd-renewed-leases",
         // Leases expiring while the leader is blocked on fsync was fixed in etcd 3.5.13, so this would be a regression,
         // not the known bug.
         "3.7.5,  disk,      10, 2, none",
-        "3.8.0,  partition, 10, 2, none",
+        "3.8.0-alpha.0, disk, 10, 2, none",
+        "3.5.13-acme.1, disk, 10, 2, none",
         // The lease was granted after the leader change, so the old leader cannot have revoked it.
         "3.7.5,  pause,     20, 2, none",
         "3.7.5,  partition, 20, 2, none",

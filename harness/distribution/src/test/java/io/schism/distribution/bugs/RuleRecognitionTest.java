@@ -29,7 +29,9 @@ final class RuleRecognitionTest extends RecognitionFixture {
     @CsvSource({
         "release, 3.3.0, linearizable, read-index-confirmed, reportedCommitted, ratis-linearizable-reads",
         "custom,  3.3.0, linearizable, read-index-confirmed, reportedCommitted, ''",
-        "release, 3.4.0, linearizable, read-index-confirmed, reportedCommitted, ''",
+        "release, 3.4.0, linearizable, read-index-confirmed, reportedCommitted, ratis-linearizable-reads",
+        "release, 3.4.0, linearizable, read-index-confirmed, retried,           ''",
+        "custom,  3.4.0, linearizable, read-index-confirmed, reportedCommitted, ''",
         "release, 3.3.0, linearizable, read-index-confirmed, retried,           ''",
         "release, 3.3.0, linearizable, one-vote-per-term,    powerLost,         ratis-forgotten-vote",
         "release, 3.3.0, linearizable, one-vote-per-term,    restarted,         ''",
@@ -208,7 +210,8 @@ final class RuleRecognitionTest extends RecognitionFixture {
     @ParameterizedTest
     @CsvSource({
         "3.3.0, LeaderStateImpl.getCurrentTerm, LogAppenderDaemon.run, ratis-appender-term-assertion",
-        "3.4.0, LeaderStateImpl.getCurrentTerm, LogAppenderDaemon.run, ''",
+        "3.4.0, LeaderStateImpl.getCurrentTerm, LogAppenderDaemon.run, ratis-appender-term-assertion",
+        "2.0.0, LeaderStateImpl.getCurrentTerm, LogAppenderDaemon.run, ''",
         "3.3.0, LeaderStateImpl.commitIndex,    LogAppenderDaemon.run, ''",
         "3.3.0, LeaderStateImpl.getCurrentTerm, StateMachineUpdater.run, ''"
     })

@@ -47,7 +47,8 @@ class KnownBugsTest {
 
     @Test
     void everyAcceptedBugIsTiedToVersions() {
-        assertThat(BUGS.baseline()).noneMatch(bug -> bug.affects("99.0.0"));
+        assertThat(BUGS.baseline())
+                .noneMatch(bug -> bug.affects("99.0.0") && bug.caveat("99.0.0").isEmpty());
     }
 
     @Test

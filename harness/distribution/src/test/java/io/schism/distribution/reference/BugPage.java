@@ -22,7 +22,7 @@ final class BugPage {
                 bug, and must pass. `./schism replay --list` lists the bugs, and with `builtin:NAME` shows the commands of one. As for any replay, the exit code is 1 if the bug was reproduced.
 
                 The reproduction rates were measured on two busy cores; `--repeat 10` measures them on your machine.
-                Each system lists its bugs in the [format of a baseline](baseline.md). A bug that crashes or hangs a server has no reproducer. [Further reports](../found/README.md) describe those that only `explore` meets.
+                Each system lists its bugs in the [format of a baseline](baseline.md). An unfixed bug is [presumed in later versions](baseline.md#affected-versions) too. A bug that crashes or hangs a server has no reproducer. [Further reports](../found/README.md) describe those that only `explore` meets.
                 [Some known etcd bugs](../measurements/bug-detection.md#etcd-bugs-without-an-entry) are not listed, because they need rare conditions.
                 A plug-in can describe further bugs, as those for [SOFAJRaft](../../harness/systems/sofajraft/README.md) and [jgroups-raft](../../examples/jgroups-raft/README.md) do. `./schism --plugin PATH replay --list` shows them.
                 """);

@@ -1,4 +1,5 @@
 # The known bugs of etcd, its gRPC proxy and jetcd. See docs/reference/baseline.md for the format.
+# A bug without `fixed` is presumed in every release after its last version. Advance that version once it is seen there.
 # A bug that crashes or hangs a server has no reproducer. EtcdMatchers has the matchers.
 
 - id: etcd-renewed-leases
@@ -16,7 +17,7 @@
 - id: etcd-leases-after-partition
   reason: A former leader revokes live leases after a partition heals
   description: See [the report](../found/etcd-leases-end-after-partition.md).
-  versions: [3.5, 3.6, 3.7]
+  versions: [3.5, 3.6, 3.7.5]
   match:
     - anomaly: lease-expired-early
       cause: leases-after-partition
@@ -37,7 +38,7 @@
 - id: etcd-leases-after-pause
   reason: A paused leader revokes live leases when it resumes
   description: See [the report](../found/etcd-leases-end-early.md).
-  versions: [3.5, 3.6, 3.7]
+  versions: [3.5, 3.6, 3.7.5]
   match:
     - anomaly: lease-expired-early
       cause: leases-after-pause
@@ -64,7 +65,7 @@
   description: >-
     The symptom of `etcd-leases-after-pause`, in a run that does not show the leadership check at work. A custom build
     may have lost that check, so only its reference can tell whether such a failure is new.
-  versions: [3.5, 3.6, 3.7]
+  versions: [3.5, 3.6, 3.7.5]
   match:
     - anomaly: lease-expired-early
       settings: {build: release}
@@ -78,7 +79,7 @@
 
 - id: etcd-renewed-after-revocation
   reason: A leader that is slow to apply entries renews a revoked lease
-  versions: [3.7]
+  versions: [3.7, 3.7.5]
   match:
     - anomaly: renewed-after-revocation
       matcher: unapplied-revocation
@@ -90,7 +91,7 @@
 
 - id: etcd-renewed-while-running-out
   reason: A leader with a slow disk renews a lease that expired while the keep-alive waited
-  versions: [3.5, 3.6, 3.7]
+  versions: [3.5, 3.6, 3.7.5]
   match:
     - anomaly: lease-expired-early
       matcher: renewed-while-expiring
@@ -99,7 +100,7 @@
 
 - id: etcd-lease-ends-early-in-retune
   reason: While the election timeouts of members differ, a lease ends before its granted TTL
-  versions: [3.4, 3.5, 3.6, 3.7]
+  versions: [3.4, 3.5, 3.6, 3.7.5]
   match:
     - anomaly: lease-expired-early
       matcher: lasted-requested-ttl
@@ -133,7 +134,7 @@
 
 - id: etcd-unsynced-recovery
   reason: A restarted member relies on WAL records that it has not synced
-  versions: [3.4, 3.5, 3.6, 3.7]
+  versions: [3.4, 3.5, 3.6, 3.7.5]
   match:
     - anomaly: [term-synced, vote-synced, ack-synced]
       evidence: {recovered: true}
@@ -147,7 +148,7 @@
 - id: etcd-resurrected-entries
   reason: Truncated log entries return after a restart
   issue: https://github.com/etcd-io/etcd/issues/22442
-  versions: [3.4, 3.5, 3.6, 3.7]
+  versions: [3.4, 3.5, 3.6, 3.7.5]
   match:
     - anomaly: ack-survives-restart
       evidence: {longerLog: true}
@@ -158,14 +159,14 @@
 
 - id: etcd-removed-leader-stale-read
   reason: A leader that was removed from a cluster of two serves stale linearizable reads
-  versions: [3.4, 3.7]
+  versions: [3.4, 3.7.5]
   workaround: transfer leadership before you remove the leader
   standalone: findings/etcd-removed-leader-stale-read.sh
   reproducer: etcd-removed-leader-stale-read.schedule
 
 - id: etcd-first-event-lacks-previous-value
   reason: The first events of a new watch lack their prev_kv
-  versions: [3.5, 3.6, 3.7]
+  versions: [3.5, 3.6, 3.7.5]
   match:
     - anomaly: wrong-event
       evidence: {leadingEventsLackPrevious: true}
@@ -175,7 +176,7 @@
 
 - id: etcd-sorted-stream
   reason: RangeStream with a sort target but no order drops and repeats keys
-  versions: [3.7]
+  versions: [3.7, 3.7.5]
   match:
     - anomaly: wrong-list
       request: {f: get, streamed: true, order: [version, created, modified, value], limit: absent, filter: absent}
@@ -185,7 +186,7 @@
 
 - id: etcd-unpinned-stream
   reason: RangeStream with a negative revision mixes revisions
-  versions: [3.7]
+  versions: [3.7, 3.7.5]
   match:
     - anomaly: wrong-list
       request: {f: get, streamed: true, at: "<0"}
@@ -198,7 +199,7 @@
 
 - id: etcd-negative-revision-in-txn
   reason: A transaction rejects a negative revision as compacted
-  versions: [3.4, 3.5, 3.6, 3.7]
+  versions: [3.4, 3.5, 3.6, 3.7.5]
   match:
     - anomaly: latest-revision-rejected
       request: {f: txn}
@@ -208,7 +209,7 @@
 
 - id: etcd-stale-empty-txn
   reason: A transaction without steps compares against the member's local state
-  versions: [3.4, 3.5, 3.6, 3.7]
+  versions: [3.4, 3.5, 3.6, 3.7.5]
   match:
     - anomaly: stale-read
       evidence: {steps: 0}
@@ -218,7 +219,7 @@
 
 - id: etcd-early-progress
   reason: On a busy stream, a progress notification overtakes the backlog of a new watch
-  versions: [3.4, 3.5, 3.6, 3.7]
+  versions: [3.4, 3.5, 3.6, 3.7.5]
   match:
     - anomaly: wrong-response
       evidence: {defect: progress-before-confirmation}
@@ -227,7 +228,7 @@
 
 - id: etcd-rejected-update-applied
   reason: A rejected member update takes effect on each member at its restart
-  versions: [3.7]
+  versions: [3.7, 3.7.5]
   match:
     - anomaly: rejected-request-applied
       evidence: {subject: MemberUpdate with another member's peer URL}
@@ -236,7 +237,7 @@
 
 - id: etcd-learner-limits-diverge
   reason: Members with different values of --max-learners disagree on who is a member
-  versions: [3.6, 3.7]
+  versions: [3.6, 3.7.5]
   match:
     - anomaly: views-diverged
       evidence: {states: "*learner*http://127.0.0.1:2"} # the second learner that the operator adds
@@ -249,29 +250,29 @@
 
 - id: etcd-stale-applied-index
   reason: A member reports its old applied index after a snapshot
-  versions: [3.7]
+  versions: [3.7, 3.7.5]
   workaround: send a write through another member
   standalone: findings/etcd-stale-applied-index.sh
 
 - id: etcd-wal-checksum-mismatch
   reason: An etcd member cannot read its own WAL
-  versions: [3.7]
+  versions: [3.7, 3.7.5]
   workaround: replace the member
 
 - id: etcd-failed-cancel-succeeds
   reason: A failed cancellation of a downgrade reports success
-  versions: [3.7]
+  versions: [3.7, 3.7.5]
   workaround: repeat the request until the member's status shows no downgrade
   standalone: findings/etcd-failed-cancel-succeeds.sh
 
 - id: etcd-false-corruption-alarm
   reason: A healthy store gets a CORRUPT alarm
-  versions: [3.4, 3.5, 3.6, 3.7]
+  versions: [3.4, 3.5, 3.6, 3.7.5]
   workaround: disarm the alarm
 
 - id: etcd-panic
   reason: A member exits with a nil pointer dereference
-  versions: [3.5, 3.6, 3.7]
+  versions: [3.5, 3.6, 3.7.5]
   match:
     - anomaly: crash*
       matcher: withheld-crash
@@ -280,7 +281,7 @@
 
 - id: etcd-skipped-snapshot
   reason: A power failure undoes an installed snapshot, and the member takes its old data to be current
-  versions: [3.5, 3.6, 3.7]
+  versions: [3.5, 3.6, 3.7.5]
   corrupts: true
   match:
     - anomaly: [replicas-diverged, views-diverged]
@@ -375,7 +376,7 @@
   reason: A keys_only range omits the lease of each key
   description: It is served from the in-memory index, which does not store lease IDs.
   issue: https://github.com/etcd-io/etcd/issues/22209
-  versions: [3.7]
+  versions: [3.7, 3.7.5]
   reproducer: {binary: 3.7, nodes: 3, workload: store, set: {known-bugs: 22209}, faults: none, time-limit: 8s}
   control: {binary: 3.6}
   reproduced: 2 of 3
@@ -396,7 +397,7 @@
 
 - id: grpc-proxy-lost-backlog
   reason: The gRPC proxy drops the backlog of a watch after the first batch
-  versions: [3.7]
+  versions: [3.7, 3.7.5]
   settings: {proxy: grpc}
   workaround: leave out --set proxy=grpc
   standalone: findings/etcd-proxy-skips-watch-backlog.sh

@@ -195,9 +195,14 @@ public record RunInfo(
                 unpinnedClients);
     }
 
+    /** Returns the version of the system under test; empty if it is unknown. */
+    public String softwareVersion() {
+        return versions.getOrDefault("version", "");
+    }
+
     /** Returns the name and, if known, the version of the system under test: {@code Apache Ratis 3.3.0}. */
     public String software() {
-        return (versions.getOrDefault("software", system) + " " + versions.getOrDefault("version", "")).strip();
+        return (versions.getOrDefault("software", system) + " " + softwareVersion()).strip();
     }
 
     /**

@@ -2,7 +2,6 @@ package io.schism.results.spi.spec;
 
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.spi.input.InputValue;
-import java.lang.module.ModuleDescriptor.Version;
 import java.time.LocalDate;
 import java.time.format.DateTimeParseException;
 import java.util.LinkedHashMap;
@@ -281,8 +280,7 @@ public final class KnownBug {
 
     /** Describes the affected software, such as {@code etcd before 3.4.31, 3.5.13}. */
     public String software() {
-        return (system() + " " + String.join(", ", names("versions"))).strip()
-                + (names("fixed").isEmpty() ? "" : " before " + String.join(", ", names("fixed")));
+        return (system() + " " + versions().describe()).strip();
     }
 
     /** Returns whether the bug can occur with these settings, by their names in the {@code versions} of a run. */
@@ -290,33 +288,23 @@ public final class KnownBug {
         return settings.matches(actual);
     }
 
-    /** Returns whether a version is known to have the bug. */
+    /** Returns whether a version is known or {@linkplain AffectedVersions presumed} to have the bug. */
     public boolean affects(String version) {
-        List<String> releases = names("versions");
-        return (releases.isEmpty() || releases.stream().anyMatch(release -> includes(release, version)))
-                && (names("fixed").isEmpty() || beforeFix(version, names("fixed")));
+        return versions().includes(version);
     }
 
-    /** A development build has the bugs of the releases before it, until a fix is recorded. */
-    private static boolean includes(String release, String version) {
-        return (version + ".").startsWith(release + ".")
-                || (version.matches(RELEASE + "-SNAPSHOT")
-                        && release.matches(RELEASE)
-                        && Version.parse(version.replace("-SNAPSHOT", "")).compareTo(Version.parse(release)) >= 0);
+    /** Returns {@code known up to 3.7.5} if the bug has no fix, and the version is newer than all that showed it. */
+    public Optional<String> caveat(String version) {
+        return versions().knownUpTo(version).map(newest -> "known up to " + newest);
     }
 
-    private static boolean beforeFix(String version, List<String> fixed) {
-        if (!version.matches(RELEASE + ".*")) {
-            return false;
-        }
-        String series = version.replaceFirst("^(\\d+\\.\\d+\\.).*", "$1");
-        String fix = fixed.stream()
-                .filter(release -> release.startsWith(series))
-                .findFirst()
-                // If no fix is listed for this release series, compare with the newest fix: newer series include it,
-                // and older ones never got it.
-                .orElse(fixed.get(fixed.size() - 1));
-        return Version.parse(version).compareTo(Version.parse(fix)) < 0;
+    /** Returns the text, followed by the {@link #caveat} in parentheses if there is one. */
+    public String withCaveat(String text, String version) {
+        return text + caveat(version).map(caveat -> " (" + caveat + ")").orElse("");
+    }
+
+    private AffectedVersions versions() {
+        return new AffectedVersions(names("versions"), names("fixed"));
     }
 
     private String text(String key) {

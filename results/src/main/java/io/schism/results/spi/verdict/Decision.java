@@ -35,6 +35,11 @@ public record Decision(
         return status.passes();
     }
 
+    /** Returns a copy with another reason. */
+    public Decision withReason(String other) {
+        return new Decision(id, status, other, failures, hasConsequences);
+    }
+
     /** Returns the decision as one line of a summary. */
     public String describe() {
         return (passes() ? status.id() : status.name()) + "  " + id + "  "

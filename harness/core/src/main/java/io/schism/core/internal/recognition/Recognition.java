@@ -138,17 +138,20 @@ public final class Recognition {
             return Optional.empty();
         }
         KnownBug first = found.get(0);
+        String version = run.info().softwareVersion();
         String others = found.stream()
                 .skip(1)
-                .map(KnownBug::id)
+                .map(bug -> bug.withCaveat(bug.id(), version))
                 .collect(Collectors.joining(", "))
                 .replaceFirst(", ([^,]*)$", " and $1");
         String together = others.isEmpty() ? "" : " together with " + others;
         Failure principal = Failure.principal(violations);
         if (!principal.bug().isEmpty()) {
-            String reason =
-                    run.info().software() + (first.documented() ? " documents it, and it" : " is affected, and the bug")
-                            + " explains every violation" + together;
+            String software = run.info().software();
+            String subject = first.caveat(version)
+                    .map(caveat -> "it is " + caveat + ", and in " + software + " it")
+                    .orElse(software + (first.documented() ? " documents it, and it" : " is affected, and the bug"));
+            String reason = subject + " explains every violation" + together;
             if (run.faults().stream().anyMatch(fault -> fault.is(FaultPeriod.Family.UPGRADE))) {
                 reason += "; the run changed the members' versions, so the violations may come from the other one";
             }
@@ -160,8 +163,9 @@ public final class Recognition {
                 .filter(failure -> !failure.bug().isEmpty())
                 .mapToLong(Failure::count)
                 .sum();
-        String reason = "it explains only " + Formats.count(explained) + " of " + Formats.count(total, "violation")
-                + together + ", and no known bug explains this one: " + principal.message();
+        String reason = first.withCaveat("it", version) + " explains only " + Formats.count(explained) + " of "
+                + Formats.count(total, "violation") + together + ", and no known bug explains this one: "
+                + principal.message();
         return Optional.of(
                 new BugLabel(first.id(), false, reason, first.workaround(), first.standalone(), first.documented()));
     }

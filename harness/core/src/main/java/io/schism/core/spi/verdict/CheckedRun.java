@@ -105,13 +105,45 @@ public record CheckedRun(
                 Failure.chronological(failures),
                 LocalDate.now(ZoneId.systemDefault()));
         CheckResult result = withHidden(recognized.result(), bugs, failures);
-        List<Decision> ordered = WorstFirst.order(decisions, result);
+        List<Decision> ordered = WorstFirst.order(withCaveats(decisions, bugs), result);
         CheckResult led =
                 ordered.isEmpty() ? result : WorstFirst.leadWith(ordered.get(0).failure(), result);
         Optional<Cause> cause = led.equals(result)
                 ? recognized.cause()
                 : Causes.ofFirst(record.with(led, record.notes()), bugs.system());
         return new RunVerdict(led, failures, ordered, recognized.label(), cause, failedFast);
+    }
+
+    /** Says of each accepted bug if it has not been seen in a version as new as the run's. */
+    private List<Decision> withCaveats(List<Decision> decisions, ApplicableBugs bugs) {
+        String version = record.info().softwareVersion();
+        return decisions.stream()
+                .map(decision -> bugs.behind(decision.failure())
+                        .filter(bug -> decision.passes())
+                        .map(bug -> decision.withReason(bug.withCaveat(decision.reason(), version)))
+                        .orElse(decision))
+                .toList();
+    }
+
+    /** Returns a note for each bug that excuses a rule of Raft in a release newer than those in which it was seen. */
+    private List<String> caveatsOfExcusedRules() {
+        List<String> excusing = result().parts().stream()
+                .flatMap(part -> part.details(ProtocolReport.class).stream())
+                .flatMap(report -> report.findings().stream())
+                .flatMap(finding -> finding.knownBug().stream())
+                .toList();
+        if (excusing.isEmpty()) {
+            return List.of();
+        }
+        return suspect.stream()
+                .flatMap(provider -> KnownBugs.listedBy(provider).stream())
+                .filter(bug -> excusing.contains(bug.id()))
+                .flatMap(bug -> bug
+                        .caveat(record.info().softwareVersion())
+                        .map(caveat -> bug.id() + " is " + caveat + ", and matches a rule of Raft that "
+                                + record.info().software() + " broke")
+                        .stream())
+                .toList();
     }
 
     /** Returns what speaks for blaming an application's library. */
@@ -191,6 +223,7 @@ public record CheckedRun(
         RunVerdict verdict = verdict(baseline, notes::add);
 
         verdict.label().map(BugLabel::describe).ifPresent(notes::add);
+        notes.addAll(caveatsOfExcusedRules());
         return store(directory, verdict, notes);
     }
 

@@ -208,7 +208,9 @@ public final class ScheduleReplayer implements Replayer {
             LockStepOutput output = new LockStepOutput(new PrintWriter(text));
             output.headline(result.outcome(), "", result.story());
             if (result.story().isPresent()) {
-                result.bug().ifPresent(bug -> output.row("known", bug.id() + ": " + bug.reason()));
+                String version = result.outcome().record().info().softwareVersion();
+                result.bug()
+                        .ifPresent(bug -> output.row("known", bug.withCaveat(bug.id(), version) + ": " + bug.reason()));
             } else if (result.episode().isPresent()) {
                 CheckResult protocol = result.episode().get().result().parts().get(0);
                 output.row("rules", StepTimes.inSteps(protocol.reason()));

@@ -2,8 +2,12 @@ package io.schism.etcd.spi.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.checkers.Guarantee;
+import io.schism.etcd.internal.EtcdProvider;
 import io.schism.etcd.spi.server.EtcdVersion;
+import io.schism.results.spi.spec.KnownBug;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -21,10 +25,40 @@ class EtcdIssueTest {
         "3.5.30, 11456 15220 15247 17529 18089 20221 22209",
         "3.6.1, 11456 15220 15247 17529 18089 22209",
         "3.7.1, 11456 15220 15247 17529 18089 18667 20221 21736",
-        "3.7.0-rc.0, 11456 15220 15247 17529 18089 20221 21736",
+        "3.7.0-rc.0, 11456 15220 15247 17529 18089 18667 20221 21736",
+        "3.8.0-alpha.0, 11456 15220 15247 17529 18089 18667 20221 21736",
     })
     void checksIssuesThatDoNotAffectVersion(String version, String checkedIssues) {
         assertThat(checkedIssues(version, Set.of())).isEqualTo(checkedIssues);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "PROGRESS, etcd-progress",
+        "LEASES, etcd-renewed-leases",
+        "OLD_READS, etcd-old-reads",
+        "FUTURE_WATCHES, etcd-future-watch",
+        "LEASES_OF_KEYS, etcd-keys-without-leases",
+        "RANGE_OPTIONS, etcd-negative-revision-in-txn",
+        "EMPTY_TRANSACTIONS, etcd-stale-empty-txn",
+        "EARLY_PROGRESS, etcd-early-progress"
+    })
+    void avoidsABugInExactlyTheVersionsForWhichItIsListed(EtcdIssue issue, String id) {
+        KnownBug bug = KnownBugs.listedBy(new EtcdProvider()).stream()
+                .filter(listed -> listed.id().equals(id))
+                .findFirst()
+                .orElseThrow();
+
+        for (int minor = 4; minor <= 10; minor++) {
+            for (int patch = 0; patch <= 50; patch++) {
+                for (String suffix : List.of("", "-alpha.0", "-acme.1")) {
+                    EtcdVersion version = new EtcdVersion(3, minor, "3." + minor + "." + patch + suffix);
+                    assertThat(!EtcdIssue.checkedIssues(version, Set.of()).contains(issue))
+                            .as(version.text())
+                            .isEqualTo(bug.affects(version.text()));
+                }
+            }
+        }
     }
 
     @Test

@@ -339,7 +339,7 @@ final class Triage {
                 : target.replayOverrides().without(TestKey.SET);
         Replayer.Options options = new Replayer.Options(
                 plugins, schism, overrides, campaignDirectory.path().resolve("reproducers"));
-        return own.or(() -> catalog.find(id).filter(bug -> !bug.documented() && isCustomBuild(run)))
+        return own.or(() -> catalog.find(id).filter(bug -> !bug.documented() && mayHaveFixed(run, bug)))
                 .flatMap(bug -> canaries.lapse(
                         target.name(),
                         bug.with("system", target.options().get(TestKey.SYSTEM)),
@@ -347,12 +347,13 @@ final class Triage {
                         options));
     }
 
-    /** An unmodified release keeps the bugs that are listed for its version. */
-    private boolean isCustomBuild(CampaignRun run) {
+    /** An unmodified release keeps the bugs that are listed for its version, but a newer one may have a fix. */
+    private boolean mayHaveFixed(CampaignRun run, KnownBug bug) {
         return run.trustedDirectory()
                 .flatMap(directory -> Json.readFile(
                         campaignDirectory.path().resolve(directory).resolve("run.json"), RunInfo.class))
-                .filter(info -> !KnownBugs.RELEASE.equals(info.versions().get(KnownBugs.BUILD)))
+                .filter(info -> !KnownBugs.RELEASE.equals(info.versions().get(KnownBugs.BUILD))
+                        || bug.caveat(info.softwareVersion()).isPresent())
                 .isPresent();
     }
 
