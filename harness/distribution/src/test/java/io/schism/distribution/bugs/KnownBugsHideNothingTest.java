@@ -141,7 +141,9 @@ class KnownBugsHideNothingTest {
                                     settings.put(name, values.oneOrMore().get(0).text())));
             settings.put(
                     "version",
-                    entry.find("versions").map(all -> all.items().get(all.items().size() - 1).text()).orElse("3.4.23"));
+                    entry.find("versions")
+                            .map(all -> all.items().get(all.items().size() - 1).text())
+                            .orElse("3.4.23"));
             info = new RunInfo(
                     workload, system, "local", NODES, 3, 1, Instant.EPOCH, null, null, List.of(), Map.of(), settings);
             fault(known.id().contains("partition") ? "partition" : "pause", "");

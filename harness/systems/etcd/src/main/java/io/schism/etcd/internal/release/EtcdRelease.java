@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -30,20 +32,32 @@ public record EtcdRelease(String program, EtcdVersion version, Optional<String> 
     public static final String OFFICIAL_IMAGE = OFFICIAL_PREFIX + "3.5.30";
 
     private static final Duration PULL_TIMEOUT = Duration.ofSeconds(20);
+    private static final Set<String> ANNOUNCED = ConcurrentHashMap.newKeySet();
 
     /**
-     * Resolves the release that a run tests.
+     * Resolves the release that a run tests. The default is the etcd on the PATH, or else the newest that was fetched,
+     * which is announced once in each process.
      *
      * @throws EnvironmentException if the binary is missing or is not etcd
      */
     public static EtcdRelease of(SystemOptions options) {
-        return image(options, EtcdReleases::installed, reference -> {
+        return image(options, name -> localProgram(Optional.of(name)).isPresent(), reference -> {
                     options.progress().accept("no etcd on this machine; using image " + reference);
                     return options.containers().orElseThrow().pullIfMissing(reference, PULL_TIMEOUT);
                 })
                 .map(image -> ofImage(options.containers().orElseThrow(), image))
-                .orElseGet(() -> of(
-                        EtcdReleases.ofThisMachine().program(options.program().orElse(PROGRAM))));
+                .orElseGet(() -> of(localProgram(options.program()).orElse(PROGRAM)));
+    }
+
+    private static Optional<String> localProgram(Optional<String> selector) {
+        return EtcdReleases.ofThisMachine().select(selector, EtcdReleases::installed, EtcdRelease::announce);
+    }
+
+    /** Writes to standard error, because commands resolve the binary many times, mostly without a progress log. */
+    private static void announce(String notice) {
+        if (ANNOUNCED.add(notice)) {
+            System.err.println(notice);
+        }
     }
 
     /** Runs a local binary to read its version. */

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -106,6 +108,24 @@ public final class EtcdReleases {
                         .filter(version -> version.text().equals(versionPrefix)
                                 || version.text().startsWith(versionPrefix + ".")))
                 .orElseThrow(() -> missing(versionPrefix, versionPrefix));
+    }
+
+    /**
+     * Resolves the value of {@code --binary} like {@link #program(String)}. Without one, or for the plain name, returns
+     * the etcd on the PATH, or else the newest cached release.
+     *
+     * @param installed tests whether a binary is on the PATH
+     * @param notices receives one line if a cached release takes the place of a missing etcd
+     * @return empty if the default is requested and there is none
+     */
+    Optional<String> select(Optional<String> selector, Predicate<String> installed, Consumer<String> notices) {
+        String name = selector.orElse(EtcdRelease.PROGRAM);
+        if (!name.equals(EtcdRelease.PROGRAM) || installed.test(name)) {
+            return Optional.of(program(name));
+        }
+        Optional<String> fetched = newest(all().stream());
+        fetched.ifPresent(path -> notices.accept("no etcd on the PATH; using the newest that was fetched, " + path));
+        return fetched;
     }
 
     /** Returns the binary that a path or a version selects, with its tools; empty if there is none for Linux. */

@@ -62,7 +62,8 @@ public record EtcdVersion(int major, int minor, String text) implements Comparab
         } catch (IOException e) {
             throw new EnvironmentException(
                     binary + " cannot be run; install etcd (Debian: apt-get install etcd-server), or run "
-                            + CommandLine.schism(List.of("fetch", "etcd", "3.7")) + " and give --binary 3.7",
+                            + CommandLine.schism(List.of("fetch", "etcd", "3.7"))
+                            + (binary.equals("etcd") ? "" : " and give --binary 3.7"),
                     e);
         }
     }

@@ -8,6 +8,8 @@ import io.schism.etcd.spi.server.EtcdVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,6 +41,33 @@ class EtcdReleasesTest {
         assertThat(releases.versions())
                 .containsExactly("3.4.23", "3.4.30", "3.5.9", "3.5.16", "3.6.1", "3.7.0-rc.2", "3.7.0-rc.10");
         assertThat(new EtcdReleases(directory.resolve("nowhere")).versions()).isEmpty();
+    }
+
+    @Test
+    void usesTheNewestReleaseAndSaysSoIfNoEtcdIsOnThePath() {
+        List<String> notices = new ArrayList<>();
+        String newest = directory.resolve("3.7.0-rc.10/etcd").toString();
+
+        assertThat(releases.select(Optional.empty(), name -> false, notices::add))
+                .contains(newest);
+        assertThat(notices).singleElement().asString().contains("no etcd on the PATH", newest);
+        assertThat(releases.select(Optional.of("etcd"), name -> false, notices::add))
+                .contains(newest);
+    }
+
+    @Test
+    void replacesNeitherTheEtcdOnThePathNorTheUsersChoice() {
+        List<String> notices = new ArrayList<>();
+
+        assertThat(releases.select(Optional.empty(), name -> true, notices::add))
+                .contains("etcd");
+        assertThat(releases.select(Optional.of("bin/etcd"), name -> false, notices::add))
+                .contains("bin/etcd");
+        assertThat(releases.select(Optional.of("3.5"), name -> false, notices::add))
+                .contains(directory.resolve("3.5.16/etcd").toString());
+        assertThat(new EtcdReleases(directory.resolve("nowhere")).select(Optional.empty(), name -> false, notices::add))
+                .isEmpty();
+        assertThat(notices).isEmpty();
     }
 
     @Test
