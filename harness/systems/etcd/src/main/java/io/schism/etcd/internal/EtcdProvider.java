@@ -280,16 +280,7 @@ public final class EtcdProvider
 
     @Override
     public List<DoctorCheck> doctorChecks() {
-        EtcdReleases releases = EtcdReleases.ofThisMachine();
-        List<String> versions = releases.versions();
-        return List.of(new DoctorCheck(
-                "upgrades",
-                !versions.isEmpty(),
-                versions.isEmpty()
-                        ? "no second version of etcd in " + releases.directory() + "; "
-                                + EtcdReleases.installHint("3.7")
-                        : "to and from etcd " + String.join(", ", versions) + "; "
-                                + EtcdReleases.fetchCommand("VERSION") + " installs more"));
+        return List.of(EtcdReleases.ofThisMachine().upgradeCheck(EtcdReleases.installed(EtcdRelease.PROGRAM)));
     }
 
     @Override

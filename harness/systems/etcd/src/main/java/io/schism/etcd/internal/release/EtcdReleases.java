@@ -1,5 +1,6 @@
 package io.schism.etcd.internal.release;
 
+import io.schism.api.environment.DoctorCheck;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.process.SearchPath;
 import io.schism.api.system.BuildFiles;
@@ -168,6 +169,19 @@ public final class EtcdReleases {
         return new EnvironmentException("there is no etcd " + description + " in " + directory + " (available: "
                 + (versions().isEmpty() ? "none" : String.join(", ", versions())) + "); " + installHint(versionPrefix)
                 + ", or give a path");
+    }
+
+    /** Checks that there are two versions to upgrade between, given whether an etcd is on the PATH. */
+    public DoctorCheck upgradeCheck(boolean onPath) {
+        List<String> versions = versions();
+        if (versions.size() < (onPath ? 1 : 2)) {
+            String hint = installHint(versions.isEmpty() ? "3.7" : "VERSION");
+            return new DoctorCheck("upgrades", false, "no second version of etcd in " + directory + "; " + hint);
+        }
+        return new DoctorCheck(
+                "upgrades",
+                true,
+                "to and from etcd " + String.join(", ", versions) + "; " + fetchCommand("VERSION") + " installs more");
     }
 
     /** Returns a hint on how to obtain a release such as {@code 3.7} or {@code 3.7.4}. */

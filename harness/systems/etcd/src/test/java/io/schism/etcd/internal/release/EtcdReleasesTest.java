@@ -71,6 +71,19 @@ class EtcdReleasesTest {
     }
 
     @Test
+    void offersUpgradesOnlyWithTwoVersions(@TempDir Path cache) throws IOException {
+        Path program = Files.createDirectories(cache.resolve("3.7.5")).resolve("etcd");
+        assertThat(Files.createFile(program).toFile().setExecutable(true)).isTrue();
+        EtcdReleases single = new EtcdReleases(cache);
+
+        assertThat(single.upgradeCheck(false).toString())
+                .contains("no second version")
+                .doesNotContain("etcd 3.7");
+        assertThat(single.upgradeCheck(true).toString()).contains("to and from etcd 3.7.5");
+        assertThat(releases.upgradeCheck(false).toString()).contains("to and from etcd 3.4.23");
+    }
+
+    @Test
     void resolvesVersionToNewestMatchAndKeepsPaths() {
         assertThat(releases.program("3.5"))
                 .isEqualTo(directory.resolve("3.5.16/etcd").toString());
