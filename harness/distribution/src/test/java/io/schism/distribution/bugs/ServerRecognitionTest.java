@@ -5,14 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
+import io.schism.checkers.Guarantee;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.store.StoreChecker;
-import io.schism.core.internal.recognition.Recognition;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.CheckedRun;
+import io.schism.etcd.spi.settings.EtcdIssue;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.RunVerdict;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
@@ -20,6 +24,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import shaded.schism.com.fasterxml.jackson.databind.DeserializationFeature;
@@ -77,8 +84,14 @@ class ServerRecognitionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.17.8, a, kine-lost-put", "0.17.8, b, ''", "0.17.9, a, ''"})
-    void labelsALostPutOnlyInTheAffectedReleaseAndIfItRacedOnItsKey(String version, String key, String bug) {
+    @CsvSource({
+        "0.17.8, a, kine-lost-put",
+        "0.17.8, b, ''",
+        "0.17.7, a, ''",
+        "0.17.9, a, kine-lost-put",
+        "0.17.9, b, ''"
+    })
+    void labelsALostPutOnlyInAnAffectedReleaseAndIfItRacedOnItsKey(String version, String key, String bug) {
         String lostPut = "1 invoke put {\"key\":\"" + key + "\",\"value\":\"z\"}\n";
 
         assertThat(bugs("kine", Map.of("version", version), lostPut + CREATED + "1 ok put {\"at\":2}\n"))
@@ -99,7 +112,34 @@ class ServerRecognitionTest {
         assertThat(bugs("etcd", Map.of("version", "3.7.5"), CREATED + call)).containsOnly(bug);
     }
 
+    @ParameterizedTest
+    @CsvSource({"3.7.5", "3.8.0-alpha.0"})
+    void doesNotListADetectedBugAsNotTested(String version) {
+        String call = """
+                1 invoke txn {"if":[["a","modified","=",2]]}
+                1 ok txn {"at":1,"succeeded":false}
+                """;
+        List<Guarantee> avoided = EtcdIssue.avoided("store", Set.of());
+
+        assertThat(verdict("etcd", Map.of("version", version), CREATED + call, avoided)
+                        .result()
+                        .parts()
+                        .get(0)
+                        .guarantees())
+                .filteredOn(Guarantee::skippedThroughout)
+                .map(Guarantee::id)
+                .contains("etcd-early-progress")
+                .doesNotContain("etcd-stale-empty-txn");
+    }
+
     private static List<String> bugs(String system, Map<String, String> settings, String lines) {
+        return verdict(system, settings, lines, List.of()).failures().stream()
+                .map(Failure::bug)
+                .toList();
+    }
+
+    private static RunVerdict verdict(
+            String system, Map<String, String> settings, String lines, List<Guarantee> notTested) {
         List<Operation> operations = new ArrayList<>();
         for (String line : lines.strip().split("\n")) {
             String[] fields = line.split(" ", 4);
@@ -115,7 +155,8 @@ class ServerRecognitionTest {
         }
         History history = History.of(operations);
         Checker checker = new StoreChecker();
-        CheckResult result = CheckResult.compose("run", List.of(checker.check(history, Budget.ofDefaults())));
+        CheckResult result = CheckResult.compose(
+                "run", List.of(checker.check(history, Budget.ofDefaults()).withGuarantees(notTested)));
         RunInfo info = new RunInfo(
                 "store",
                 system,
@@ -129,16 +170,14 @@ class ServerRecognitionTest {
                 List.of(),
                 Map.of(),
                 settings);
-        return Recognition.classify(
+        return new CheckedRun(
                         new RunRecord(info, history, List.of(), result, List.of(), List.of()),
                         HistoryArchive.of(history),
-                        RecognitionFixture.bugsOf(info),
+                        Optional.of(RecognitionFixture.PLUGINS.system(system)),
                         List.of(checker),
-                        Budget.ofDefaults())
-                .failures()
-                .stream()
-                .map(Failure::bug)
-                .toList();
+                        Budget.ofDefaults(),
+                        false)
+                .verdict(Baseline.EMPTY, Assertions::fail);
     }
 
     private static Object parse(String json) {
