@@ -100,10 +100,20 @@ public final class ClusterTest {
      * @throws UsageException if the system's module is not on the class path
      */
     public static ClusterTest of(String system) {
-        return new ClusterTest(Plugins.installed()
+        return new ClusterTest(builtIn(system));
+    }
+
+    /**
+     * Returns a built-in system, such as {@code etcd}, for the field of a {@code @FaultTest} or a
+     * {@code @ConsistencyTest}. Its nodes are local processes of its default binary.
+     *
+     * @throws UsageException if the system's module is not on the class path
+     */
+    public static DatabaseProvider builtIn(String system) {
+        return Plugins.installed()
                 .findSystem(system)
                 .orElseThrow(() -> new UsageException("system (" + system + ") is not on the class path; add its"
-                        + " module, such as io.schism:schism-" + system + ", to the test's dependencies")));
+                        + " module, such as io.schism:schism-" + system + ", to the test's dependencies"));
     }
 
     /** Creates a test whose nodes Schism starts as local processes. */

@@ -1,0 +1,18 @@
+package io.schism.distribution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.schism.checkers.UsageException;
+import io.schism.core.ClusterTest;
+import org.junit.jupiter.api.Test;
+
+class BuiltInSystemTest {
+    @Test
+    void findsASystemOnTheClassPathAndNamesTheModuleOfAMissingOne() {
+        assertThat(ClusterTest.builtIn("etcd").name()).isEqualTo("etcd");
+        assertThatThrownBy(() -> ClusterTest.builtIn("sofajraft"))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContaining("io.schism:schism-sofajraft");
+    }
+}
