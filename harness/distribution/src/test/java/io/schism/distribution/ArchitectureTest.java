@@ -85,6 +85,9 @@ class ArchitectureTest {
                 .and()
                 // The report of a passing test is rarely opened.
                 .doNotHaveFullyQualifiedName("io.schism.core.spi.verdict.PassedTest")
+                .and()
+                // The choice of a binary that the user did not name must show in JUnit too, which has no progress log.
+                .doNotHaveFullyQualifiedName("io.schism.etcd.internal.release.EtcdRelease")
                 .should()
                 .accessField(System.class, "out")
                 .orShould()

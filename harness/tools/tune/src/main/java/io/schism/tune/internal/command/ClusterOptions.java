@@ -23,7 +23,8 @@ final class ClusterOptions {
     @Option(
             names = "--binary",
             paramLabel = "PATH",
-            description = "etcd binary: a path, a name on the PATH, or a version such as 3.5 (default: etcd).")
+            description = "etcd binary: a path, a name on the PATH, or a version such as 3.5 (default: etcd,"
+                    + " or the newest that was fetched).")
     private @Nullable String binary;
 
     @Option(
