@@ -6,6 +6,7 @@ import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.HistoryArchive;
+import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.availability.AvailabilityMetrics.Downtime;
 import io.schism.checkers.spi.availability.AvailabilityMetrics.Family;
 import io.schism.checkers.spi.availability.AvailabilityMetrics.Gaps;
@@ -84,7 +85,6 @@ public final class Availability implements IncrementalChecker {
         if (completionTimes.ok().stored() == 0) {
             return CheckResult.unknown(NAME, "no operation succeeded at all");
         }
-        nodes.forEach(node -> completionTimes.byNode().computeIfAbsent(node, name -> new EventTimes()));
         List<FaultPeriod> faults = completionTimes.faults();
         List<Interval> faultFree =
                 completionTimes.run().without(faults.stream().map(Interval::of).toList());
@@ -103,6 +103,7 @@ public final class Availability implements IncrementalChecker {
                 millis(longest(some, List.of(completionTimes.run()))),
                 millis(longest(some, withMajority)),
                 millis(longest(some, faultFree)));
+        long declined = completionTimes.declinedWritesServed();
         Gaps worst = gaps.apply(kinds);
         AvailabilityMetrics details = new AvailabilityMetrics(
                 worst.longestGapMs(),
@@ -111,9 +112,11 @@ public final class Availability implements IncrementalChecker {
                 only(OperationKind.READ, kinds).map(List::of).map(gaps),
                 only(OperationKind.WRITE, kinds).map(List::of).map(gaps),
                 completionTimes.errorsWithoutFault(),
+                declined,
                 families(byFamily),
                 faultDetails);
-        return CheckResult.of(NAME, Verdict.VALID, reason(kinds, faults, faultFree), details);
+        String excused = declined == 0 ? "" : "; " + Formats.count(declined, "declined write") + " counted as served";
+        return CheckResult.of(NAME, Verdict.VALID, reason(kinds, faults, faultFree) + excused, details);
     }
 
     private static Optional<Unavailability> only(OperationKind wanted, List<Unavailability> kinds) {
@@ -208,20 +211,26 @@ public final class Availability implements IncrementalChecker {
                         window(before, kinds, completionTimes),
                         window(time, kinds, completionTimes),
                         window(after, kinds, completionTimes)),
-                parts(completionTimes.byF(), fault, completionTimes),
-                nodes.isEmpty()
-                        ? Optional.empty()
-                        : Optional.of(parts(completionTimes.byNode(), fault, completionTimes)));
+                parts(kinds, Unavailability::byF, fault),
+                nodes.isEmpty() ? Optional.empty() : Optional.of(parts(kinds, Unavailability::byNode, fault)));
     }
 
+    /** Measures each node or function like the cluster: by the worse of its reads and its writes. */
     private static Map<String, Part> parts(
-            Map<String, EventTimes> parts, FaultPeriod fault, CompletionTimes completionTimes) {
+            List<Unavailability> kinds, Function<Unavailability, Map<String, EventTimes>> split, FaultPeriod fault) {
+        Map<String, List<Unavailability>> parts = new TreeMap<>();
+        for (Unavailability kind : kinds) {
+            split.apply(kind)
+                    .forEach((name, times) -> parts.computeIfAbsent(name, unused -> new ArrayList<>())
+                            .add(kind.of(times)));
+        }
         Map<String, Part> details = new LinkedHashMap<>();
-        parts.forEach((name, successes) -> {
-            Outage outage = Outage.of(fault, successes, completionTimes);
-            Part part =
-                    new Part(millis(outage.downtime()), millis(outage.recovery()), successes.count(Interval.of(fault)));
-            details.put(name, part);
+        parts.forEach((name, own) -> {
+            Outage outage = Outage.of(fault, own);
+            long served = own.stream()
+                    .mapToLong(kind -> kind.responses().count(Interval.of(fault)))
+                    .sum();
+            details.put(name, new Part(millis(outage.downtime()), millis(outage.recovery()), served));
         });
         return details;
     }

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param errorsWithoutFault the fraction of operations that no node served, among those that overlap neither a fault
  *     nor the two seconds after it. It ignores "not the leader" responses, and is null for fewer than 100 operations.
+ * @param declinedWritesServed how many writes that changed nothing, such as attempts at a held lock, interrupted an
+ *     outage because neither their node nor a majority was failing to write
  */
 public record AvailabilityMetrics(
         @Nullable Double longestGapMs,
@@ -20,6 +22,7 @@ public record AvailabilityMetrics(
         Optional<Gaps> read,
         Optional<Gaps> write,
         @Nullable Double errorsWithoutFault,
+        long declinedWritesServed,
         Map<String, Family> byFamily,
         List<Downtime> faults) {
     /**
@@ -85,9 +88,9 @@ public record AvailabilityMetrics(
             long ok,
             @Nullable Double okFraction) {}
 
-    /** The effect of a fault on one function or node. */
+    /** The effect of a fault on one function or node, measured like that on the cluster. */
     public record Part(
-            @Nullable Double downtimeMs, @Nullable Double recoveryMs, long okDuring) {}
+            @Nullable Double downtimeMs, @Nullable Double recoveryMs, long servedDuring) {}
 
     /** Returns the metrics in a result or its parts. If it has none, nothing is measured. */
     public static AvailabilityMetrics in(@Nullable CheckResult result) {
@@ -95,6 +98,6 @@ public record AvailabilityMetrics(
                 .flatMap(run -> run.find(Availability.NAME))
                 .flatMap(part -> part.details(AvailabilityMetrics.class))
                 .orElse(new AvailabilityMetrics(
-                        null, null, null, Optional.empty(), Optional.empty(), null, Map.of(), List.of()));
+                        null, null, null, Optional.empty(), Optional.empty(), null, 0, Map.of(), List.of()));
     }
 }

@@ -10,10 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -37,14 +35,11 @@ final class CompletionTimes {
      */
     static final long MIN_IDLE_NANOS = 1_000_000_000;
 
-    private final IntFunction<@Nullable String> nodes;
     private final PendingInvocations pending = new PendingInvocations();
     private final FaultTimeline timeline = new FaultTimeline();
     private final List<Interval> idle = new ArrayList<>();
     private final EventTimes ok = new EventTimes();
     private final EventTimes completed = new EventTimes();
-    private final Map<String, EventTimes> byNode = new TreeMap<>();
-    private final Map<String, EventTimes> byF = new TreeMap<>();
     private final ErrorRate errors = new ErrorRate();
     private final List<Unavailability.Tracker> kinds;
     private long first = -1;
@@ -56,7 +51,6 @@ final class CompletionTimes {
 
     /** Creates an empty collection. {@code nodes} maps a process to its node, or to null if that is unknown. */
     CompletionTimes(IntFunction<@Nullable String> nodes) {
-        this.nodes = nodes;
         Function<Operation, String> nodeOf = event -> Objects.requireNonNullElse(nodes.apply(event.process()), "");
         this.kinds = List.of(
                 new Unavailability.Tracker(OperationKind.READ, nodeOf),
@@ -95,7 +89,6 @@ final class CompletionTimes {
                 idle.add(new Interval(last, operation.time()));
             }
             pendingCount++;
-            byF.computeIfAbsent(operation.f(), f -> new EventTimes());
         } else {
             pendingCount--;
             completed.add(operation.time());
@@ -105,11 +98,6 @@ final class CompletionTimes {
         }
         if (operation.type() == Operation.Type.OK) {
             ok.add(operation.time());
-            byF.computeIfAbsent(operation.f(), f -> new EventTimes()).add(operation.time());
-            String node = nodes.apply(operation.process());
-            if (node != null) {
-                byNode.computeIfAbsent(node, name -> new EventTimes()).add(operation.time());
-            }
         }
         last = Math.max(last, operation.time());
     }
@@ -119,9 +107,7 @@ final class CompletionTimes {
         NavigableSet<Long> boundaries = new TreeSet<>();
         faults.forEach(fault -> boundaries.addAll(List.of(fault.from(), fault.to())));
         List<EventTimes> all = new ArrayList<>(List.of(ok, completed));
-        all.addAll(byNode.values());
-        all.addAll(byF.values());
-        kinds.forEach(tracker -> all.add(tracker.responses));
+        kinds.forEach(tracker -> all.addAll(tracker.allTimes()));
         all.forEach(times -> times.thinOut(horizon, boundaries));
         errors.settle(horizon, faults);
     }
@@ -172,14 +158,9 @@ final class CompletionTimes {
         return completed;
     }
 
-    /** Returns the times of successes, by the client's node. */
-    Map<String, EventTimes> byNode() {
-        return byNode;
-    }
-
-    /** Returns the times of successes, by operation name. */
-    Map<String, EventTimes> byF() {
-        return byF;
+    /** Returns the number of declined writes that counted as served. Call after {@link #unavailability}. */
+    long declinedWritesServed() {
+        return kinds.stream().mapToLong(Unavailability.Tracker::excused).sum();
     }
 
     /** A time interval, in nanoseconds since the start of the run. */

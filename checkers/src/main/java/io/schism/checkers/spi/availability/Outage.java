@@ -1,6 +1,5 @@
 package io.schism.checkers.spi.availability;
 
-import io.schism.checkers.spi.availability.CompletionTimes.Interval;
 import io.schism.checkers.spi.history.FaultPeriod;
 import java.util.List;
 
@@ -25,13 +24,5 @@ record Outage(FaultPeriod fault, long downtime, long recovery) {
         long recovery =
                 kinds.stream().mapToLong(kind -> kind.recovery(fault)).max().orElse(NEVER);
         return new Outage(fault, downtime, recovered ? recovery : NEVER);
-    }
-
-    /** Measures the outage from the times of successful operations. */
-    public static Outage of(FaultPeriod fault, EventTimes successes, CompletionTimes completionTimes) {
-        long downtime =
-                successes.longestGapOverlapping(Interval.of(fault), completionTimes.run(), completionTimes.idle());
-        long next = fault.healed() != null ? successes.next(fault.to()) : NEVER;
-        return new Outage(fault, downtime, next == NEVER ? NEVER : next - fault.to());
     }
 }

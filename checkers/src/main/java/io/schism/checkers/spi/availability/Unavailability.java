@@ -5,7 +5,9 @@ import io.schism.checkers.spi.availability.CompletionTimes.Interval;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.history.OperationKind;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -19,22 +21,62 @@ import java.util.function.Function;
  * @param run the interval from the first to the last event of a read or write
  * @param idle the pauses of at least one second that do not count as unavailability: either no read or write was
  *     pending, or no operation of this kind was pending while the cluster served the other kind
+ * @param byNode the {@code responses} of each node that was sent an operation of this kind
+ * @param byF the {@code responses} of each function
  */
-record Unavailability(OperationKind kind, EventTimes responses, Interval run, List<Interval> idle) {
+record Unavailability(
+        OperationKind kind,
+        EventTimes responses,
+        Interval run,
+        List<Interval> idle,
+        Map<String, EventTimes> byNode,
+        Map<String, EventTimes> byF) {
     /** Measures the unavailability of reads or of writes, one operation at a time. Not thread-safe. */
     static final class Tracker {
-        final EventTimes responses = new EventTimes();
+        private final EventTimes responses = new EventTimes();
+        private final Map<String, EventTimes> byNode = new HashMap<>();
+        private final Map<String, EventTimes> byF = new HashMap<>();
+        private final Function<Operation, String> nodeOf;
         private final OperationKind kind;
         private final List<Interval> idle = new ArrayList<>();
         private final ServedWrites writes;
-        private boolean invoked;
+        /** Each node on its own, so that the writes of another do not excuse those that it declines. */
+        private final Map<String, ServedWrites> writesByNode = new HashMap<>();
+
         private int pendingCount;
         private long quietSince = -1;
         private boolean otherKindServed;
 
         Tracker(OperationKind kind, Function<Operation, String> nodeOf) {
             this.kind = kind;
-            this.writes = new ServedWrites(nodeOf, responses::add);
+            this.nodeOf = nodeOf;
+            this.writes = new ServedWrites(nodeOf, this::serve);
+        }
+
+        private void serve(Operation completion) {
+            responses.add(completion.time());
+            timesOf(byF, completion.f()).add(completion.time());
+        }
+
+        private void serveAtNode(Operation completion) {
+            timesOf(byNode, nodeOf.apply(completion)).add(completion.time());
+        }
+
+        private static EventTimes timesOf(Map<String, EventTimes> parts, String name) {
+            return parts.computeIfAbsent(name, unused -> new EventTimes());
+        }
+
+        /** Returns every series of times that this tracker records. */
+        List<EventTimes> allTimes() {
+            List<EventTimes> all = new ArrayList<>(List.of(responses));
+            all.addAll(byNode.values());
+            all.addAll(byF.values());
+            return all;
+        }
+
+        /** Returns the number of declined writes that counted as served. Complete only after {@link #result}. */
+        long excused() {
+            return writes.excused();
         }
 
         /** Consumes an event of a read or write that needs a quorum, in a run that began at {@code runStart}. */
@@ -46,14 +88,19 @@ record Unavailability(OperationKind kind, EventTimes responses, Interval run, Li
             }
             if (kind == OperationKind.WRITE) {
                 writes.accept(invocation, event);
+                writesByNode
+                        .computeIfAbsent(nodeOf.apply(invocation), node -> new ServedWrites(nodeOf, this::serveAtNode))
+                        .accept(invocation, event);
             } else if (isResponse(event)) {
-                responses.add(event.time());
+                serve(event);
+                serveAtNode(event);
             }
             if (event.type() == Operation.Type.INVOKE) {
                 if (isIdleUntil(event.time())) {
                     idle.add(new Interval(quietSince, event.time()));
                 }
-                invoked = true;
+                byNode.computeIfAbsent(nodeOf.apply(event), node -> new EventTimes());
+                byF.computeIfAbsent(event.f(), f -> new EventTimes());
                 pendingCount++;
             } else {
                 pendingCount--;
@@ -69,13 +116,16 @@ record Unavailability(OperationKind kind, EventTimes responses, Interval run, Li
         /** Returns empty if there was no operation of this kind. {@code allIdle} is when no client was active. */
         Optional<Unavailability> result(Interval run, List<Interval> allIdle) {
             writes.endOutage(run.to());
+            writesByNode.values().forEach(node -> node.endOutage(run.to()));
             List<Interval> pauses = new ArrayList<>(allIdle);
             pauses.addAll(idle);
             if (isIdleUntil(run.to())) {
                 pauses.add(new Interval(quietSince, run.to()));
             }
             List<Interval> merged = run.without(run.without(pauses));
-            return invoked ? Optional.of(new Unavailability(kind, responses, run, merged)) : Optional.empty();
+            return byF.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(new Unavailability(kind, responses, run, merged, byNode, byF));
         }
     }
 
@@ -86,6 +136,11 @@ record Unavailability(OperationKind kind, EventTimes responses, Interval run, Li
                         && !event.unserved()
                         && !event.unasked()
                         && !event.unexpected());
+    }
+
+    /** Returns the unavailability of one node or function, given its responses. */
+    Unavailability of(EventTimes part) {
+        return new Unavailability(kind, part, run, idle, Map.of(), Map.of());
     }
 
     /** Returns the length of the longest unavailability within any of the given intervals, in nanoseconds. */

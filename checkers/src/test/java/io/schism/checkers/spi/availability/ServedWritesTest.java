@@ -3,9 +3,12 @@ package io.schism.checkers.spi.availability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Budget;
+import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
+import io.schism.checkers.spi.availability.AvailabilityMetrics.Downtime;
+import io.schism.checkers.spi.availability.AvailabilityMetrics.Part;
 import io.schism.checkers.spi.liveness.Outages;
 import io.schism.checkers.spi.liveness.Outages.Requests;
 import java.util.ArrayList;
@@ -165,11 +168,97 @@ class ServedWritesTest {
         }
     }
 
-    private double outage() {
+    @Test
+    void countsOnlyTheDeclinedWritesThatItExcuses() {
+        write(0, 0, 1, null);
+        decline(0, 100, Declined.LOCK);
+        decline(1, 200, Declined.CAS);
+        write(0, 300, 301, null);
+        decline(0, 400, Declined.CAS);
+        write(3, 500, 501, "unavailable");
+        write(0, 600, 601, null);
+
+        assertThat(AvailabilityMetrics.in(check()).declinedWritesServed()).isEqualTo(2);
+        assertThat(check().reason()).endsWith("; 2 declined writes counted as served");
+    }
+
+    @Test
+    void rejectedWritesWithoutAPreconditionAreAnOutage() {
+        write(0, 0, 1, null);
+        for (long time = 100; time < 7_000; time += 100) {
+            write(0, time, time + 1, "conflict");
+        }
+        write(0, 7_000, 7_001, null);
+
+        assertThat(outage()).isEqualTo(7_000);
+    }
+
+    @Test
+    void measuresAFreezeThatOutlastsTheRetainedWrites() {
+        write(0, 0, 1, null);
+        for (long time = 100; time < 400_000; time += 100) {
+            decline(0, time, Declined.LOCK);
+            if (time % 5_000 == 0 && time >= 100_000 && time <= 300_000) {
+                write(3, time + 10, time + 11, "unavailable");
+            }
+        }
+
+        assertThat(outage()).isEqualTo(200_100);
+    }
+
+    @Test
+    void retainsOnlyRecentWritesWhileALockIsHeld() {
+        for (long time = 0; time < 3_600_000; time += 2_000) {
+            add(time, 0, Type.INVOKE, "cas", Declined.CAS.request, null);
+            add(time + 1_500, 0, Type.FAIL, "cas", null, Declined.CAS.error);
+        }
+        ServedWrites writes = new ServedWrites(event -> "n1", completion -> {});
+
+        for (int i = 0; i < operations.size(); i++) {
+            writes.accept(operations.get(i - i % 2), operations.get(i));
+            assertThat(writes.retained()).isLessThan(40);
+        }
+
+        assertThat(writes.excused() + writes.retained()).isGreaterThanOrEqualTo(operations.size() / 2);
+    }
+
+    /** While it is partitioned, n1 serves reads and fails guards from its own copy. */
+    @Test
+    void measuresNodesAndFunctionsLikeTheCluster() {
+        for (long time = 0; time < 9_000; time += 100) {
+            add(time, 0, Type.INVOKE, "read", null, null);
+            add(time + 1, 0, Type.OK, "read", 1L, null);
+            write(3, time + 2, time + 3, time > 1_000 && time < 8_000 ? "unavailable" : null);
+            decline(0, time + 10, Declined.GUARD);
+            write(1, time + 5, time + 6, null);
+        }
+        for (String phase : List.of("begun", "healed")) {
+            Map<String, Object> fault = Map.of("id", 1L, "family", "partition", "phase", phase);
+            add(phase.equals("begun") ? 1_050 : 7_950, Operation.NEMESIS, Type.INFO, "partition", fault, null);
+        }
+
+        Downtime fault = AvailabilityMetrics.in(check()).faults().get(0);
+
+        assertThat(fault.downtimeMs()).isEqualTo(100);
+        assertThat(fault.byNode().orElseThrow().values())
+                .extracting(Part::downtimeMs)
+                .containsExactly(7_000.0, 100.0);
+
+        operations.removeIf(operation -> operation.process() == 1);
+
+        assertThat(AvailabilityMetrics.in(check()).faults().get(0).byF())
+                .extractingByKeys("read", "txn", "write")
+                .extracting(Part::downtimeMs)
+                .containsExactly(100.0, 7_100.0, 7_000.0);
+    }
+
+    private CheckResult check() {
         operations.sort(Comparator.comparingLong(Operation::time));
-        AvailabilityMetrics metrics = AvailabilityMetrics.in(
-                Availability.ofNodes(NODES, 6).check(History.of(operations), Budget.ofDefaults()));
-        return Objects.requireNonNull(metrics.longestGapWithMajorityMs());
+        return Availability.ofNodes(NODES, 6).check(History.of(operations), Budget.ofDefaults());
+    }
+
+    private double outage() {
+        return Objects.requireNonNull(AvailabilityMetrics.in(check()).longestGapWithMajorityMs());
     }
 
     private void write(int process, long start, long end, @Nullable String error) {

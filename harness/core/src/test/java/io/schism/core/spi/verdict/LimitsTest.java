@@ -81,7 +81,7 @@ class LimitsTest {
         StatisticsMetrics statistics = new StatisticsMetrics(
                 100, 0, 1, 100.0, all, Map.of(), new UnexpectedErrors.Summary(0, List.of()), Optional.empty());
         AvailabilityMetrics availability = new AvailabilityMetrics(
-                null, outageMs, null, Optional.empty(), Optional.empty(), errors, Map.of(), List.of());
+                null, outageMs, null, Optional.empty(), Optional.empty(), errors, 0, Map.of(), List.of());
         parts.add(CheckResult.of("statistics", Verdict.VALID, "", statistics));
         parts.add(CheckResult.of("availability", Verdict.VALID, "", availability));
         return CheckResult.compose("run", parts);
