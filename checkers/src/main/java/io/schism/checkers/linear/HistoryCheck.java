@@ -9,10 +9,11 @@ import io.schism.checkers.model.NullRead;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
+import io.schism.checkers.spi.check.Harm;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,8 @@ final class HistoryCheck {
     private static final double EVIDENCE_TIME_FRACTION = 0.5;
 
     private static final double FIRST_VIOLATION_TIME_FRACTION = 0.1;
+
+    private static final double RANKING_TIME_FRACTION = 0.1;
 
     /** The result for all calls on one key. */
     record KeyResult(@Nullable Object key, Calls calls, SearchResult result) {}
@@ -87,7 +90,33 @@ final class HistoryCheck {
     }
 
     /**
-     * Returns the invalid result, with the counterexample of the key for which it is estimated to be shortest.
+     * Returns the key whose first violation does the most {@link Harm}, and among equals the one whose counterexample
+     * is estimated to be shortest. If the time runs out, it is the worst of the keys that were examined.
+     */
+    private KeyResult worst(List<KeyResult> invalid, BudgetMeter meter) {
+        List<KeyResult> shortestFirst = invalid.stream()
+                .sorted(Comparator.comparingInt(HistoryCheck::length))
+                .toList();
+        Map<Harm, KeyResult> byHarm = new EnumMap<>(Harm.class);
+        for (KeyResult part : invalid.size() == 1 ? List.<KeyResult>of() : shortestFirst) {
+            try {
+                meter.checkTime();
+                int failing = firstFailure.firstFailing(part.calls, part.result, history.size(), meter);
+                byHarm.putIfAbsent(
+                        Harm.ofNonlinearizable(reasonOf(part, failing).anomaly()), part);
+            } catch (BudgetExceededException e) {
+                break;
+            }
+        }
+        return byHarm.values().stream().findFirst().orElse(shortestFirst.get(0));
+    }
+
+    private ViolationReason reasonOf(KeyResult part, int failing) {
+        return new ViolationReason.Finder(history, model, initial, part.key, part.calls, failing).find();
+    }
+
+    /**
+     * Returns the invalid result, with the counterexample of the {@linkplain #worst worst} key.
      *
      * @param invalid the results of keys that were found to be invalid; at least one
      */
@@ -95,7 +124,7 @@ final class HistoryCheck {
         if (!invalid.stream().allMatch(key -> key.result.isInvalid())) {
             return disagreement("the incremental and the complete search disagree");
         }
-        KeyResult part = Collections.min(invalid, Comparator.comparingInt(HistoryCheck::length));
+        KeyResult part = worst(invalid, meter.share(RANKING_TIME_FRACTION));
         List<KeyResult> others = new ArrayList<>(invalid);
         others.remove(part);
         Calls calls = part.calls;
@@ -111,7 +140,7 @@ final class HistoryCheck {
             firstTime = firstViolationTime(failing, others, meter);
             before = calls.upTo(failing, firstFailure::pendingAction);
             SearchResult prefixResult = result.core() == null ? result : checkKey(before, initial, share);
-            violationReason = new ViolationReason.Finder(history, model, initial, part.key, calls, failing).find();
+            violationReason = reasonOf(part, failing);
             counterexample = new HistoryShrinker(before, failing, initial, share)
                     .shrink(violationReason, Objects.requireNonNullElse(prefixResult.core(), List.of()));
         } catch (BudgetExceededException e) {
@@ -192,7 +221,7 @@ final class HistoryCheck {
      * TOPLAS 12(3), 1990, theorem 1).
      */
     static final class Keys {
-        /** The invocations of one key that may have taken effect or observed the state. */
+        /** The invocations of one key that may have been applied or observed the state. */
         static final class Part {
             final @Nullable Object key;
             int[] indexes = new int[16];

@@ -1,5 +1,6 @@
 package io.schism.checkers.linear;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.internal.model.BagAction;
@@ -12,15 +13,19 @@ import io.schism.checkers.model.Model;
 import io.schism.checkers.model.NotInModelException;
 import io.schism.checkers.model.NullRead;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.check.Harm;
+import io.schism.checkers.spi.check.LossWitnesses;
 import io.schism.checkers.spi.history.GeneratedCall;
 import io.schism.checkers.spi.history.Literal;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -51,6 +56,11 @@ record ViolationReason(
 
     private static ViolationReason unexplained(List<Integer> deciding) {
         return new ViolationReason(NOT_LINEARIZABLE, null, deciding, List.of(), History.NONE);
+    }
+
+    /** Returns this reason as that of a lost write, with a further clause and the invocations that it refers to. */
+    private ViolationReason asLostWrite(String clause, List<Integer> witnesses) {
+        return new ViolationReason(Anomaly.LOST_WRITE.label(), message + clause, deciding, witnesses, replacedBy);
     }
 
     /** Finds the reason why the failing call, {@code target}, is not linearizable. Not thread-safe. */
@@ -211,7 +221,7 @@ record ViolationReason(
 
         /**
          * Explains an observed value that was overwritten after its last write and before the failing call was invoked.
-         * If the value has only one write, that write took effect no later than the first call that observed the value,
+         * If the value has only one write, that write was applied no later than the first call that observed the value,
          * even if the write is indeterminate.
          */
         private ViolationReason overwritten(Object token) {
@@ -253,11 +263,93 @@ record ViolationReason(
             }
             if (observer >= 0) {
                 deciding.add(calls.invoked(observer));
-                message += "; " + formatter.call(calls.invoked(offers[0])) + " had taken effect earlier, because "
+                message += "; " + formatter.call(calls.invoked(offers[0])) + " had been applied earlier, because "
                         + formatter.call(calls.invoked(observer)) + " observed it";
             }
             String anomaly = targetAction.effect() == Effect.READS ? "Stale read" : NOT_LINEARIZABLE;
-            return new ViolationReason(anomaly, message, deciding, List.of(), calls.invoked(other));
+            ViolationReason reason = new ViolationReason(anomaly, message, deciding, List.of(), calls.invoked(other));
+            return lost(reason, token, other).orElse(reason);
+        }
+
+        /**
+         * Explains an overwritten value as a lost write, if the history shows more than a stale read. No call may
+         * observe the write from then on, and either a conditional write succeeds on the old value, or the key ends
+         * with that value according to the {@link LossWitnesses}.
+         *
+         * @param stale the explanation without the calls that follow the failing one
+         * @param write the call that replaced the old value, {@code token}
+         */
+        private Optional<ViolationReason> lost(ViolationReason stale, Object token, int write) {
+            Action written = calls.actionOf(write);
+            if (written.effect() == Effect.READS || written.resultingState() == null) {
+                return Optional.empty();
+            }
+            int[] later = IntStream.range(0, calls.size())
+                    .filter(call -> calls.ok(call) && calls.returned(call) > calls.invoked(target))
+                    .toArray();
+            int rewritten = firstOffer(List.of(token));
+            int restored = firstOffer(written.offers());
+            if (IntStream.of(later)
+                    .anyMatch(call -> calls.returned(call) < restored && observes(call, written.offers()))) {
+                return Optional.empty();
+            }
+            int[] witnesses = IntStream.of(later)
+                    .filter(call -> calls.invoked(call) > calls.returned(write) && calls.returned(call) < rewritten)
+                    .filter(call -> observes(call, List.of(token)))
+                    .toArray();
+            if (targetAction.effect() != Effect.READS) {
+                return Optional.of(stale.asLostWrite("", List.of()));
+            }
+            for (int call : witnesses) {
+                if (calls.actionOf(call).effect() != Effect.READS) {
+                    int update = calls.invoked(call);
+                    return Optional.of(stale.asLostWrite(
+                            "; " + formatter.call(update) + " then succeeded on the old value", List.of(update)));
+                }
+            }
+            return endsWith(later, witnesses)
+                    .map(last -> stale.asLostWrite("; every later read returned the old value too", last));
+        }
+
+        /** Returns the last read of each node or process, if these reads show that the key ends with the old value. */
+        private Optional<List<Integer>> endsWith(int[] later, int[] reads) {
+            Object state = targetAction.resultingState();
+            if (state == null
+                    || IntStream.of(later)
+                            .mapToObj(calls::actionOf)
+                            .anyMatch(action -> action.effect() != Effect.READS
+                                    || action.after(state).isEmpty())) {
+                return Optional.empty();
+            }
+            LossWitnesses witnesses = new LossWitnesses();
+            IntStream.range(0, calls.size())
+                    .filter(calls::ok)
+                    .forEach(call -> witnesses.served(history.get(calls.returned(call))));
+            Map<String, Integer> last = new TreeMap<>();
+            for (int read : reads) {
+                Operation completion = history.get(calls.returned(read));
+                witnesses.lacks(completion);
+                last.put(completion.origin(), calls.invoked(read));
+            }
+            return witnesses.showLoss()
+                    ? Optional.of(
+                            last.values().stream().limit(MAX_DECIDING_CALLS).toList())
+                    : Optional.empty();
+        }
+
+        private boolean observes(int call, List<Object> tokens) {
+            List<Object> needs = calls.actionOf(call).needs();
+            return needs != null && !Collections.disjoint(needs, tokens);
+        }
+
+        /** Returns the history index at which a later call is first invoked to write one of these values. */
+        private int firstOffer(List<Object> tokens) {
+            return IntStream.range(0, calls.size())
+                    .filter(call -> calls.invoked(call) > calls.invoked(target))
+                    .filter(call -> !Collections.disjoint(calls.actionOf(call).offers(), tokens))
+                    .map(calls::invoked)
+                    .min()
+                    .orElse(Calls.NEVER);
         }
 
         /**
@@ -304,7 +396,7 @@ record ViolationReason(
                 return unexplained(last(enqueues));
             }
             return of(
-                    "Duplicate dequeue",
+                    Harm.DUPLICATE_DEQUEUE,
                     Literal.of(element) + " had by then been dequeued " + times(dequeues.length)
                             + " and enqueued at most " + times(enqueues.length),
                     involved);

@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The checker is sound: every reported anomaly occurred. Where the order of unobserved appends matters, as under
  * snapshot isolation, the checker searches for a valid version order, as {@link RwRegister} does.
  *
- * <p>If a consistency model is violated because the last read of a key lacks an acknowledged append, the evidence starts
- * with that {@code lost-write}. Under a model with real-time order, it replaces the cycles that follow from it.
+ * <p>If a consistency model is violated because an acknowledged append is missing from the last read of its key, and
+ * that read is not merely stale, the evidence starts with a {@code lost-write}. Under a model with real-time order, it
+ * replaces the cycles that follow from it.
  *
  * <p>While the history is strictly serializable, an incremental check retains only recent transactions, the values of
  * each key, and the appends that no read has returned. Otherwise it reads the archive again at the end, and builds the

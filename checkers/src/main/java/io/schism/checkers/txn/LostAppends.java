@@ -1,6 +1,8 @@
 package io.schism.checkers.txn;
 
 import io.schism.checkers.Evidence;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.check.LossWitnesses;
 import io.schism.checkers.txn.DependencyCycle.Edge;
 import io.schism.checkers.txn.TransactionTable.Codes;
 import java.util.ArrayList;
@@ -15,8 +17,9 @@ import shaded.schism.com.carrotsearch.hppc.LongHashSet;
 import shaded.schism.com.carrotsearch.hppc.LongIntHashMap;
 
 /**
- * Finds the lost writes of a list-append history. An acknowledged append is lost if the last read of its key
- * lacks it, although that read was invoked after the append and every read that returned it had completed.
+ * Finds the lost writes of a list-append history. An acknowledged append is lost if the last read of its key lacks it,
+ * although that read was invoked after the append and every read that returned it had completed, and if that read is
+ * more than stale: the list has since continued without the element, or the {@link LossWitnesses} agree.
  *
  * <p>A model without real-time order lets a read return an old state. The loss then counts only if it causes an anomaly
  * that the model forbids, which is reported after it as the proof.
@@ -79,7 +82,7 @@ final class LostAppends implements Anomalies.LostWrites {
         return new Found(writes, replaced);
     }
 
-    /** Returns the losses among the micro-operations of one key. */
+    /** Returns the losses among the micro-operations of one key, which are in the order of their invocations. */
     private List<Loss> lossesOf(int[] mops) {
         int[] reads = Arrays.stream(mops)
                 .filter(mop -> transactions.kind()[mop] == TransactionTable.READ)
@@ -87,10 +90,7 @@ final class LostAppends implements Anomalies.LostWrites {
         if (reads.length == 0) {
             return List.of();
         }
-        int last = reads[0];
-        for (int read : reads) {
-            last = transactions.owner()[read] > transactions.owner()[last] ? read : last;
-        }
+        int last = reads[reads.length - 1];
         LongHashSet surviving = new LongHashSet();
         for (int read : reads) {
             if (!precedes(read, last)) {
@@ -105,26 +105,64 @@ final class LostAppends implements Anomalies.LostWrites {
                 lost.add(mop);
             }
         }
-        return lost.isEmpty() ? List.of() : withWitnesses(lost, reads, last);
+        return lost.isEmpty() ? List.of() : proven(lost, mops, reads, last);
     }
 
-    private List<Loss> withWitnesses(List<Integer> appends, int[] reads, int last) {
+    /** Returns the losses among the appends that the last read lacks. */
+    private List<Loss> proven(List<Integer> appends, int[] mops, int[] reads, int last) {
         LongIntHashMap seenBy = new LongIntHashMap();
         for (int read : reads) {
             for (long element : elements(read)) {
                 seenBy.put(element, read);
             }
         }
-        return appends.stream()
-                .map(append ->
-                        new Loss(append, last, seenBy.getOrDefault(transactions.value()[append], -1)))
-                .toList();
+        LongHashSet remaining = LongHashSet.from(elements(last));
+        int newest = -1;
+        LossWitnesses witnesses = new LossWitnesses();
+        for (int mop : mops) {
+            if (transactions.kind()[mop] == TransactionTable.WRITE
+                    && remaining.contains(transactions.value()[mop])) {
+                newest = Math.max(newest, transactions.owner()[mop]);
+            }
+            if (transactions.outcome()[transactions.owner()[mop]] == TransactionTable.OK) {
+                witnesses.served(completion(mop));
+            }
+        }
+        int witnessed = witnessedSince(reads, witnesses);
+        List<Loss> losses = new ArrayList<>();
+        for (int append : appends) {
+            Loss loss = new Loss(append, last, seenBy.getOrDefault(transactions.value()[append], -1));
+            int missingSince = Math.max(after(append), loss.seenBy() < 0 ? 0 : after(loss.seenBy()));
+            if (after(append) <= newest || missingSince <= witnessed || overwritten(loss)) {
+                losses.add(loss);
+            }
+        }
+        return losses;
+    }
+
+    /** Returns the latest transaction from which on the reads suffice to show a loss, or -1 if they never do. */
+    private int witnessedSince(int[] reads, LossWitnesses witnesses) {
+        for (int i = reads.length - 1; i >= 0; i--) {
+            witnesses.lacks(completion(reads[i]));
+            if (witnesses.showLoss()) {
+                return transactions.owner()[reads[i]];
+            }
+        }
+        return -1;
+    }
+
+    private Operation completion(int mop) {
+        return transactions.history().get(transactions.completion()[transactions.owner()[mop]]);
+    }
+
+    /** Returns the first transaction that was invoked after that of a micro-operation had completed {@code ok}. */
+    private int after(int mop) {
+        return transactions.after()[transactions.owner()[mop]];
     }
 
     /** Returns whether the transaction of one micro-operation completed {@code ok} before that of another began. */
     private boolean precedes(int earlier, int later) {
-        return transactions.after()[transactions.owner()[earlier]]
-                <= transactions.owner()[later];
+        return after(earlier) <= transactions.owner()[later];
     }
 
     /** Returns whether the last read is more than an old state of the list that had the element. */

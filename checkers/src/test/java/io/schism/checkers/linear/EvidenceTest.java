@@ -319,9 +319,11 @@ class EvidenceTest {
                                     && writers.get(0).begin() > failingIndex;
                         })
                 .add(
-                        (reads ? "Stale read: " + call : generic) + CALL + " had already " + OUTCOME
+                        (reads ? "(?:Stale read|Lost write): " + call : "(?:Not linearizable|Lost write): " + call)
+                                + CALL + " had already " + OUTCOME
                                 + ", and no operation (?:wrote|added) (.+?) in between(?:; " + CALL
-                                + " had taken effect earlier, because " + CALL + " observed it)?",
+                                + " had been applied earlier, because " + CALL + " observed it)?"
+                                + "(?:; every later read returned the old value too|; .+ then succeeded on the old value)?",
                         (history, match) -> replaced(model, history, match, failingIndex))
                 .add(
                         "Missing element: " + call + CALL + " had already " + OUTCOME

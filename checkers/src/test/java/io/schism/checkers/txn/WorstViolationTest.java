@@ -137,7 +137,9 @@ class WorstViolationTest {
         assertThat(anomalies(check("serializable", TxnHistory.sequential("ax1", "ax2", "rx[2]", "ay1", "ry[1,1]"))))
                 .containsExactly("duplicate-elements");
         assertThat(anomalies(check("serializable", TxnHistory.sequential("ax1 ay1", "rx[] ry[1]"))))
-                .containsExactly("lost-write", "G-single-item");
+                .containsExactly("G-single-item");
+        assertThat(anomalies(check("serializable", TxnHistory.sequential("ax1 ay1", "ax2", "rx[2] ry[1]"))))
+                .startsWith("lost-write");
         assertThat(anomalies(check("read-committed", TxnHistory.sequential("ax1", "rx[1]", "ax2", "rx[2]"))))
                 .containsExactly("lost-write", "incompatible-order");
     }

@@ -8,16 +8,21 @@ import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.check.LossWitnesses;
 import io.schism.checkers.spi.check.OperationLabel;
 import io.schism.checkers.spi.check.PairedCheck;
 import io.schism.checkers.spi.check.ViolationCollector;
 import io.schism.checkers.spi.history.OperationPair;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,8 +34,10 @@ import org.jspecify.annotations.Nullable;
  * its completion. An {@code info} add may apply at any time after its invocation, and a {@code fail} never applies. A
  * negative add widens the bounds downward.
  *
- * <p>Anomaly: {@code out-of-bounds}. The bounds are necessary but not sufficient for linearizability; use
- * {@code --model counter} to check that. Incremental; retains four sums and two reads per counter. Ignores the budget.
+ * <p>Anomalies: {@code out-of-bounds}, and also {@code lost-write} if a counter without negative adds ends too low: all
+ * reads since its last acknowledged add or correct read are too low, and the {@link LossWitnesses} agree. The bounds
+ * are necessary but not sufficient for linearizability; use {@code --model counter} to check that. Incremental; retains
+ * four sums and a few reads per counter. Ignores the budget.
  */
 public final class CounterBounds implements IncrementalChecker {
     private static final Anomaly OUT_OF_BOUNDS = Anomaly.of("out-of-bounds");
@@ -59,7 +66,7 @@ public final class CounterBounds implements IncrementalChecker {
     }
 
     private final class Check extends PairedCheck {
-        private final Map<@Nullable Object, Sums> counters = new HashMap<>();
+        private final Map<@Nullable Object, Sums> counters = new LinkedHashMap<>();
         private long reads;
 
         Check() {
@@ -70,6 +77,9 @@ public final class CounterBounds implements IncrementalChecker {
         protected void step(Operation operation, OperationPair call) {
             findings.unsupported(call, OPERATIONS);
             Sums counter = counters.computeIfAbsent(operation.key(), key -> new Sums(initial));
+            if (operation.type() == Operation.Type.OK) {
+                counter.witnesses.served(operation);
+            }
             if (operation.f().equals("add")) {
                 add(operation, call, counter, findings);
             }
@@ -81,6 +91,7 @@ public final class CounterBounds implements IncrementalChecker {
         @Override
         protected CheckResult result() {
             record Details(long reads, long outOfBounds) {}
+            counters.values().forEach(counter -> reportLoss(counter, findings));
             findings.guarantee("counter-bounds").checked(reads);
             return findings.result(
                     new Details(reads, findings.count(OUT_OF_BOUNDS)),
@@ -104,6 +115,7 @@ public final class CounterBounds implements IncrementalChecker {
             counter.invokedDecrements += Math.min(amount, 0);
         }
         if (operation.type() == Operation.Type.OK) {
+            counter.forgetLowReads();
             counter.acknowledgedIncrements += Math.max(amount, 0);
             counter.acknowledgedDecrements += Math.min(amount, 0);
         }
@@ -126,10 +138,16 @@ public final class CounterBounds implements IncrementalChecker {
         Bound lower = start.lower().plus(counter.invokedDecrements);
         Bound upper = start.upper().plus(counter.invokedIncrements);
         if (value >= lower.value() && value <= upper.value()) {
+            counter.forgetLowReads();
             counter.recordRead(value, call, start);
             return true;
         }
         boolean tooLow = value < lower.value();
+        if (tooLow) {
+            counter.recordLowRead(new LowRead(call, value, lower.value()));
+        } else {
+            counter.forgetLowReads();
+        }
         Bound violatedBound = tooLow ? lower : upper;
         List<Operation> operations = new ArrayList<>(call.operations());
         OperationPair earlier = violatedBound.read();
@@ -147,6 +165,26 @@ public final class CounterBounds implements IncrementalChecker {
         return true;
     }
 
+    private static void reportLoss(Sums counter, ViolationCollector findings) {
+        if (counter.invokedDecrements != 0 || !counter.witnesses.showLoss()) {
+            return;
+        }
+        LowRead highest = Collections.max(counter.lowReads.values(), Comparator.comparingLong(LowRead::value));
+        Operation response = highest.read().response();
+        findings.add(
+                Anomaly.LOST_WRITE,
+                "Lost write: " + OperationLabel.of(response) + " returned " + highest.value() + ", expected at least "
+                        + highest.lower() + ", and the last read " + String.join(" and ", counter.lowReads.keySet())
+                        + " returned no more",
+                counter.lowReads.values().stream()
+                        .flatMap(low -> low.read().operations().stream())
+                        .toList(),
+                Map.of("value", highest.value(), "lower", highest.lower(), "failing", response.index()));
+    }
+
+    /** A read that returned less than the lower bound. */
+    private record LowRead(OperationPair read, long value, long lower) {}
+
     /** A bound on the counter, with the earlier read that implies it, or null if it follows from the adds alone. */
     private record Bound(long value, @Nullable OperationPair read) {
         Bound plus(long more) {
@@ -158,6 +196,9 @@ public final class CounterBounds implements IncrementalChecker {
     private static final class Sums {
         private final long initial;
         private final Map<Integer, ReadStart> pendingReads = new HashMap<>();
+        private final LossWitnesses witnesses = new LossWitnesses();
+        /** The last read of each node or process, among the low reads with which the history ends so far. */
+        private final Map<String, LowRead> lowReads = new TreeMap<>();
         /** The sum of the increments that may have been applied. */
         private long invokedIncrements;
 
@@ -199,6 +240,16 @@ public final class CounterBounds implements IncrementalChecker {
 
         ReadStart readCompleted(int process) {
             return Objects.requireNonNull(pendingReads.remove(process), "a read completed without an invocation");
+        }
+
+        void recordLowRead(LowRead low) {
+            witnesses.lacks(low.read().response());
+            lowReads.put(low.read().response().origin(), low);
+        }
+
+        void forgetLowReads() {
+            witnesses.reset();
+            lowReads.clear();
         }
 
         void recordRead(long value, OperationPair read, ReadStart start) {

@@ -23,7 +23,7 @@ public enum Harm {
     /** Acknowledged data was lost, or the replicas diverged. */
     DATA_LOSS,
 
-    /** A write took effect more than once. */
+    /** A write was applied more than once. */
     DUPLICATE,
 
     /** A client observed a result that its guarantees forbid, such as a stale read. */
@@ -40,6 +40,9 @@ public enum Harm {
 
     /** A node logged a programming error and kept running, or the test's own code failed. */
     LOGGED_ERROR;
+
+    /** The label of an element that was dequeued more often than it was enqueued. */
+    public static final String DUPLICATE_DEQUEUE = "Duplicate dequeue";
 
     private static final Set<String> LOSSES = Set.of("missing", "lost-order");
     private static final Set<String> DUPLICATES = Set.of(
@@ -84,6 +87,9 @@ public enum Harm {
 
     /** Returns the harm of a violation. A cycle that amounts to a stale read counts as one. */
     public static Harm of(Evidence violation) {
+        if (violation.anomaly().equals(Anomaly.NONLINEARIZABLE)) {
+            return ofNonlinearizable(violation.label());
+        }
         Harm harm = of(violation.anomaly());
         boolean staleRead = harm == CYCLE
                 && violation
@@ -91,6 +97,14 @@ public enum Harm {
                         .flatMap(IsolationDetails.Conflict::staleReader)
                         .isPresent();
         return staleRead ? WRONG_RESULT : harm;
+    }
+
+    /** Returns the harm of a violation of linearizability, given its {@linkplain Evidence#label label}. */
+    public static Harm ofNonlinearizable(String label) {
+        if (label.equals(Anomaly.LOST_WRITE.label())) {
+            return DATA_LOSS;
+        }
+        return label.equals(DUPLICATE_DEQUEUE) ? DUPLICATE : WRONG_RESULT;
     }
 
     /** Returns violations with the most harmful first. Those of equal harm keep their order. */
