@@ -196,6 +196,7 @@ public final class Explorer {
                     describeOld(result),
                     ", seed " + seed,
                     saved.map(SavedSchedule::story),
+                    Optional.empty(),
                     saved.map(SavedSchedule::file));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -220,7 +221,7 @@ public final class Explorer {
             List<String> old = result.outcome().verdict().accepted().stream()
                     .map(Decision::describe)
                     .toList();
-            return requireValid(result.outcome(), old, "", result.story(), Optional.of(schedule));
+            return requireValid(result.outcome(), old, "", result.story(), result.also(), Optional.of(schedule));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -244,6 +245,7 @@ public final class Explorer {
             List<String> old,
             String suffix,
             Optional<FailureStory> story,
+            Optional<String> also,
             Optional<Path> schedule) {
         if (outcome.verdict().verdict() == Verdict.VALID) {
             PassedTest.print(outcome.record(), outcome.verdict(), old, outcome.directory());
@@ -256,6 +258,7 @@ public final class Explorer {
         lines.add(story.map(FailureStory::violation)
                 .orElseGet(() -> StepTimes.inSteps(outcome.verdict().reason())));
         story.ifPresent(found -> lines.add("story: " + String.join(" ", found.events())));
+        also.ifPresent(violation -> lines.add("also: " + violation));
         schedule.ifPresent(file -> lines.add("schedule: " + file));
         lines.add("report: " + outcome.directory().resolve("report.html"));
         throw new AssertionError(String.join(System.lineSeparator(), lines));

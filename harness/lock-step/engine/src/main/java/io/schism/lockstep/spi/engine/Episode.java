@@ -12,7 +12,6 @@ import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.RaftChecker;
-import io.schism.checkers.txn.IsolationOptions;
 import io.schism.checkers.txn.ListAppend;
 import io.schism.lockstep.spi.process.Preemption;
 import io.schism.lockstep.spi.schedule.ClusterShape;
@@ -73,15 +72,8 @@ public record Episode(
         Optional<Stuck> stuck,
         ReachedLines reached) {
 
-    /**
-     * Checks a history of the list. A search for a linearization would not cope with its many indeterminate writes.
-     * It forbids the anomalies of strict serializability by name, because the model would also report a lost write
-     * whenever a schedule ends with a stale read.
-     */
-    public static final Checker HISTORY_CHECKER = new ListAppend(IsolationOptions.builder()
-            .consistencyModels()
-            .anomalies("G1-realtime", "G2-realtime", "internal", "duplicate-elements", "cyclic-versions")
-            .build());
+    /** Checks a history of the list. A search for a linearization would not cope with its many indeterminate writes. */
+    public static final Checker HISTORY_CHECKER = ListAppend.ofDefaults();
 
     /** The name of the result that reports crashes and stalls. */
     public static final String SYSTEM_CHECKER = "supervisor";

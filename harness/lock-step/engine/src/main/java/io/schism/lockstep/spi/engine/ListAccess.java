@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.Objects;
 
 /** Reads the operations in the history of an episode, each of which is a transaction with one access. */
-public final class ListAccess {
+final class ListAccess {
     private ListAccess() {}
 
     /** Returns whether the operation is a read. */
-    public static boolean isRead(Operation operation) {
+    static boolean isRead(Operation operation) {
         return access(operation).get(0).equals("r");
     }
 
     /** Returns the list that a successful read returned, or the one element of a write. */
-    public static List<?> elements(Operation operation) {
+    static List<?> elements(Operation operation) {
         Object value = access(operation).get(2);
         return value instanceof List<?> list ? list : List.of(value);
     }

@@ -208,6 +208,7 @@ public final class ScheduleReplayer implements Replayer {
             LockStepOutput output = new LockStepOutput(new PrintWriter(text));
             output.headline(result.outcome(), "", result.story());
             if (result.story().isPresent()) {
+                result.also().ifPresent(violation -> output.row("also", violation));
                 String version = result.outcome().record().info().softwareVersion();
                 result.bug()
                         .ifPresent(bug -> output.row("known", bug.withCaveat(bug.id(), version) + ": " + bug.reason()));

@@ -203,14 +203,18 @@ public final class Exploration {
         Optional<ChangeReport> change = failures.change().isPresent()
                 ? Optional.of(failures.change().get().store())
                 : Optional.empty();
+        RunOutcome outcome = conclude(run, failures, problem);
+        Optional<FailureStory> lead = failures.found()
+                .flatMap(found -> FailureStory.ofLead(found.example().episode(), outcome.verdict()));
         return new Result(
-                conclude(run, failures, problem),
+                outcome,
                 progress.totals(),
                 pool.size(),
                 failures.searchTime(),
                 failures.serialTime(),
                 failures.found(),
-                failures.reproducer(),
+                failures.reproducer()
+                        .map(saved -> new SavedSchedule(saved.file(), saved.lines(), lead.orElse(saved.story()))),
                 failures.replays(),
                 failures.harm(),
                 failures.listing().map(FailureListing::comparison),

@@ -1,17 +1,14 @@
 package io.schism.explore.internal.run;
 
-import static io.schism.lockstep.spi.engine.ListAccess.elements;
-import static io.schism.lockstep.spi.engine.ListAccess.isRead;
-
-import io.schism.checkers.history.History;
-import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.raft.RaftRule;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.results.spi.report.StepTimes;
+import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.RunVerdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +23,11 @@ import java.util.stream.Stream;
  */
 public record FailureStory(String violation, Optional<String> rule, List<String> events) {
     private static final int MAX_EVENTS = 8;
+
+    /** Describes the violation with which the report of an episode starts; empty if the verdict rejects none. */
+    static Optional<FailureStory> ofLead(Episode episode, RunVerdict verdict) {
+        return verdict.rejected().stream().findFirst().map(Decision::failure).map(lead -> of(new Hit(episode, lead)));
+    }
 
     static FailureStory of(Hit hit) {
         Episode episode = hit.episode();
@@ -47,42 +49,11 @@ public record FailureStory(String violation, Optional<String> rule, List<String>
         before.subList(Math.max(0, before.size() - MAX_EVENTS), before.size())
                 .forEach(milestone -> events.add("In step " + milestone.step() + ", " + milestone.clause() + "."));
         return new FailureStory(
-                staleRead(episode, failure).orElseGet(() -> StepTimes.inSteps(failure.message())),
+                StepTimes.inSteps(failure.message()),
                 Stream.of(RaftRule.values())
                         .filter(rule -> rule.id().equals(failure.anomaly().id()))
                         .map(RaftRule::describe)
                         .findFirst(),
                 events);
-    }
-
-    /** Describes a cycle in the history as the stale read that it usually is, if there is one. */
-    private static Optional<String> staleRead(Episode episode, Failure failure) {
-        if (!failure.checker().equals(Episode.HISTORY_CHECKER.name())) {
-            return Optional.empty();
-        }
-        History history = episode.history();
-        List<Operation> completed = history.operations().stream()
-                .filter(operation -> operation.type() == Operation.Type.OK)
-                .toList();
-        for (Operation read : completed) {
-            for (Operation earlier : completed) {
-                if (isRead(read)
-                        && earlier.index() < history.pairOf((int) read.index())
-                        && !elements(read).containsAll(elements(earlier))) {
-                    return Optional.of("Stale read: %s returned the writes %s in step %s, but %s had %s in step %s."
-                            .formatted(
-                                    read.node(),
-                                    elements(read),
-                                    Episode.stepAt(read.time()),
-                                    earlier.node(),
-                                    isRead(earlier)
-                                            ? "returned " + elements(earlier)
-                                            : "acknowledged write "
-                                                    + elements(earlier).get(0),
-                                    Episode.stepAt(earlier.time())));
-                }
-            }
-        }
-        return Optional.empty();
     }
 }

@@ -61,8 +61,9 @@ public final class ScheduleReplay {
      *
      * @param episode empty if the harness failed
      * @param divergence where that episode differed
-     * @param story the failure that the schedule shows, or else the earliest one, unless the baseline accepts it
-     * @param bug the known bug that matches that failure; empty for a custom build, in which a new bug can look the
+     * @param story the failure that leads the report, unless the baseline accepts all
+     * @param also the violation that the schedule shows, or else the earliest one, if that is another
+     * @param bug the known bug that matches the latter; empty for a custom build, in which a new bug can look the
      *     same
      */
     public record Result(
@@ -71,6 +72,7 @@ public final class ScheduleReplay {
             Optional<Episode> episode,
             Optional<Divergence> divergence,
             Optional<FailureStory> story,
+            Optional<String> also,
             Optional<KnownBug> bug) {}
 
     /** An episode, with its first difference from the recording and the first step that did not apply. */
@@ -215,7 +217,10 @@ public final class ScheduleReplay {
         Map<String, String> build = outcome.record().info().versions();
         Optional<KnownBug> bug = failure.filter(hit -> KnownBugs.RELEASE.equals(build.get(KnownBugs.BUILD)))
                 .flatMap(hit -> Catalog.bugBehind(target.system(), hit, build));
-        return new Result(outcome, episode, divergence, failure.map(FailureStory::of), bug);
+        Optional<FailureStory> lead = episode.flatMap(shown -> FailureStory.ofLead(shown, outcome.verdict()));
+        Optional<String> also = failure.map(hit -> FailureStory.of(hit).violation())
+                .filter(own -> !own.equals(lead.orElseThrow().violation()));
+        return new Result(outcome, episode, divergence, lead, also, bug);
     }
 
     /** Returns whether an application has rejected a command, and applied none. */

@@ -67,6 +67,33 @@ class ScheduleReplayerTest {
         assertThat(trial.summary()).anyMatch(line -> line.matches("differs +step 1 .*"));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            amnesia        | read n1                       | Stale read: n1 returned the writes [] in step 3, but n1 had
+            amnesia        | write n1; read n1             | Lost write: T1's append of 1
+            assert_amnesia | write n1; read n1; check-logs | Lost write: T1's append of 1
+            """)
+    void everyOutputLeadsWithTheSameViolation(String flaw, String steps, String start) throws IOException {
+        Path schedule = Files.writeString(
+                directory.resolve("several.schedule"),
+                "system toy-store\ncluster voters=1\nset flaw=%s\nwrite n1\ncrash n1\n%s\n"
+                        .formatted(flaw, steps.replace("; ", "\n")));
+
+        Replayer.Trial trial = play(schedule, Baseline.EMPTY);
+
+        Path run = trial.directory().orElseThrow();
+        String lead = trial.reason();
+        String report = Files.readString(run.resolve("report.html")).replaceAll("&#(39|x27);|&apos;", "'");
+        assertThat(lead).startsWith(start);
+        assertThat(String.join(" ", trial.summary().subList(2, trial.summary().size()))
+                        .strip()
+                        .replaceAll(" +", " "))
+                .startsWith(lead);
+        assertThat(report).contains("<p class=\"reason\">" + lead);
+        assertThat(Files.readString(run.resolve("summary.md")).replace("\\", ""))
+                .contains("**Result:** " + start);
+    }
+
     private Replayer.Trial play(Path schedule, Baseline baseline) {
         Plugins plugins = Plugins.load(getClass().getClassLoader(), List.of(new ToyStore()));
         TestSpec overrides = TestSpec.EMPTY.with(TestKey.TARGET_NAME, "toy");
