@@ -1,46 +1,68 @@
 package io.schism.checkers.history;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
 /**
  * Decides what a successful read without a {@code value} field returned. Some serializers omit nulls, so it returned
  * null if the file has other results, but no explicit null. Otherwise its result was not recorded, and it counts as
- * indeterminate. Not thread-safe.
+ * indeterminate, as does a transaction whose reads were not recorded. Not thread-safe.
  */
 final class AbsentResults {
-    private static final Set<String> READS = Set.of("read", "get", "dequeue");
+    private static final Set<String> READS = Set.of("read", "get", "dequeue", "drain");
+    private static final String TRANSACTION = "txn";
     private static final String ERROR = "the result was not recorded";
 
-    private final List<Integer> positions = new ArrayList<>();
-    private int position;
+    /** The indexes of the reads without a value, and of the transactions with reads but without a value. */
+    private final List<Integer> reads = new ArrayList<>();
+
+    private final List<Integer> transactions = new ArrayList<>();
+    /** The processes whose last invocation was a transaction with a read. */
+    private final Set<Integer> reading = new HashSet<>();
+
+    private int index;
     private boolean hasNulls;
     private boolean hasResults;
 
-    /** Returns whether the value of such an operation is a result that may be null. */
+    /** Returns whether the value of such an operation may be a result. */
     static boolean isResult(Operation.Type type, String f) {
-        return type == Operation.Type.OK && READS.contains(f);
+        return type == Operation.Type.OK && (READS.contains(f) || f.equals(TRANSACTION));
     }
 
     /** Consumes the next operation of the file. */
     void accept(Operation operation, boolean hasValueField) {
         hasNulls |= hasValueField && operation.value() == null && operation.process() != Operation.NEMESIS;
-        if (operation.process() != Operation.NEMESIS && isResult(operation.type(), operation.f())) {
+        if (operation.f().equals(TRANSACTION)) {
+            if (operation.type() == Operation.Type.INVOKE && hasRead(operation)) {
+                reading.add(operation.process());
+            } else if (reading.remove(operation.process()) && operation.type() == Operation.Type.OK && !hasValueField) {
+                transactions.add(index);
+            }
+        } else if (operation.process() != Operation.NEMESIS && isResult(operation.type(), operation.f())) {
             hasResults |= hasValueField;
             if (!hasValueField) {
-                positions.add(position);
+                reads.add(index);
             }
         }
-        position++;
+        index++;
+    }
+
+    private static boolean hasRead(Operation transaction) {
+        return transaction.value() instanceof List<?> steps
+                && steps.stream()
+                        .anyMatch(
+                                step -> step instanceof List<?> parts && !parts.isEmpty() && "r".equals(parts.get(0)));
     }
 
     /** Replaces the reads whose result was not recorded, in the list of all operations that were consumed. */
     void resolve(List<Operation> operations) {
-        if (hasResults && !hasNulls) {
-            return;
+        List<Integer> unrecorded = new ArrayList<>(transactions);
+        if (!hasResults || hasNulls) {
+            unrecorded.addAll(reads);
         }
-        for (int at : positions) {
+        for (int at : unrecorded) {
             Operation read = operations.get(at);
             operations.set(
                     at,

@@ -25,7 +25,7 @@ public final class History {
 
     /**
      * Creates a history of the given operations, in order. A completion without a key inherits the key of its
-     * invocation.
+     * invocation, and vice versa.
      *
      * @throws MalformedHistoryException if a process invokes while it has a pending operation, or completes an
      *     operation that it did not invoke
@@ -98,6 +98,11 @@ public final class History {
             Operation pendingInvocation = operations[invocationIndex];
             if (operation.key() == null && pendingInvocation.key() != null) {
                 operations[i] = operation.withKeyAndValue(pendingInvocation.key(), operation.value());
+            } else if (pendingInvocation.key() == null
+                    && operation.key() != null
+                    && operation.f().equals(pendingInvocation.f())) {
+                operations[invocationIndex] =
+                        pendingInvocation.withKeyAndValue(operation.key(), pendingInvocation.value());
             } else if (!operation.f().equals(pendingInvocation.f())
                     || (pendingInvocation.key() != null
                             && !pendingInvocation.key().equals(operation.key()))) {

@@ -12,20 +12,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Joins Porcupine's events, {@code {"ClientId", "Kind", "Value", "Id"}}, into the rows of {@link RowSource}. A call and
- * its return have the same id. Events have no timestamps, so their positions serve as times. Not thread-safe.
+ * its return have the same id. Events have no timestamps, so their numbers serve as times. Not thread-safe.
  */
 final class PorcupineEvents {
-    private final List<Row> rows = new ArrayList<>();
+    private final List<Map<String, @Nullable Object>> rows = new ArrayList<>();
     private final Map<@Nullable Object, Integer> pending = new HashMap<>();
-    private long position;
-
-    /** A call, with an {@code end} of -1 until it returns. */
-    record Row(
-            @Nullable Object client,
-            long call,
-            @Nullable Object input,
-            long end,
-            @Nullable Object output) {}
+    private long number;
 
     /** Returns whether an object with these normalized field names is an event. */
     static boolean isEvent(Set<String> names) {
@@ -40,20 +32,25 @@ final class PorcupineEvents {
      * @throws IllegalArgumentException if its kind is unknown, or calls and returns of its id do not alternate
      */
     void add(Map<String, @Nullable Object> event) {
-        position++;
+        number++;
         boolean call = isCall(event.get("kind"));
         Integer row = pending.remove(event.get("id"));
         if (call != (row == null)) {
-            throw new IllegalArgumentException("Porcupine event " + position + " (Id " + abbreviate(event.get("id"))
+            throw new IllegalArgumentException("Porcupine event " + number + " (Id " + abbreviate(event.get("id"))
                     + (call ? ") repeats a call" : ") returns without a call")
                     + "; give each call and its return one Id");
         }
         if (row == null) {
             pending.put(event.get("id"), rows.size());
-            rows.add(new Row(event.get("clientid"), position, event.get("value"), -1, null));
+            Map<String, @Nullable Object> fields = new HashMap<>(Map.of("call", number, "end", -1L));
+            fields.put("client", event.get("clientid"));
+            fields.put("input", event.get("value"));
+            rows.add(fields);
         } else {
-            Row open = rows.get(row);
-            rows.set(row, new Row(open.client, open.call, open.input, position, event.get("value")));
+            rows.get(row).put("end", number);
+            if (event.containsKey("value")) {
+                rows.get(row).put("output", event.get("value"));
+            }
         }
     }
 
@@ -62,13 +59,13 @@ final class PorcupineEvents {
             case "false", "0", "call" -> true;
             case "true", "1", "return" -> false;
             default ->
-                throw new IllegalArgumentException("Porcupine event " + position + ": Kind (" + abbreviate(kind)
+                throw new IllegalArgumentException("Porcupine event " + number + ": Kind (" + abbreviate(kind)
                         + ") must be false for a call or true for a return");
         };
     }
 
-    /** Returns one row per call. */
-    List<Row> rows() {
+    /** Returns the fields of one row per call. Its {@code end} is -1 if it never returned. */
+    List<Map<String, @Nullable Object>> rows() {
         return rows;
     }
 }

@@ -30,6 +30,8 @@ final class Row {
     private static final List<String> VALUE = List.of("value", "val", "newvalue", "new", "to");
     private static final List<String> NEW_VALUE = List.of("newvalue", "new", "to", "value", "val");
     private static final List<String> EXPECTED = List.of("oldvalue", "old", "expected", "from");
+    private static final List<String> KEY = List.of("key");
+    private static final List<String> VERSION = List.of("version");
     private static final List<String> OUTPUT = List.of("output", "result");
     private static final List<String> OUTCOME = List.of("error", "err", "status", "outcome");
     private static final List<String> PRESENT = List.of("exists", "found");
@@ -60,6 +62,8 @@ final class Row {
     private final RowFields input;
     private final RowFields output;
     private final boolean nested;
+    private final boolean hasKey;
+    private final boolean hasStatus;
     private final boolean hasOutput;
     private final boolean nullOutput;
     private final @Nullable Object plainOutput;
@@ -69,6 +73,7 @@ final class Row {
     private final String error;
 
     private final String status;
+    private boolean assumedZero;
 
     /** What a row requested, and how it ended. */
     record Call(
@@ -84,18 +89,18 @@ final class Row {
      *
      * @param hasCas whether any row is a compare-and-set, which explains why the other rows have its fields
      * @param casFlags the values of the field that says whether a compare-and-set succeeded
+     * @param spellsZeros whether any row has a zero value or version, so that the writer omits no field for being zero
+     * @param hasKeys whether any row has a key
      */
-    record Habits(boolean hasCas, boolean zeroArguments, boolean zeroResults, Set<Boolean> casFlags) {
+    record Habits(boolean hasCas, boolean spellsZeros, boolean hasKeys, Set<Boolean> casFlags) {
         /** Inspects rows that have not been interpreted yet. */
         static Habits of(List<Row> rows, Function<Row, String> name) {
             List<Row> cas =
                     rows.stream().filter(row -> name.apply(row).equals("cas")).toList();
             return new Habits(
                     !cas.isEmpty(),
-                    rows.stream().anyMatch(row -> row.input.hasZero(VALUE)),
-                    rows.stream()
-                            .anyMatch(row -> READS.contains(name.apply(row))
-                                    && row.resultFields().hasZero(VALUE)),
+                    rows.stream().anyMatch(Row::spellsZero),
+                    rows.stream().anyMatch(row -> row.key != null),
                     cas.stream().flatMap(Row::successFlags).collect(Collectors.toSet()));
         }
     }
@@ -119,6 +124,8 @@ final class Row {
         callTime = row.take(CALL);
         returnTime = row.take(RETURN);
         client = row.take(CLIENT);
+        hasKey = input.has(KEY) || row.has(KEY);
+        hasStatus = output.has(OUTCOME) || row.has(OUTCOME);
         key = (input.peek("key") != null ? input : row).take("key");
         Object name = (input.has(NAME) ? input : row).take(NAME);
         long call = Timestamps.integerPart(callTime);
@@ -178,6 +185,35 @@ final class Row {
         return !nested || (f.equals("get") ? !argument : argument || (!result && f.equals("put")));
     }
 
+    private boolean spellsZero() {
+        return Stream.of(input, output).anyMatch(fields -> fields.hasZero(VALUE) || fields.hasZero(VERSION));
+    }
+
+    /** Returns whether an absent field was read as zero. Call after the row is interpreted. */
+    boolean assumedZero() {
+        return assumedZero;
+    }
+
+    /** Reports a read that has a result but no return time, and would otherwise pass as pending. */
+    void requireReturnTime(String f) {
+        if (returnTime == null
+                && READS.contains(f)
+                && (!isZero(plainOutput)
+                        || VALUE.stream()
+                                .anyMatch(name -> !isZero(resultFields().peek(name))))) {
+            unmodeled.accept(AbsentResults.absent("return", f, location()));
+        }
+    }
+
+    /** Reports a field that the request lacks, unless the file omits its zeros. */
+    private void require(String f, String field, boolean present, Habits habits) {
+        assumedZero |= !present && !habits.spellsZeros();
+        if (!present && habits.spellsZeros()) {
+            unmodeled.accept(
+                    new Unmodeled(f + "." + field, "the " + f + " (" + location() + ") has no " + field, true));
+        }
+    }
+
     private RowFields resultFields() {
         return hasOutput ? output : row;
     }
@@ -196,14 +232,14 @@ final class Row {
                 && successFlags().findAny().isEmpty();
     }
 
+    private boolean omitsValue() {
+        return plainOutput == null && !nullOutput && !resultFields().has(VALUE);
+    }
+
     /** Returns whether the row does not say what a read or a compare-and-set returned. */
     private boolean lacksResult(String f, Habits habits) {
         if (READS.contains(f)) {
-            return (nested && !hasOutput)
-                    || (habits.zeroResults()
-                            && plainOutput == null
-                            && !nullOutput
-                            && !resultFields().has(VALUE));
+            return (nested && !hasOutput) || (habits.spellsZeros() && omitsValue());
         }
         return isUndecidedCas(f) && (habits.casFlags().contains(false) || (nested && !hasOutput));
     }
@@ -212,12 +248,14 @@ final class Row {
     Call call(String f, Habits habits) {
         boolean cas = f.equals("cas");
         boolean lacksResult = lacksResult(f, habits);
+        assumedZero = READS.contains(f) && !lacksResult && error.isEmpty() && !pending() && omitsValue();
         boolean omitsFalse = isUndecidedCas(f) && habits.casFlags().contains(true);
-        if (WRITES.contains(f) && habits.zeroArguments() && !input.has(VALUE) && !row.has(List.of("input"))) {
-            unmodeled.accept(new Unmodeled(f + ".value", "the " + f + " (" + location() + ") has no value", true));
-        }
-        Object argument = row.has(List.of("input")) ? row.take("input") : input.take(cas ? NEW_VALUE : VALUE);
+        boolean plainInput = row.has(List.of("input"));
+        require(f, "key", hasKey || !habits.hasKeys(), habits);
+        require(f, "value", !(cas || WRITES.contains(f)) || plainInput || input.has(VALUE), habits);
+        Object argument = plainInput ? row.take("input") : input.take(cas ? NEW_VALUE : VALUE);
         if (cas && !(argument instanceof List<?>)) {
+            require(f, "expected", input.has(EXPECTED), habits);
             argument = Arrays.asList(input.take(EXPECTED), argument);
         }
         input.dropZeros(VALUE);
@@ -269,7 +307,12 @@ final class Row {
     }
 
     /** Interprets a get or a put of MIT 6.5840 as an operation of {@code versioned-register}. */
-    Call versionedCall(String f) {
+    Call versionedCall(String f, Habits habits) {
+        require(f, "key", hasKey || !habits.hasKeys(), habits);
+        boolean complete = READS.contains(f)
+                ? ABSENT.contains(status) || ((plainOutput != null || output.has(VALUE)) && output.has(VERSION))
+                : hasStatus;
+        boolean recorded = complete || (hasOutput && !habits.spellsZeros());
         Call call;
         if (READS.contains(f)) {
             Object value = plainOutput != null ? plainOutput : output.take(VALUE);
@@ -285,6 +328,8 @@ final class Row {
                     absent ? Arrays.asList(0L, null) : Arrays.asList(version, value),
                     null);
         } else {
+            require(f, "value", input.has(VALUE), habits);
+            require(f, "version", input.has(VERSION), habits);
             Object version = Objects.requireNonNullElse(input.take("version"), 0L);
             String result = VERSIONED_RESULTS.get(SUCCESS.contains(status) ? "ok" : status);
             if (SUCCESS.contains(status)
@@ -304,10 +349,14 @@ final class Row {
         }
         input.dropZeros(List.of("value", "version"));
         output.dropZeros(List.of("value", "version"));
+        if (call.outcome() == Operation.Type.OK && !recorded) {
+            unmodeled.accept(AbsentResults.absent("result", f, location()));
+            return new Call(call.f(), call.argument(), Operation.Type.INFO, null, null);
+        }
         return call;
     }
 
-    /** Returns the outcome. An error is indeterminate, because the operation may have taken effect. */
+    /** Returns the outcome. An error is indeterminate, because the operation may have been applied. */
     private Operation.Type outcome(boolean responded) {
         if (takeFlag(List.of("unknown", "timeout", "timedout", "indeterminate", "pending"), true) || pending()) {
             return Operation.Type.INFO;

@@ -1,7 +1,6 @@
 package io.schism.checkers.history;
 
 import io.schism.checkers.history.HistoryReader.OperationSource;
-import io.schism.checkers.spi.Records;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -46,6 +45,7 @@ final class RowSource implements OperationSource {
     private final boolean versioned;
     private final Map<String, Unmodeled> unmodeled = new LinkedHashMap<>();
     private boolean assumedCodes;
+    private boolean assumedZero;
     private @Nullable String ambiguity;
     private @Nullable Object zero;
 
@@ -72,9 +72,7 @@ final class RowSource implements OperationSource {
             markAmbiguous("the file mixes Porcupine's events and rows, whose order is unknown; use one of the formats");
         }
         try {
-            joined.rows()
-                    .forEach(row ->
-                            rows.add(new Row(rows.size() + 1, new RowFields(Records.toJson(row), spellings), report)));
+            joined.rows().forEach(row -> rows.add(new Row(rows.size() + 1, new RowFields(row, spellings), report)));
         } catch (IllegalArgumentException e) {
             throw new MalformedHistoryException(
                     name + ": a call among Porcupine's events has no Value.Op; a call needs Value {Op, Key, Value}");
@@ -123,7 +121,9 @@ final class RowSource implements OperationSource {
             markAmbiguous("row " + row.number + ": Op " + code + " was assumed to be " + f
                     + ", which does not match its values; " + RENAME_HINT);
         }
-        Row.Call call = versioned ? row.versionedCall(f) : row.call(f, habits);
+        row.requireReturnTime(f);
+        Row.Call call = versioned ? row.versionedCall(f, habits) : row.call(f, habits);
+        assumedZero |= row.assumedZero();
         row.reportRemainingFields();
         int process = row.client == null ? 0 : processes.named(row.client);
         Object end = row.pending() ? row.callTime : row.returnTime;
@@ -238,6 +238,9 @@ final class RowSource implements OperationSource {
                 + (assumedCodes ? "; assumed that Op 0 is get, 1 is put and 2 is append (see --rename)" : ""));
         if (versioned) {
             assumptions.note("Assumed the model of MIT 6.5840: a put succeeds only at the current Version of its key");
+        }
+        if (assumedZero) {
+            assumptions.note("Assumed that an absent field is zero, because the file spells out no zero value");
         }
         unmodeled.values().forEach(assumptions::unmodeled);
         if (zero != null) {

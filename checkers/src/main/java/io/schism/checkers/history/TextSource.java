@@ -22,6 +22,9 @@ final class TextSource implements OperationSource {
     /** Matches the start of an operation line. */
     private static final Pattern OPERATION_PREFIX = Pattern.compile("^(\\d+|:\\S+)\\s+:?(\\S+)\\s+:.*");
 
+    /** Matches an operation line that lacks its process, its type or its function. */
+    private static final Pattern INCOMPLETE = Pattern.compile(":(invoke|ok|fail|info)\\t.*|\\d+\\t:\\S+\\t.*");
+
     private static final Pattern RUN_ENDS = Pattern.compile(
             "jepsen\\.core\\W+(Run complete|Analyzing|Analysis complete)|^\\W*(Analyzing|Not linearizable|Analysis invalid"
                     + "|Everything looks good)|Linearizable prefix|^\\W*:valid\\? ");
@@ -90,6 +93,9 @@ final class TextSource implements OperationSource {
             if (prefix.matches()) {
                 throw MalformedHistoryException.at(
                         name, line, 1, "type (" + prefix.group(2) + ") must be one of :invoke, :ok, :fail, :info");
+            } else if (INCOMPLETE.matcher(text).matches()) {
+                throw MalformedHistoryException.at(
+                        name, line, 1, "the operation is incomplete; it needs a process, a type and an f");
             }
         }
     }

@@ -121,19 +121,21 @@ final class LostAppends implements Anomalies.LostWrites {
         LossWitnesses witnesses = new LossWitnesses();
         for (int mop : mops) {
             if (transactions.kind()[mop] == TransactionTable.WRITE
-                    && remaining.contains(transactions.value()[mop])) {
+                    && remaining.remove(transactions.value()[mop])) {
                 newest = Math.max(newest, transactions.owner()[mop]);
             }
             if (transactions.outcome()[transactions.owner()[mop]] == TransactionTable.OK) {
                 witnesses.served(completion(mop));
             }
         }
+        // A list that ends with an element that no transaction appended is no earlier state either.
+        boolean foreign = remaining.contains(transactions.value()[last]);
         int witnessed = witnessedSince(reads, witnesses);
         List<Loss> losses = new ArrayList<>();
         for (int append : appends) {
             Loss loss = new Loss(append, last, seenBy.getOrDefault(transactions.value()[append], -1));
             int missingSince = Math.max(after(append), loss.seenBy() < 0 ? 0 : after(loss.seenBy()));
-            if (after(append) <= newest || missingSince <= witnessed || overwritten(loss)) {
+            if (foreign || after(append) <= newest || missingSince <= witnessed || overwritten(loss)) {
                 losses.add(loss);
             }
         }

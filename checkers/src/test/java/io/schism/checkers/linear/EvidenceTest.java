@@ -182,7 +182,7 @@ class EvidenceTest {
                         + " operation wrote null in between");
     }
 
-    /** The cas observed 7, so it took effect before the write of 1 even though it completed later. */
+    /** The cas observed 7, so it was applied before the write of 1 even though it completed later. */
     @Test
     void keepsDecidingCallsAndTheirCompletions() {
         Evidence evidence = evidence("cas-register", """
@@ -566,7 +566,7 @@ class EvidenceTest {
                         .collect(Collectors.toSet());
     }
 
-    /** Returns whether the call proves that the object did not hold {@code value} right after the call took effect. */
+    /** Returns whether the call proves that the object did not hold {@code value} right after the call was applied. */
     private static boolean rulesOut(String model, Call call, String value) {
         if (call.invocation().f().equals("txn")) {
             String register = value.substring(0, value.indexOf(' '));

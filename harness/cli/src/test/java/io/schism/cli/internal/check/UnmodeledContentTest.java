@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that {@code check} models each field and operation of an imported history, or is unknown and names it. */
 class UnmodeledContentTest {
@@ -87,17 +88,18 @@ class UnmodeledContentTest {
             """)
     void modelsVersionedPuts(String calls, int exit) throws IOException {
         String history = rows("Op:1,Value:\"a\",Version:0 -> {Err:\"OK\"}; " + calls);
+        history = history.replaceAll("(\"Op\":\\d)(?!,\"Key\")", "$1,\"Key\":\"k\"");
         assertCheck(file("rows.json", history), null, exit, "versioned-register");
     }
 
     /** The calls follow a put of "a". */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            Op:0 -> {}                                                   | 1 | invalid
+            Op:0 -> {}                                                   | 1 | an absent field is zero
             Op:0,Key:"x" -> {Value:""}; Op:0 -> {}                       | 2 | the get (row 3) has no result
             Op:0 -> {}; Op:0 -> {Value:""}                               | 1 | invalid
             Op:0 -> ABSENT                                               | 2 | the get (row 2) has no result
-            Op:1 -> {}; Op:0 -> {Value:""}                               | 0 | valid
+            Op:1 -> {}; Op:0 -> {Value:""}                               | 2 | the put (row 2) has no value
             Op:1 -> {}; Op:0,Value:"" -> {Value:"b"}                     | 2 | the put (row 2) has no value
             Op:"cas",Old:"x",New:"b" -> ABSENT                           | 2 | the cas (row 2) has no result
             Op:"cas",Old:"a",New:"b" -> {Ok:true}; Op:"cas",Old:"a",New:"c" -> {}  | 0 | valid
@@ -107,6 +109,69 @@ class UnmodeledContentTest {
     void absentFieldOfARowIsZeroOnlyIfTheFileOmitsZeros(String calls, int exit, String text) throws IOException {
         String history = rows("Op:1,Value:\"a\" -> {}; " + calls).replace("\"Output\":ABSENT,", "");
         assertCheck(file("rows.json", history), null, exit, text);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            Op:1,Key:"x",Value:"a" -> {Value:""}; Op:0,Key:"x" -> {}                             | the get (row 2) has no result
+            Op:1,Value:"a" -> {Value:""}; Op:0,Key:"x" -> {Value:"a"}                            | the put (row 1) has no key
+            Op:1,Value:"a" -> {Value:""}; Op:"cas",New:"b" -> {Ok:true}                          | the cas (row 2) has no expected
+            Op:1,Value:"a",Version:0 -> {Err:"OK"}; Op:1,Value:"b",Version:0 -> {}               | the put (row 2) has no result
+            Op:1,Value:"a",Version:0 -> {Err:"OK"}; Op:1,Value:"b" -> {Err:"OK"}                 | the put (row 2) has no version
+            Op:1,Value:"a",Version:0 -> {Err:"OK"}; Op:0 -> {Version:1,Err:"OK"}                 | the get (row 2) has no result
+            """)
+    void absentFieldOfARowIsUnknownIfAnyRowSpellsAZero(String calls, String text) throws IOException {
+        assertCheck(file("rows.json", rows(calls)), null, 2, text);
+    }
+
+    @Test
+    void readWithAResultButNoReturnTimeIsNotPending() throws IOException {
+        String history = rows("Op:1,Value:\"a\" -> {}; Op:0 -> {Value:\"b\"}").replace(",\"Return\":25", "");
+
+        assertCheck(file("rows.json", history), null, 2, "the get (row 2) has no return");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {":ok\t:read\t2", "0\t:read\t2", "0\t:ok\t[1 2]"})
+    void incompleteLineOfATextHistoryIsNotSkipped(String line) throws IOException {
+        String history = "0\t:invoke\t:write\t1\n0\t:ok\t:write\t1\n0\t:invoke\t:read\tnil\n" + line + "\n";
+
+        assertCheck(file("history.txt", history), null, 64, "the operation is incomplete");
+    }
+
+    @Test
+    void returnEventWithoutAValueHasNoResult() throws IOException {
+        String events = """
+                {"ClientId":0,"Kind":false,"Id":0,"Value":{"Op":1,"Value":"a"}}
+                {"ClientId":0,"Kind":true,"Id":0}
+                {"ClientId":0,"Kind":false,"Id":1,"Value":{"Op":0}}
+                {"ClientId":0,"Kind":true,"Id":1%s}
+                """;
+
+        assertCheck(file("events.json", events.formatted("")), null, 2, "the get (row 2) has no result");
+        assertCheck(file("events.json", events.formatted(",\"Value\":null")), null, 1, "Stale read");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            0 enqueue 1 -> ok; 0 drain nil -> ok ABSENT                                | 2 | the drain (operation 3) has no value
+            0 txn [[:append,:x,1]] -> ok; 0 txn [[:r,:x,nil]] -> ok ABSENT              | 2 | the txn (operation 3) has no value
+            0 txn [[:append,:x,1]] -> ok ABSENT; 0 txn [[:r,:x,nil]] -> ok [[:r,:x,[]]] | 1 | invalid
+            """)
+    void absentResultOfADrainOrATransactionIsUnknown(String calls, int exit, String text) throws IOException {
+        String history = Files.readString(edn(calls)).replace(" :value ABSENT", "");
+
+        assertCheck(file("history.edn", history), null, exit, text);
+    }
+
+    @Test
+    void invocationWithoutAKeyHasThatOfItsCompletion() throws IOException {
+        assertCheck(file("history.jsonl", """
+                {"process":0,"type":"invoke","f":"write","value":1}
+                {"process":0,"type":"ok","f":"write","key":"x","value":1}
+                {"process":0,"type":"invoke","f":"read","key":"x","value":null}
+                {"process":0,"type":"ok","f":"read","key":"x","value":1}
+                """), null, 0, "valid");
     }
 
     /** The calls follow a write of 1. A file that omits nulls has no other way to record that a read returned null. */

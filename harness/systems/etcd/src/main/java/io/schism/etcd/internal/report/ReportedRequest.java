@@ -114,11 +114,19 @@ record ReportedRequest(
                     && get.limit() > 0
                     && entries.size() >= get.limit()) {
                 return Optional.of("Count");
+            } else if (!hasField(resultJson(i), "KVs") && result.number("Count", 0) > 0) {
+                return Optional.of("KVs");
             } else if (!entries.stream().allMatch(entry -> hasField(entry, "ModRevision"))) {
                 return Optional.of("ModRevision");
             }
         }
         return Optional.empty();
+    }
+
+    private @Nullable Object resultJson(int step) {
+        return input instanceof Get
+                ? output.get("Range")
+                : Fields.of(output.get("Txn")).list("Results").get(step);
     }
 
     private static boolean hasField(@Nullable Object json, String name) {
@@ -195,7 +203,7 @@ record ReportedRequest(
             case "txn" -> txn(Fields.of(input.get("Txn")));
             case "leaseGrant" -> new Grant(0);
             case "leaseRevoke" -> new Revoke(Fields.of(input.get("LeaseRevoke")).number("LeaseID", 0));
-            case "compact" -> new Compact(Fields.of(input.get("Compact")).number("Revision", 0));
+            case "compact" -> new Compact(Fields.of(input.get("Compact")).number("Revision"));
             case "defragment" -> null;
             default -> throw new IllegalArgumentException("the request has the unknown type '" + type + "'");
         };

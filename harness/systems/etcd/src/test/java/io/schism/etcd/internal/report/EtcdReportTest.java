@@ -7,6 +7,7 @@ import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.MalformedHistoryException;
+import io.schism.checkers.history.Unmodeled;
 import io.schism.checkers.store.StoreChecker;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -202,6 +203,26 @@ class EtcdReportTest {
 
         assertThat(correct.verdict()).as(correct.reason()).isEqualTo(Verdict.VALID);
         assertThat(missed.verdict()).isEqualTo(Verdict.INVALID);
+    }
+
+    /** Removes a field from the second of two equal reads. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ,"Revision":0      | ''       | Revision
+            "KVs":.*],         | ''       | KVs
+            "Value":"a"        | "Hash":0 | Value
+            """)
+    void reportsAnAbsentFieldThatCannotBeAnOmittedZero(String field, String replacement, String name)
+            throws IOException {
+        String entry = entry("k1", "a", 2, 1);
+        String requests = put(0, 10, "k1", "a", 2)
+                + get(1, 30, 0, 2, entry)
+                + get(1, 50, 0, 2, entry).replaceFirst(field, replacement);
+        EtcdReport report = new EtcdReport();
+
+        report.read(new ByteArrayInputStream(requests.getBytes(StandardCharsets.UTF_8)), "operations.json");
+
+        assertThat(report.history().unmodeled()).extracting(Unmodeled::name).containsExactly(name);
     }
 
     @Test
