@@ -20,7 +20,7 @@ final class StopExemptions {
     private static final Duration SHUTDOWN_TIME = Duration.ofSeconds(10);
 
     private static final ExemptionRule LATE_REMOVAL =
-            new ExemptionRule("indeterminate-removal", "a failed request to remove the node may have taken effect");
+            new ExemptionRule("indeterminate-removal", "a failed request to remove the node may have been applied");
 
     /** The errors that an injected disk fault returns, as C libraries, Go and SQLite print them. */
     private static final Pattern ERRNO = Pattern.compile(
