@@ -117,10 +117,7 @@ public final class Advisor {
         if (current.toleratedPause().compareTo(stall) < 0) {
             return advice(Reason.RARE_ELECTIONS, current, current, stall, grid);
         }
-        Grid faster =
-                grid.filter(each -> each.median().toNanos() <= current.median().toNanos() * WORTHWHILE_FAILOVER
-                        && each.p90().compareTo(current.p90()) <= 0
-                        && expectedVerdict(each) == Verdict.VALID);
+        Grid faster = grid.filter(each -> isMuchFaster(each, current) && expectedVerdict(each) == Verdict.VALID);
         Duration required = preferences.required(deployment, stall);
         Optional<Forecast> best = faster.filter(this::needsNoAssumption).best(required);
         if (best.isEmpty()) {
@@ -132,6 +129,12 @@ public final class Advisor {
         return before == null || after == null || after.isSignificantlyFasterThan(before)
                 ? advice(Reason.FASTER_FAILOVER, current, best.get(), stall, grid)
                 : advice(Reason.GAIN_NOT_CONFIRMED, current, current, stall, grid);
+    }
+
+    /** Returns whether a setting fails over so much faster than another that it is worth a change. */
+    public static boolean isMuchFaster(Forecast setting, Forecast other) {
+        return setting.median().toNanos() <= other.median().toNanos() * WORTHWHILE_FAILOVER
+                && setting.p90().compareTo(other.p90()) <= 0;
     }
 
     /** Returns whether a setting is safe without a guess at the stalls or the network. A longer timeout always is. */

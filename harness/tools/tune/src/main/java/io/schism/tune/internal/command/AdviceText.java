@@ -5,6 +5,7 @@ import static io.schism.tune.internal.command.Diagnosis.number;
 
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.checkers.Verdict;
 import io.schism.simulation.StallForecast;
 import io.schism.tune.internal.Advice;
 import io.schism.tune.internal.Advice.Decision;
@@ -15,6 +16,7 @@ import io.schism.tune.internal.Forecast;
 import io.schism.tune.internal.Requirement;
 import io.schism.tune.internal.StallProfile;
 import io.schism.tune.internal.Topology;
+import io.schism.tune.internal.TunedDeployment;
 import io.schism.tune.internal.observation.ClusterLogs;
 import io.schism.tune.internal.observation.Histogram;
 import io.schism.tune.internal.observation.Observations;
@@ -107,15 +109,23 @@ final class AdviceText {
     /** Names the failover time if it is long, or far longer than the known stalls need. Otherwise returns "". */
     private String longOutage() {
         Duration outage = advice.proposed().p90();
-        if (advice.reason() != Reason.TOO_LITTLE_TO_SHORTEN && outage.compareTo(advisor.maxOutage()) <= 0) {
+        TunedDeployment deployment = advisor.evaluator().deployment();
+        // The limit on elections already allows for a stall that even the current setting does not tolerate.
+        Duration stall = advice.reason() == Reason.RARE_ELECTIONS ? Duration.ZERO : advice.stall();
+        Optional<Forecast> faster = advice.grid()
+                .filter(each -> advice.evaluation(each).verdict() == Verdict.VALID)
+                .best(advisor.preferences().required(deployment, stall))
+                .filter(each -> each.median().compareTo(advice.proposed().median()) < 0);
+        boolean needless = advice.decision() == Decision.KEEP
+                && advice.reason() != Reason.GAIN_NOT_CONFIRMED
+                && faster.filter(each -> Advisor.isMuchFaster(each, advice.current()))
+                        .isPresent();
+        if (!needless && outage.compareTo(advisor.maxOutage()) <= 0) {
             return "";
         }
-        boolean limited = advisor.evaluator().deployment().limits().failover().isPresent();
+        boolean limited = deployment.limits().failover().isPresent();
         return " A leader failure blocks writes for " + format(outage) + " (p90)"
-                + advice.grid()
-                        .best(required())
-                        .filter(faster -> faster.p90().compareTo(outage) < 0)
-                        .map(faster -> ", but only for " + format(faster.p90()) + " with " + name(faster))
+                + faster.map(each -> ", but only for " + format(each.p90()) + " with " + name(each))
                         .orElse("")
                 + (limited ? "." : "; state your limit with --max-outage.");
     }

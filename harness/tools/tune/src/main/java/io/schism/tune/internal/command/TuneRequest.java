@@ -121,6 +121,12 @@ record TuneRequest(
         if (concernsObservedSetting()) {
             return Objection.toAdvice(advisor.evaluator(), current, predicted);
         }
+        if (observed.isEmpty() && current.assumed() && given.test("--current")) {
+            return List.of(new Objection(
+                    Objection.Reach.SETTING,
+                    "the file leaves a timeout to its chart, installer or image. Pass the configuration that it"
+                            + " generates, or the timeouts, with --current."));
+        }
         // For a lease TTL, the logs may be those of clients, which show no elections.
         return observed.isEmpty() || checksOnlySessions()
                 ? observed.logs()

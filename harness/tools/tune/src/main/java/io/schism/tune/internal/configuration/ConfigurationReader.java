@@ -76,11 +76,9 @@ final class ConfigurationReader {
                     .add(member.name);
         }
         if (settings.size() > 1) {
-            throw new UsageException("has members that differ ("
-                    + settings.entrySet().stream()
-                            .map(each -> String.join(", ", each.getValue()) + ": " + system.describe(each.getKey()))
-                            .collect(Collectors.joining("; "))
-                    + "); give all members the same setting");
+            throw differing(settings.entrySet().stream()
+                    .map(each -> String.join(", ", each.getValue()) + ": " + system.describe(each.getKey()))
+                    .collect(Collectors.joining("; ")));
         }
         Map<String, String> otherKeys = new LinkedHashMap<>();
         entries(members)
@@ -197,12 +195,17 @@ final class ConfigurationReader {
                 throw incomplete("leaves " + entry.key() + " to " + entry.value());
             }
             if (!setsAll && isUnknownTimeout(entry)) {
-                throw incomplete("has a timeout in " + entry.key() + " that tune cannot interpret");
+                throw incomplete("has a timeout in " + entry.key() + " that tune cannot interpret for "
+                        + system.displayName() + " (see --system)");
             }
             if (PRE_VOTE.matcher(entry.key()).matches() && entry.value().matches("(?i)false|off")) {
                 throw new UsageException("disables pre-vote, which tune assumes; enable it first");
             }
         }
+    }
+
+    private static UsageException differing(String details) {
+        return new UsageException("has members that differ (" + details + "); give all members the same setting");
     }
 
     private UsageException incomplete(String reason) {
@@ -220,15 +223,13 @@ final class ConfigurationReader {
                 .distinct()
                 .count();
         if (member.kind == Kind.KEYS && names > 1 && entries.size() % names != 0) {
-            throw new UsageException("has members that differ (only some of the " + names
-                    + " set a timeout); give all members the same setting");
+            throw differing("only some of the " + names + " set a timeout");
         }
         Map<String, String> values = new LinkedHashMap<>();
         for (Entry entry : entries) {
             String earlier = values.put(entry.key(), entry.value());
             if (earlier != null && !earlier.equals(entry.value())) {
-                throw new UsageException("has values of " + entry.key() + " that differ (" + earlier + " and "
-                        + entry.value() + "); give all members the same setting");
+                throw differing(earlier + " and " + entry.value() + " for " + entry.key());
             }
         }
         try {

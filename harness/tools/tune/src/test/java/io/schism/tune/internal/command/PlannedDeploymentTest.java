@@ -13,12 +13,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code schism tune} on deployments that a file and options describe. Starts no cluster. */
 class PlannedDeploymentTest {
@@ -63,7 +65,9 @@ class PlannedDeploymentTest {
             --rtt 1ms,70ms --current 100ms/1s --survive-zone-loss | 64 | needs the zone of each member
             --rtt 2ms --pause 1500ms --current @../configurations/unit-with-environment-file.service | 64 | refers to /etc/etcd.env
             --rtt 2ms --pause 500ms --current @../configurations/five-members.env | 0 | KEEP & 5 members (as configured)
-            --rtt 2ms --pause 1500ms --current @../configurations/installer-variables.yml | 0 | USE & was assumed
+            --rtt 2ms --pause 1500ms --current @../configurations/installer-variables.yml | 2 | leaves a timeout to its chart & was assumed
+            --rtt 2ms --max-outage 3s --current @../configurations/installer-variables.yml | 2 | leaves a timeout to its chart
+            --rtt 2ms --current @../configurations/installer-variables.yml | 0 | Keep the default, 100 ms/1 s (assumed)
             --rtt 2ms --check @../configurations/installer-variables.yml | 64 | leaves to its chart, installer or image
             --from-logs @eight-seconds-of-log.log --check @../configurations/k3s-config.yaml | 2 | the default is 500 ms/5 s
             --zones east,west,west --rtt east:wset=9ms | 64 | given for east:wset, but the nodes are in east, west
@@ -169,6 +173,19 @@ class PlannedDeploymentTest {
                     .as(run.err())
                     .isTrue();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+    void neverKeepsAFarTooLongTimeoutWithoutNamingTheOutage(int seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        int seconds = random.nextInt(4, 9);
+        // One stall is short, and the other so rare that it may cause an election.
+        String spikes = seed % 2 == 0 ? random.nextInt(100, 500) + "ms/1h" : (seconds + 1) + "s/100d";
+
+        CommandRun run = tune("--rtt=2ms", "--current=500ms/" + seconds + "s", "--fsync-spikes=" + spikes);
+
+        assertThat(run.out()).containsPattern("^KEEP .* blocks writes for .*, but only for .* --max-outage");
     }
 
     @Test

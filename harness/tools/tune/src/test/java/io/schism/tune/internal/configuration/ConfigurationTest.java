@@ -86,7 +86,7 @@ class ConfigurationTest {
             etcd | unit-with-environment-file.service | refers to /etc/etcd.env; pass the file
             etcd | compose-members-differ.yaml | differ (m1, m2: 100 ms/1 s; m3: 500 ms/5 s)
             etcd | etcd --name a --election-timeout 2000 &~etcd --name b & | differ (a: 100 ms/2 s; b: 100 ms/1 s)
-            etcd | ETCD_ELECTION_TIMEOUT=1000~ETCD_ELECTION_TIMEOUT=5000 | differ (1000 and 5000)
+            etcd | ETCD_ELECTION_TIMEOUT=1000~ETCD_ELECTION_TIMEOUT=5000 | differ (1000 and 5000 for ETCD_ELECTION_TIMEOUT)
             etcd | ETCD_ELECTION_TIMEOUT=1000 etcd --election-timeout=5000 | differs from another key
             etcd | [Service]~ExecStart=/usr/bin/etcd --election-timeout=2000 --heartbeat-interval=200 $DAEMON_ARGS | refers to $DAEMON_ARGS
             etcd | [Service]~ExecStart=/usr/bin/etcd --config-file /etc/etcd.yml | refers to /etc/etcd.yml
@@ -144,7 +144,7 @@ class ConfigurationTest {
             ratis | <name>ozone.om.leader.election.minimum.timeout.duration</name><value>1s</value> | cannot interpret
             ratis | ozone.om.address=a~ozone.scm.ha.ratis.leader.election.timeout=1s~ozone.om.ratis.minimum.timeout=2s | --deployment ozone-om
             ratis | raft.server.rpc.timeout.max=${timeout} | leaves raft.server.rpc.timeout.max to ${timeout}
-            ratis | raft.server.rpc.timeout.max=1s~raft.server.rpc.timeout.max=2s | differ (1s and 2s)
+            ratis | raft.server.rpc.timeout.max=1s~raft.server.rpc.timeout.max=2s | differ (1s and 2s for
             """)
     void declinesWhatItCannotReadInFull(String system, String text, String reason) {
         assertThatThrownBy(() -> read(system, text))
