@@ -43,6 +43,8 @@ public enum ErrorKind {
     ABANDONED("abandoned"),
     /** The client threw an {@link AssertionError}, which makes the run invalid. */
     ASSERTION_FAILED("assertion-failed"),
+    /** The client met a {@link LinkageError}, which ends the run and prevents a valid verdict. */
+    LINKAGE_ERROR("linkage-error"),
     /** The node returned an error that fits no other kind. */
     OTHER("other"),
     /** Nothing is known about the error, as when the client threw an exception. */
@@ -87,6 +89,7 @@ public enum ErrorKind {
                     UNSUPPORTED,
                     SKIPPED,
                     ASSERTION_FAILED,
+                    LINKAGE_ERROR,
                     ABANDONED -> false;
             default -> true;
         };

@@ -21,6 +21,7 @@ import io.schism.checkers.model.NullRead;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
+import io.schism.checkers.spi.linkage.Linkage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -266,7 +267,7 @@ final class LinearizabilityCheck implements IncrementalCheck {
     private static String describe(Throwable problem) {
         return problem instanceof BudgetExceededException || problem instanceof NotInModelException
                 ? String.valueOf(problem.getMessage())
-                : "the check failed: " + problem;
+                : "the check failed: " + Linkage.describe(problem);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.schism.cli;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.system.ReportFormat;
 import io.schism.checkers.UsageException;
+import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.SafeWriter;
 import io.schism.cli.spi.console.Subcommand;
@@ -197,7 +198,7 @@ public final class Main implements Runnable, Subcommand.Root {
 
     /** Prints one line when a library thread dies, for example during cleanup after Docker has stopped. */
     private static void unhandled(Thread thread, Throwable e) {
-        System.err.println(SafeWriter.escape("schism: " + thread.getName() + " failed with " + e));
+        System.err.println(SafeWriter.escape("schism: " + thread.getName() + " failed with " + Linkage.describe(e)));
         if (System.getenv(TRACE) != null) {
             e.printStackTrace();
         }
@@ -260,7 +261,10 @@ public final class Main implements Runnable, Subcommand.Root {
     private static void reportCrash(Throwable e, PrintWriter err) {
         boolean trace = System.getenv(TRACE) != null;
         printError(
-                err, Heap.exhaustion(e).orElseGet(() -> e + (trace ? "" : "; set " + TRACE + "=1 for a stack trace")));
+                err,
+                Heap.exhaustion(e)
+                        .or(() -> Linkage.explain(e))
+                        .orElseGet(() -> e + (trace ? "" : "; set " + TRACE + "=1 for a stack trace")));
         if (trace) {
             e.printStackTrace(err);
             err.flush();

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.cluster.Cluster;
 import io.schism.api.cluster.ClusterClient;
+import io.schism.api.spi.admin.Readiness;
+import io.schism.api.system.Database;
+import io.schism.api.system.SystemOptions;
 import io.schism.api.workload.ModelWorkload;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.core.spi.plugin.ClusterEnvironment;
-import io.schism.nemesis.control.Node;
+import io.schism.core.spi.plugin.ClusterProvider;
 import io.schism.results.spi.run.RecordedCall;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +21,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
@@ -117,7 +121,7 @@ class ClusterTestIT {
     }
 
     @Test
-    void reportsExceptionFromReadyAsLogTail() {
+    void reportsExceptionFromReadyIfTheClusterDoesNotStart() {
         Cluster broken = new Cluster() {
             @Override
             public void start() {}
@@ -133,8 +137,10 @@ class ClusterTestIT {
             }
         };
 
-        assertThat(new ClusterEnvironment(broken, false).logTail(new Node("n1"), 1))
-                .isEqualTo("ready(n1) throws java.lang.IllegalStateException: no port for n1");
+        Database system = ClusterProvider.of(broken, false).create(SystemOptions.local(Map.of(), Optional.empty()));
+
+        assertThatThrownBy(() -> Readiness.await(new ClusterEnvironment(broken, false), system, Duration.ZERO))
+                .hasMessageEndingWith("(last error for n1: java.lang.IllegalStateException: no port for n1)");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.schism.workloads.client;
 
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.linkage.Linkage;
 import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -89,9 +90,13 @@ public record Outcome(
      * </table>
      *
      * <p>The last row applies to reads too, because an unexpected error does not show how far the call got. An
-     * {@link AssertionError} also makes the run invalid.
+     * {@link AssertionError} also makes the run invalid. Any error that a {@link LinkageError} caused is info, and ends
+     * the run.
      */
     public static Outcome of(Throwable thrown, boolean readOnly) {
+        if (Linkage.caused(thrown)) {
+            return info(ErrorKind.LINKAGE_ERROR, Linkage.describe(thrown));
+        }
         if (!(thrown instanceof StoreException store)) {
             return info(
                     thrown instanceof AssertionError ? ErrorKind.ASSERTION_FAILED : ErrorKind.UNCLASSIFIED,

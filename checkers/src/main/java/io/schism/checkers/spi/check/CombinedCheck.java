@@ -13,6 +13,7 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.Records;
 import io.schism.checkers.spi.history.FaultTimeline;
+import io.schism.checkers.spi.linkage.Linkage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -264,7 +265,7 @@ public final class CombinedCheck implements IncrementalCheck {
     static CheckResult safely(Checker checker, Supplier<CheckResult> check) {
         try {
             return check.get();
-        } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
+        } catch (RuntimeException | LinkageError | StackOverflowError | OutOfMemoryError e) {
             return crashed(checker, e);
         }
     }
@@ -276,7 +277,7 @@ public final class CombinedCheck implements IncrementalCheck {
         } else if (cause instanceof BudgetMeter.BudgetExceededException) {
             reason = String.valueOf(cause.getMessage());
         } else {
-            reason = "the checker failed: " + cause;
+            reason = "the checker failed: " + Linkage.describe(cause);
         }
         return CheckResult.unknown(checker.name(), reason);
     }
@@ -306,7 +307,7 @@ public final class CombinedCheck implements IncrementalCheck {
             this.checker = checker;
             try {
                 check = checker.start(budget, archive);
-            } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
+            } catch (RuntimeException | LinkageError | StackOverflowError | OutOfMemoryError e) {
                 fail(e);
             }
         }
@@ -316,7 +317,7 @@ public final class CombinedCheck implements IncrementalCheck {
                 if (check != null) {
                     check.accept(operation);
                 }
-            } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
+            } catch (RuntimeException | LinkageError | StackOverflowError | OutOfMemoryError e) {
                 // After running out of time or memory, a second attempt would only do so again.
                 if (intact == null
                         && e instanceof RuntimeException
@@ -341,7 +342,7 @@ public final class CombinedCheck implements IncrementalCheck {
                     }
                     unchecked = violated ? Unchecked.NOTHING : running.unchecked();
                 }
-            } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
+            } catch (RuntimeException | LinkageError | StackOverflowError | OutOfMemoryError e) {
                 fail(e);
             }
         }
@@ -372,7 +373,7 @@ public final class CombinedCheck implements IncrementalCheck {
             CheckResult result;
             try {
                 result = running.finish();
-            } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
+            } catch (RuntimeException | LinkageError | StackOverflowError | OutOfMemoryError e) {
                 running = null; // Free its memory for the second attempt.
                 return salvage(crashed(checker, e));
             }

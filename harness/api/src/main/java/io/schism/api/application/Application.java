@@ -2,6 +2,7 @@ package io.schism.api.application;
 
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.UsageException;
+import io.schism.checkers.spi.linkage.Linkage;
 import java.io.Serializable;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -378,6 +379,7 @@ public final class Application<S> implements Serializable {
                     return Optional.of(invariant.getKey());
                 }
             } catch (Exception | AssertionError e) {
+                Linkage.rethrow(e);
                 return Optional.of(
                         invariant.getKey() + " (threw " + e.getClass().getSimpleName() + ")");
             }
@@ -411,6 +413,9 @@ public final class Application<S> implements Serializable {
         try {
             actualFields = decode(request, actual);
         } catch (UsageException malformed) {
+            if (Linkage.caused(malformed)) {
+                throw malformed;
+            }
             // The decoder accepts the reference's response, so the replica is at fault.
             return undecoded;
         }
@@ -430,7 +435,8 @@ public final class Application<S> implements Serializable {
         } catch (UsageException | Choices.Skipped e) {
             throw e;
         } catch (Exception | AssertionError | LinkageError e) {
-            throw new UsageException(function + " threw " + describe(e) + "; fix it in the test", e);
+            throw new UsageException(
+                    Linkage.explain(e).orElseGet(() -> function + " threw " + describe(e) + "; fix it in the test"), e);
         }
     }
 

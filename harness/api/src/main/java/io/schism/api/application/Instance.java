@@ -2,6 +2,8 @@ package io.schism.api.application;
 
 import io.schism.api.application.StandaloneReplica.NeedsServerException;
 import io.schism.checkers.UsageException;
+import io.schism.checkers.spi.linkage.Linkage;
+import io.schism.checkers.spi.linkage.LinkageLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -120,19 +122,25 @@ final class Instance<S> implements AutoCloseable {
         Thread.currentThread().setContextClassLoader(application.classLoader());
         try {
             return call.call();
-        } catch (UsageException e) {
-            throw e;
         } catch (NeedsServerException e) {
             throw new Unsupported(e.getMessage() + "; override the calling method in a subclass for the test", e);
-        } catch (LinkageError e) {
-            throw new Unsupported(
-                    "a class failed to load while " + activity + " (" + Application.describe(e)
-                            + "); check the class path",
-                    e);
-        } catch (Exception | AssertionError | StackOverflowError e) {
+        } catch (Exception | AssertionError | LinkageError | StackOverflowError e) {
             watchdog.requireRunning();
+            Optional<String> unlinked = Linkage.explain(e).or(() -> quotedLinkageError(e));
+            if (unlinked.isPresent()) {
+                throw new Unsupported("while " + activity + ", " + unlinked.get(), e);
+            } else if (e instanceof UsageException mistake) {
+                throw mistake;
+            }
             throw new Failed(activity, e);
         }
+    }
+
+    /** A state machine may catch every throwable, and pass only its text to the library. */
+    private Optional<String> quotedLinkageError(Throwable thrown) {
+        return thrown instanceof ContractViolation
+                ? LinkageLog.of(List.of("ERROR " + thrown.getMessage())).explain(application.classLoader())
+                : Optional.empty();
     }
 
     /** Shuts the state machine down. Like a server, this ignores its exceptions. Idempotent. */

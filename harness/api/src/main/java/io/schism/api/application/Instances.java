@@ -1,5 +1,6 @@
 package io.schism.api.application;
 
+import io.schism.checkers.spi.linkage.Linkage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -78,8 +79,9 @@ final class Instances {
             return application.isolatedCopy(offset);
         } catch (LinkageError e) {
             throw new Instance.Unsupported(
-                    "the application cannot be loaded a second time (" + Application.describe(e)
-                            + "); use check().clockOffset(Duration.ZERO)",
+                    "the application cannot be loaded a second time: "
+                            + Linkage.explain(e, application.classLoader()).orElseThrow()
+                            + ", or use check().clockOffset(Duration.ZERO)",
                     e);
         }
     }

@@ -1,5 +1,6 @@
 package io.schism.api.application;
 
+import io.schism.checkers.spi.linkage.Linkage;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -11,10 +12,26 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** Runs tasks on one daemon thread, and abandons it if a call of the user's code does not return. Thread-safe. */
 final class Watchdog implements AutoCloseable {
+    /** The watchdog of a thread, which the threads that a state machine starts inherit. */
+    private static final InheritableThreadLocal<@Nullable Watchdog> OWNER = new InheritableThreadLocal<>();
+
+    /** A thread that dies of a linkage error leaves a future or a callback behind, which is not the user's mistake. */
+    private static final ThreadGroup THREADS = new ThreadGroup("schism-replica") {
+        @Override
+        public void uncaughtException(Thread dying, Throwable thrown) {
+            Watchdog owner = OWNER.get();
+            if (owner != null && Linkage.caused(thrown)) {
+                owner.threadDied(thrown);
+            }
+            super.uncaughtException(dying, thrown);
+        }
+    };
+
     private final Duration callTimeout;
     private final String hint;
     private final ExecutorService executor = Executors.newSingleThreadExecutor(this::newThread);
@@ -22,6 +39,7 @@ final class Watchdog implements AutoCloseable {
     private volatile String activity = "starting";
     private volatile long since = System.nanoTime();
     private volatile boolean abandoned;
+    private final AtomicReference<Instance.@Nullable Unsupported> linkageError = new AtomicReference<>();
 
     /** Creates a watchdog whose message for a timeout ends with the hint. */
     Watchdog(Duration callTimeout, String hint) {
@@ -30,10 +48,21 @@ final class Watchdog implements AutoCloseable {
     }
 
     private Thread newThread(Runnable worker) {
-        Thread daemon = new Thread(worker, "schism-replica");
+        Thread daemon = new Thread(
+                THREADS,
+                () -> {
+                    OWNER.set(this);
+                    worker.run();
+                },
+                "schism-replica");
         daemon.setDaemon(true);
         thread = daemon;
         return daemon;
+    }
+
+    private void threadDied(Throwable thrown) {
+        linkageError.set(new Instance.Unsupported("while " + activity + ", " + Linkage.describe(thrown), thrown));
+        Optional.ofNullable(thread).ifPresent(Thread::interrupt);
     }
 
     /** Restarts the timeout for the next call. */
@@ -43,10 +72,14 @@ final class Watchdog implements AutoCloseable {
         since = System.nanoTime();
     }
 
-    /** Ends the thread of a task that was abandoned. */
+    /** Ends a task that was abandoned, or one of whose threads has died of a linkage error. */
     void requireRunning() {
         if (abandoned) {
             throw new CancellationException();
+        }
+        Instance.Unsupported error = linkageError.getAndSet(null);
+        if (error != null) {
+            throw error;
         }
     }
 
@@ -71,7 +104,10 @@ final class Watchdog implements AutoCloseable {
             if (thrown instanceof RuntimeException unchecked) {
                 throw unchecked;
             }
-            throw new Instance.Unsupported(Application.describe(thrown) + " was thrown while " + activity, thrown);
+            throw new Instance.Unsupported(
+                    Linkage.explain(thrown)
+                            .orElseGet(() -> Application.describe(thrown) + " was thrown while " + activity),
+                    thrown);
         }
     }
 

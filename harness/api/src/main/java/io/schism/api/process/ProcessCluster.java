@@ -29,6 +29,7 @@ import io.schism.api.system.SystemOptions;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
 import io.schism.checkers.UsageException;
+import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.nemesis.control.AdminControl;
 import io.schism.nemesis.control.MembershipControl;
 import io.schism.nemesis.control.Node;
@@ -294,7 +295,8 @@ public abstract class ProcessCluster
             throw new EnvironmentException("interrupted while starting " + node.name(), e);
         } catch (Exception e) {
             throw new EnvironmentException(
-                    getClass().getSimpleName() + ".command() failed for " + node.name() + ": " + e, e);
+                    getClass().getSimpleName() + ".command() failed for " + node.name() + ": " + Linkage.describe(e),
+                    e);
         }
         requireSelectedBuild(spec);
         return spec;
@@ -331,6 +333,11 @@ public abstract class ProcessCluster
     public final boolean ready(ClientContext context) {
         return UserCalls.tryCall(() -> ready(context.node().name()), context.timeout())
                 .orElse(false);
+    }
+
+    @Override
+    public final boolean readyOrThrow(ClientContext context) {
+        return UserCalls.call(() -> ready(context.node().name()), context.timeout());
     }
 
     @Override

@@ -54,14 +54,12 @@ public abstract class StateMachineCluster extends ProcessCluster implements Pack
         }
     }
 
-    /** Checks that the node's state machine responds. */
+    /** Checks that the node's state machine responds, and throws the client's error if it does not. */
     @Override
     public boolean ready(String node) {
         try (Session session = new StateMachineClient(node, transport(socketAddress(node), READY_TIMEOUT))) {
             var unused = session.require(Replica.class).status();
             return true;
-        } catch (StoreException e) {
-            return false;
         }
     }
 

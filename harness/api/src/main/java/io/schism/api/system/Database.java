@@ -79,6 +79,14 @@ public interface Database extends Launcher {
     boolean ready(ClientContext context);
 
     /**
+     * Like {@link #ready}, but may throw the client's error instead of returning false. If the cluster does not become
+     * ready, the message shows the last such error.
+     */
+    default boolean readyOrThrow(ClientContext context) {
+        return ready(context);
+    }
+
+    /**
      * Opens a session to one node. Each logical process of a run gets its own session.
      *
      * <p>Opening must succeed even if the node is down; the session's calls fail instead. Each call makes one attempt

@@ -5,6 +5,7 @@ import io.schism.checkers.model.Action;
 import io.schism.checkers.model.Call;
 import io.schism.checkers.model.Model;
 import io.schism.checkers.model.NotInModelException;
+import io.schism.checkers.spi.linkage.Linkage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -137,7 +138,10 @@ final class FunctionalModel<C, S> implements Model {
         try {
             Object response = respond == null ? null : respond.apply(state, argument);
             return new Transition<>(next == null ? state : next.apply(state, argument), response);
-        } catch (RuntimeException | AssertionError e) {
+        } catch (RuntimeException | AssertionError | LinkageError e) {
+            if (Linkage.caused(e)) {
+                throw new UsageException(Linkage.describe(e), e);
+            }
             return new Transition<>(
                     state,
                     asResponse(e)

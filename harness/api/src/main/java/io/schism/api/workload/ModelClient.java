@@ -5,6 +5,7 @@ import io.schism.api.workload.ClientSource.Opened;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Outcome;
@@ -74,6 +75,9 @@ final class ModelClient<C> implements Client {
         } catch (ExecutionException e) {
             disconnect();
             Throwable cause = unwrap(e);
+            if (Linkage.caused(cause)) {
+                return Outcome.of(cause, false);
+            }
             return Outcome.refused(
                     cause instanceof AssertionError ? ErrorKind.ASSERTION_FAILED : ErrorKind.NOT_SENT,
                     "not-sent: cannot open a client: " + cause);
@@ -118,6 +122,7 @@ final class ModelClient<C> implements Client {
                             ? null
                             : RecordedValues.of(response, "the client's response to " + operation.name()));
         } catch (UsageException e) {
+            Linkage.rethrow(e);
             // The checker would skip a failed read, but it rejects this response.
             return Outcome.ok(Map.of(RecordedValues.UNRECORDED, String.valueOf(e.getMessage())));
         }
@@ -131,6 +136,9 @@ final class ModelClient<C> implements Client {
     }
 
     private Outcome classify(Operation invocation, Throwable thrown) {
+        if (Linkage.caused(thrown)) {
+            return Outcome.of(thrown, false);
+        }
         Optional<Object> response = model.asResponse(thrown);
         if (response.isPresent() && !mayHaveLostResponse(thrown)) {
             return Outcome.ok(response.get());

@@ -3,6 +3,7 @@ package io.schism.api.workload;
 import io.schism.api.application.Choices;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.history.GeneratedCall;
+import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.workloads.generate.Task;
 import java.util.Objects;
 import java.util.Optional;
@@ -71,7 +72,8 @@ record ModelOperation<C, S, A>(
         try {
             return Choices.draw(seed, generator);
         } catch (RuntimeException | AssertionError | LinkageError e) {
-            throw new UsageException("the generator of " + name + " threw " + e + "; fix the generator", e);
+            throw new UsageException(
+                    Linkage.explain(e).orElse("the generator of " + name + " threw " + e + "; fix the generator"), e);
         }
     }
 }

@@ -146,6 +146,21 @@ class ModelWorkloadTest {
     }
 
     @Test
+    void doesNotTakeALinkageErrorForAnExpectedResponse() {
+        var workload = constant(0)
+                .write(
+                        "poke",
+                        (client, key) -> failure(new IllegalStateException(new NoSuchFieldError())),
+                        state -> state)
+                .expecting(IllegalStateException.class);
+
+        assertThat(run(workload, 20, Duration.ofMinutes(1)))
+                .filteredOn(call -> call.f().equals("poke") && call.type() != Operation.Type.INVOKE)
+                .extracting(Operation::errorKind)
+                .containsOnly(ErrorKind.LINKAGE_ERROR);
+    }
+
+    @Test
     void closesTheClientAfterEachErrorThatIsNotARefusal() throws InterruptedException {
         Semaphore closed = new Semaphore(0);
         var workload = ModelWorkload.<AutoCloseable, Integer>of("broken", 0, node -> closed::release)

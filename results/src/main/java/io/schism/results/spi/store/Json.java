@@ -2,6 +2,7 @@ package io.schism.results.spi.store;
 
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.linkage.Linkage;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonSetter;
 import shaded.schism.com.fasterxml.jackson.annotation.Nulls;
@@ -33,6 +35,7 @@ import shaded.schism.com.fasterxml.jackson.databind.SerializerProvider;
 import shaded.schism.com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import shaded.schism.com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import shaded.schism.com.fasterxml.jackson.databind.cfg.EnumFeature;
+import shaded.schism.com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import shaded.schism.com.fasterxml.jackson.databind.json.JsonMapper;
 import shaded.schism.com.fasterxml.jackson.databind.module.SimpleModule;
 import shaded.schism.com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
@@ -172,10 +175,33 @@ public final class Json {
         try {
             return Optional.of(parse(Files.readString(file), type));
         } catch (JsonProcessingException | CharacterCodingException e) {
-            throw new RunStoreException(file + " is damaged; restore or remove it", e);
+            throw unparsable(file, " is damaged; restore or remove it", e);
         } catch (IOException e) {
             throw new RunStoreException("cannot read", file, e);
         }
+    }
+
+    /**
+     * Returns the exception for a file that cannot be parsed. It blames the file only if the parser itself works.
+     *
+     * @param damage follows the file's name in that case
+     */
+    static RunStoreException unparsable(Path file, String damage, IOException failure) {
+        return new RunStoreException(
+                parserFailure(failure)
+                        .map(reason -> "cannot read " + file + ": " + reason)
+                        .orElse(file + damage),
+                failure);
+    }
+
+    /** Describes a failure among the causes of an exception that no content of a file could have avoided. */
+    static Optional<String> parserFailure(Throwable failure) {
+        return Linkage.explain(failure)
+                .or(() -> Stream.of(failure, failure.getCause())
+                        .filter(InvalidDefinitionException.class::isInstance)
+                        .findFirst()
+                        .map(cause -> ((InvalidDefinitionException) cause).getOriginalMessage()
+                                + "; report this as a bug of Schism"));
     }
 
     /** Parses a text that must consist of exactly one value. */

@@ -124,8 +124,7 @@ public final class JsonLines implements Closeable {
         try {
             return Json.parse(line, type);
         } catch (JsonProcessingException e) {
-            throw new RunStoreException(
-                    file + " is damaged at line " + number + "; restore the file or remove the line", e);
+            throw Json.unparsable(file, " is damaged at line " + number + "; restore the file or remove the line", e);
         }
     }
 

@@ -40,7 +40,12 @@ public record RunSummary(
             info = run.readInfo();
         } catch (RunStoreException e) {
             return new RunSummary(
-                    id, run, null, Verdict.UNKNOWN, "test.yaml or run.json is damaged", lastModified(run.path()));
+                    id,
+                    run,
+                    null,
+                    Verdict.UNKNOWN,
+                    Json.parserFailure(e).orElse("test.yaml or run.json is damaged"),
+                    lastModified(run.path()));
         }
         Verdict verdict = null;
         String reason = "";

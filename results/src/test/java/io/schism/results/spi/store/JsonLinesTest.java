@@ -3,6 +3,8 @@ package io.schism.results.spi.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -68,5 +70,23 @@ class JsonLinesTest {
         assertThatThrownBy(() -> JsonLines.read(file, Line.class))
                 .isInstanceOf(RunStoreException.class)
                 .hasMessageStartingWith(file + " is damaged at line 2");
+    }
+
+    record Unlinked(int number) {
+        Unlinked {
+            throw new NoClassDefFoundError("lib/Extra");
+        }
+    }
+
+    @Test
+    void doesNotCallAFileDamagedIfTheParserFails(@TempDir Path files) throws IOException {
+        Path intact = Files.writeString(files.resolve("intact.json"), "{\"number\": 1}\n");
+
+        assertThatThrownBy(() -> Json.readFile(intact, Unlinked.class))
+                .hasMessageStartingWith("cannot read " + intact)
+                .hasMessageContaining("needs lib.Extra");
+        assertThatThrownBy(() -> JsonLines.read(intact, Runnable.class))
+                .hasMessageStartingWith("cannot read " + intact)
+                .hasMessageNotContaining("damaged");
     }
 }

@@ -1,5 +1,6 @@
 package io.schism.api.spi.admin;
 
+import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.nemesis.control.Node;
 import java.util.Collection;
 import java.util.Collections;
@@ -26,6 +27,8 @@ public final class NodePoll {
     /**
      * Returns the responses in node order, omitting nodes whose query is empty or throws. Blocks until all queries have
      * finished, so each query needs its own timeout.
+     *
+     * @throws LinkageError if one made a query fail, which then says nothing about the node
      */
     public static <T> Map<Node, T> query(List<Node> nodes, Function<Node, Optional<T>> request) {
         return query(nodes, request, responses -> false);
@@ -81,6 +84,7 @@ public final class NodePoll {
         try {
             return response.get();
         } catch (ExecutionException e) {
+            Linkage.rethrow(e);
             // The node is dead, paused or partitioned.
             return Optional.empty();
         }

@@ -4,6 +4,7 @@ import io.schism.api.environment.Environment;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.admin.AdminAttempts.AdminAttempted;
 import io.schism.api.spi.event.EventStream;
+import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.IndeterminateException;
 import io.schism.nemesis.Polling;
@@ -201,10 +202,22 @@ public final class OperatorClient<C extends OperatorClient.Connection> {
 
     /** Sends a node-local request with the given timeout. Returns empty if it fails. */
     public <T> Optional<T> query(Node node, Duration deadline, Function<C, T> request) {
-        try (C channel = channels.apply(node, deadline)) {
-            return Optional.of(request.apply(channel));
+        try {
+            return Optional.of(send(node, deadline, request));
         } catch (StoreException e) {
+            Linkage.rethrow(e);
             return Optional.empty(); // dead, paused, partitioned, starting, or not yet a member
+        }
+    }
+
+    /**
+     * Sends a node-local request with the given timeout.
+     *
+     * @throws StoreException if it fails
+     */
+    public <T> T send(Node node, Duration deadline, Function<C, T> request) {
+        try (C channel = channels.apply(node, deadline)) {
+            return request.apply(channel);
         }
     }
 

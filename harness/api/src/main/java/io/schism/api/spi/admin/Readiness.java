@@ -2,24 +2,31 @@ package io.schism.api.spi.admin;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.process.CrashReport;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.Database;
 import io.schism.api.system.Leadership;
 import io.schism.api.system.Lifecycle;
+import io.schism.checkers.spi.linkage.Linkage;
+import io.schism.checkers.spi.linkage.LinkageLog;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
 import io.schism.nemesis.control.ProcessControl.State;
 import io.schism.nemesis.spi.thread.DaemonThread;
+import io.schism.workloads.client.StoreException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 
 /** Waits for a cluster to become ready. */
 public final class Readiness {
@@ -27,6 +34,9 @@ public final class Readiness {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final Duration EXIT_GRACE = Duration.ofSeconds(2);
     private static final int LOG_TAIL_LINES = 15;
+    private static final Duration LOG_SCAN_INTERVAL = Duration.ofSeconds(5);
+    private static final int SCANNED_LINES = 2_000;
+    private static final int MAX_CAUSES = 20;
 
     private Readiness() {}
 
@@ -35,16 +45,25 @@ public final class Readiness {
      *
      * @return the leader
      * @throws EnvironmentException if the timeout expires or a node exits; the message names the node and includes the
-     *     tail of its log
+     *     last error of its probe and the tail of its log. A linkage error in the probe or the log ends the wait.
      */
     public static Node await(Environment environment, Database system, Duration deadline) {
+        try {
+            return poll(environment, system, deadline);
+        } catch (LinkageError e) {
+            throw new EnvironmentException("the client of " + system.name() + " cannot run: " + Linkage.describe(e), e);
+        }
+    }
+
+    private static Node poll(Environment environment, Database system, Duration deadline) {
         long end = System.nanoTime() + deadline.toNanos();
+        long nextScan = System.nanoTime() + LOG_SCAN_INTERVAL.toNanos();
+        Map<Node, RuntimeException> lastErrors = new ConcurrentHashMap<>();
         DeadNodeDetector detector = new DeadNodeDetector(environment.processes(), PROBE_TIMEOUT);
         while (true) {
             Map<Node, Boolean> healthy = NodePoll.query(
                     environment.nodes(),
-                    node -> Optional.of(system.ready(ClientContext.of(environment, node, PROBE_TIMEOUT)))
-                            .filter(yes -> yes));
+                    node -> probe(system, ClientContext.of(environment, node, PROBE_TIMEOUT), lastErrors));
             boolean all = healthy.size() == environment.nodes().size();
             Optional<Node> leader = all ? Leadership.of(system).leader(environment, PROBE_TIMEOUT) : Optional.empty();
             if (leader.isPresent()) {
@@ -56,6 +75,7 @@ public final class Readiness {
             missing.forEach(node -> failOnFatalError(environment, system, node));
             Optional<Node> dead = detector.first(missing);
             if (dead.isPresent()) {
+                failOnLinkageError(environment, system, dead.get());
                 // The operating system reports the exit before the JVM does, so the system may need a moment to know
                 // why.
                 long explainBy = System.nanoTime() + (system instanceof Lifecycle ? EXIT_GRACE.toNanos() : 0);
@@ -67,11 +87,33 @@ public final class Readiness {
                 throw new EnvironmentException(dead.get() + " exited before " + system.name()
                         + " was ready\nlast lines of its log:\n" + environment.logTail(dead.get(), LOG_TAIL_LINES));
             }
-            if (System.nanoTime() > end) {
-                throw notReady(environment, system, deadline, missing);
+            long now = System.nanoTime();
+            if (now > nextScan || now > end) {
+                environment.nodes().forEach(node -> failOnLinkageError(environment, system, node));
+                nextScan = now + LOG_SCAN_INTERVAL.toNanos();
+            }
+            if (now > end) {
+                throw notReady(environment, system, deadline, missing, lastErrors);
             }
             pause();
         }
+    }
+
+    private static Optional<Boolean> probe(Database system, ClientContext context, Map<Node, RuntimeException> errors) {
+        try {
+            return Optional.of(system.readyOrThrow(context)).filter(yes -> yes);
+        } catch (RuntimeException e) {
+            errors.put(context.node(), e);
+            throw e;
+        }
+    }
+
+    private static void failOnLinkageError(Environment environment, Database system, Node node) {
+        LinkageLog log =
+                LinkageLog.of(environment.logTail(node, SCANNED_LINES).lines().toList());
+        NodeLinkage.explain(log, node, environment, system).ifPresent(explanation -> {
+            throw new EnvironmentException(system.name() + " cannot start: " + explanation);
+        });
     }
 
     private static void failOnFatalError(Environment environment, Database system, Node node) {
@@ -85,7 +127,11 @@ public final class Readiness {
     }
 
     private static EnvironmentException notReady(
-            Environment environment, Database system, Duration deadline, List<Node> missing) {
+            Environment environment,
+            Database system,
+            Duration deadline,
+            List<Node> missing,
+            Map<Node, RuntimeException> lastErrors) {
         if (missing.isEmpty()) {
             Node node = environment.nodes().get(0);
             return new EnvironmentException(system.name() + " has no leader after " + deadline.toSeconds()
@@ -93,10 +139,27 @@ public final class Readiness {
                     + " or leader()\nlast lines of " + node + "'s log:\n" + environment.logTail(node, LOG_TAIL_LINES));
         }
         Node first = missing.get(0);
+        String lastError = missing.stream()
+                .filter(lastErrors::containsKey)
+                .findFirst()
+                .map(node -> " (last error for " + node + ": " + describe(Objects.requireNonNull(lastErrors.get(node)))
+                        + ")")
+                .orElse("");
+        String log = environment.logTail(first, LOG_TAIL_LINES);
         return new EnvironmentException(
                 system.name() + " is not ready after " + deadline.toSeconds() + " s: no response from "
-                        + String.join(", ", missing.stream().map(Node::name).toList()) + "\nlast lines of " + first
-                        + "'s log:\n" + environment.logTail(first, LOG_TAIL_LINES));
+                        + String.join(", ", missing.stream().map(Node::name).toList()) + lastError
+                        + (log.isBlank() ? "" : "\nlast lines of " + first + "'s log:\n" + log));
+    }
+
+    /** Returns an error in one line, with its root cause if the message omits that. */
+    private static String describe(RuntimeException error) {
+        String text = error instanceof StoreException ? String.valueOf(error.getMessage()) : error.toString();
+        Throwable root = Stream.<Throwable>iterate(error, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .reduce(error, (outer, inner) -> inner);
+        boolean omitted = root.getMessage() != null && !text.contains(root.getMessage());
+        return CrashReport.printable(omitted ? text + ", caused by " + root : text);
     }
 
     private static void pause() {

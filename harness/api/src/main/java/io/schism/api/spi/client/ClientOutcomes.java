@@ -4,6 +4,7 @@ import io.schism.api.cluster.ClusterClient;
 import io.schism.api.cluster.NotAppliedException;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.StoreException;
@@ -33,6 +34,7 @@ final class ClientOutcomes {
         try {
             return toOutcome.apply(normalize(client.invoke(operation, arguments)));
         } catch (NotAppliedException e) {
+            Linkage.rethrow(e);
             return switch (e.kind()) {
                 // An aborted compare-and-set says nothing about the value; only a response of false does.
                 case PRECONDITION_FAILED ->
@@ -46,8 +48,8 @@ final class ClientOutcomes {
             Thread.currentThread().interrupt();
             return Outcome.info(ErrorKind.ABANDONED, "interrupted");
         } catch (Exception e) {
-            return e instanceof StoreException store && !store.definite()
-                    ? Outcome.of(store, false)
+            return Linkage.caused(e) || (e instanceof StoreException store && !store.definite())
+                    ? Outcome.of(e, false)
                     : Outcome.info(e.toString());
         }
     }

@@ -4,6 +4,7 @@ import io.schism.api.cluster.ClusterClient;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.CompositeSession;
+import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.workloads.client.Session;
@@ -40,16 +41,21 @@ public final class UserCalls {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new FaultException(description + " was interrupted", e);
-        } catch (Exception e) {
-            throw new FaultException(description + " failed: " + e, e);
+        } catch (Exception | LinkageError e) {
+            throw new FaultException(description + " failed: " + Linkage.describe(e), e);
         }
     }
 
-    /** Calls user code and returns its result, or empty if it throws or times out. */
+    /**
+     * Calls user code and returns its result, or empty if it throws or times out.
+     *
+     * @throws LinkageError if one caused the failure, which then says nothing about the node
+     */
     public static <T> Optional<T> tryCall(Callable<T> callable, Duration timeout) {
         try {
             return Optional.ofNullable(call(callable, timeout));
         } catch (StoreException unresponsive) {
+            Linkage.rethrow(unresponsive);
             return Optional.empty(); // the node is dead, paused or partitioned
         }
     }
@@ -83,6 +89,7 @@ public final class UserCalls {
         try {
             client.open(context);
         } catch (Exception e) {
+            Linkage.rethrow(e);
             throw new EnvironmentException(
                     "cannot open a client for " + context.node() + ": " + e
                             + "; open() must not throw when a node is down, so fail in invoke() instead",

@@ -11,6 +11,7 @@ import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
 import io.schism.nemesis.control.ProcessControl.State;
+import io.schism.workloads.client.StoreException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
@@ -61,13 +63,43 @@ final class ReadinessTest {
     }
 
     @Test
+    void showsTheLastErrorOfTheProbeWithItsRootCause() {
+        Database system = failing(new StoreException(
+                StoreException.Kind.UNAVAILABLE, "io exception", new SSLException("bad certificate")));
+
+        assertThatThrownBy(() -> Readiness.await(environment(node -> State.RUNNING), system, Duration.ZERO))
+                .hasMessageStartingWith("failing is not ready after 0 s: no response from n1, n2 (last error for n1:"
+                        + " io exception, caused by javax.net.ssl.SSLException: bad certificate)\n");
+    }
+
+    @Test
+    void doesNotWaitOrBlameNodesAfterALinkageErrorInTheProbe() {
+        Database system = failing(
+                new StoreException(StoreException.Kind.UNAVAILABLE, "io exception", new NoClassDefFoundError("a/B")));
+
+        assertThatThrownBy(() -> Readiness.await(environment(node -> State.RUNNING), system, Duration.ofHours(1)))
+                .isInstanceOf(EnvironmentException.class)
+                .hasMessageStartingWith("the client of failing cannot run: ")
+                .hasMessageEndingWith("needs a.B, which no jar on the class path has; add the dependency");
+    }
+
+    private static Database failing(RuntimeException error) {
+        return stub(Database.class, (proxy, method, arguments) -> {
+            if (method.getName().equals("name")) {
+                return "failing";
+            }
+            throw error;
+        });
+    }
+
+    @Test
     void showsLogAndHintWhenNoLeaderIsRecognized() {
         Database system = (Database) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {Database.class, Leadership.class},
                 (proxy, method, arguments) -> switch (method.getName()) {
                     case "name" -> "leaderless";
-                    case "ready" -> true;
+                    case "readyOrThrow" -> true;
                     case "leader" -> Optional.empty();
                     default -> throw new UnsupportedOperationException(method.getName());
                 });
@@ -93,7 +125,7 @@ final class ReadinessTest {
     private void await(Duration timeout, Function<Node, State> states) {
         Database system = stub(Database.class, (proxy, method, arguments) -> switch (method.getName()) {
             case "name" -> "silent";
-            case "ready" -> false;
+            case "readyOrThrow" -> false;
             default -> throw new UnsupportedOperationException(method.getName());
         });
         Readiness.await(environment(states), system, timeout);

@@ -7,6 +7,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.run.LiveCluster;
 import io.schism.core.spi.run.TestRun;
@@ -155,9 +156,13 @@ public final class AccompaniedRun {
         });
     }
 
-    /** Makes the run invalid, and ends it early. */
+    /** Makes the run invalid, or unknown if a linkage error caused the failure, and ends it early. */
     public void fail(Throwable failure) {
         log().event(ApplicationLog.TEST, "failed");
+        if (Linkage.caused(failure)) {
+            result = CheckResult.unknown(RESULT, Linkage.describe(failure));
+            return;
+        }
         long time = run.events().nanos();
         String message = "Failed test: " + failure.toString().strip().replaceAll("\\s+", " ") + Formats.at(time);
 

@@ -10,6 +10,7 @@ import io.schism.checkers.SystemFailure;
 import io.schism.checkers.history.Exemption;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.checkers.spi.replica.Observation;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Hazard;
@@ -152,6 +153,7 @@ public final class RecoveryCheck {
                 var unusedLeader = Readiness.await(environment, supervisor.system, timeout);
                 return Optional.empty();
             } catch (RuntimeException e) {
+                Linkage.rethrow(e);
                 Duration waited = Duration.ofNanos(supervisor.now() - start);
                 supervisor.restartDeadNodes();
                 boolean restarted = supervisor.restarts() != restarts;

@@ -2,6 +2,7 @@ package io.schism.core.internal.supervisor;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.InternalFailure;
+import io.schism.api.spi.admin.NodeLinkage;
 import io.schism.api.spi.admin.NodePoll;
 import io.schism.api.spi.event.EventStream;
 import io.schism.api.spi.event.RunEvent.ProcessExited;
@@ -13,6 +14,7 @@ import io.schism.api.system.Lifecycle;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.history.Exemption;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.linkage.LinkageLog;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Hazard;
 import io.schism.nemesis.Polling;
@@ -49,7 +51,7 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <ul>
  *   <li>excused, if the node was exposed to a {@link Hazard} that explains the exit;
- *   <li>inconclusive, if the machine or the harness may have caused it, or if nothing links it to the hazard;
+ *   <li>inconclusive, if the machine, the harness or a linkage error may have caused it, or if nothing links it to the hazard;
  *   <li>a lost member, if the node has left the cluster;
  *   <li>a failed restart, if the node keeps exiting without becoming ready;
  *   <li>a crash otherwise.
@@ -132,7 +134,7 @@ public final class Supervisor implements AutoCloseable {
     private void poll() {
         try {
             inspect();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | LinkageError e) {
             // The environment keeps its exits for the next poll, and close() reports an error that persists.
         }
     }
@@ -195,7 +197,10 @@ public final class Supervisor implements AutoCloseable {
                 .or(() -> diagnosis.timedOut()
                         ? load.starvation(Math.max(0, time - LOAD_WINDOW.toNanos()), time)
                         : Optional.empty());
-        if (exemption.isPresent() && exemptions.lacksEvidence(diagnosis)) {
+        Optional<String> unlinked = NodeLinkage.explain(LinkageLog.of(exit.log()), node, environment, system);
+        if (unlinked.isPresent()) {
+            incidents.add(new Incident.Inconclusive(time, "linkage error", unlinked.get()));
+        } else if (exemption.isPresent() && exemptions.lacksEvidence(diagnosis)) {
             String reason = exemption.get().rule().description() + ", but its log does not name that as the cause";
             incidents.add(new Incident.Inconclusive(time, diagnosis.signature(), message + "; " + reason));
         } else if (exemption.isPresent()) {

@@ -3,6 +3,7 @@ package io.schism.core.spi.engine;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.OperationKind;
+import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.workloads.Workload;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.SessionFactory;
@@ -400,8 +401,8 @@ public final class Engine implements AutoCloseable {
     private Generator.Next pollGenerator() {
         try {
             return generator.next(context);
-        } catch (RuntimeException | StackOverflowError e) {
-            problem = "the generator failed: " + e;
+        } catch (RuntimeException | LinkageError | StackOverflowError e) {
+            problem = "the generator failed: " + Linkage.describe(e);
             return Generator.Next.exhausted();
         }
     }
@@ -412,8 +413,9 @@ public final class Engine implements AutoCloseable {
         }
         try {
             generator = generator.update(context, event);
-        } catch (RuntimeException | StackOverflowError e) {
-            problem = "the generator failed on operation " + event.index() + " (" + event.f() + "): " + e;
+        } catch (RuntimeException | LinkageError | StackOverflowError e) {
+            problem = "the generator failed on operation " + event.index() + " (" + event.f() + "): "
+                    + Linkage.describe(e);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.schism.core.spi.engine;
 
 import io.schism.checkers.history.ErrorKind;
+import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.workloads.Workload;
 import io.schism.workloads.client.Client;
@@ -128,6 +129,9 @@ final class Worker implements Runnable {
         try {
             client = call.process.client(workload, stores);
         } catch (Throwable thrown) {
+            if (Linkage.caused(thrown)) {
+                return Outcome.of(thrown, false);
+            }
             ErrorKind kind = thrown instanceof AssertionError ? ErrorKind.ASSERTION_FAILED : ErrorKind.NOT_SENT;
             return Outcome.refused(kind, "not-sent: cannot open a client: " + thrown);
         }

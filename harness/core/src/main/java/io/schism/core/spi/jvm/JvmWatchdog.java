@@ -1,6 +1,7 @@
 package io.schism.core.spi.jvm;
 
 import io.schism.api.environment.InternalFailure;
+import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import java.lang.Thread.UncaughtExceptionHandler;
@@ -59,7 +60,7 @@ public final class JvmWatchdog implements UncaughtExceptionHandler, AutoCloseabl
 
     @Override
     public void uncaughtException(Thread thread, Throwable thrown) {
-        if (!closed && thrown instanceof Error) {
+        if (!closed && (thrown instanceof Error || Linkage.caused(thrown))) {
             reserve.set(null);
             death.compareAndSet(null, new Death(thread.getName(), thrown, System.nanoTime()));
             stop.run();
@@ -84,7 +85,7 @@ public final class JvmWatchdog implements UncaughtExceptionHandler, AutoCloseabl
         return Optional.ofNullable(death.get())
                 .map(first -> new InternalFailure(
                         "harness thread " + first.thread() + " died: "
-                                + Heap.exhaustion(first.error()).orElseGet(first.error()::toString),
+                                + Heap.exhaustion(first.error()).orElseGet(() -> Linkage.describe(first.error())),
                         first.nanoTime()));
     }
 

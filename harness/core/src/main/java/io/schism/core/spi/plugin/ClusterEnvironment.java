@@ -110,27 +110,10 @@ public final class ClusterEnvironment implements Environment, ProcessControl {
         return Optional.empty();
     }
 
-    /**
-     * Returns the exception from {@link Killable#restart} or {@link Cluster#ready} in place of a log tail, because the
-     * location of the node's log is unknown.
-     */
+    /** Returns the error from the node's last restart, if any, because the location of its log is unknown. */
     @Override
     public String logTail(Node node, int lines) {
-        String restartError = restartErrors.get(node);
-        if (restartError != null) {
-            return restartError;
-        }
-        return UserCalls.tryCall(
-                        () -> {
-                            try {
-                                cluster.ready(node.name());
-                                return "";
-                            } catch (Exception e) {
-                                return "ready(" + node + ") throws " + e;
-                            }
-                        },
-                        PROBE_TIMEOUT)
-                .orElse("");
+        return restartErrors.getOrDefault(node, "");
     }
 
     @Override

@@ -178,6 +178,11 @@ public record ClusterProvider(String name, Cluster cluster, boolean alreadyRunni
         }
 
         @Override
+        public boolean readyOrThrow(ClientContext context) {
+            return UserCalls.call(() -> cluster.ready(context.node().name()), context.timeout());
+        }
+
+        @Override
         public Session connect(ClientContext context) {
             return UserCalls.session(cluster.client(), context, List.of());
         }

@@ -1,6 +1,7 @@
 package io.schism.core.spi.plugin;
 
 import io.schism.checkers.UsageException;
+import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.nemesis.spi.input.InputValue;
 import io.schism.results.spi.file.DirectoryTree;
 import java.io.File;
@@ -89,7 +90,9 @@ final class PluginClassLoader extends URLClassLoader {
      */
     static PluginClassLoader of(String paths) {
         Plugins.ClassPath classPath = resolve(paths);
-        return new PluginClassLoader(paths, classPath.code(), classPath.libraries());
+        PluginClassLoader loader = new PluginClassLoader(paths, classPath.code(), classPath.libraries());
+        Linkage.register(loader);
+        return loader;
     }
 
     /**
@@ -180,7 +183,8 @@ final class PluginClassLoader extends URLClassLoader {
                         found.add(type);
                     }
                 } catch (ClassNotFoundException | LinkageError | SecurityException e) {
-                    loadErrors.add(name + " cannot be loaded (" + e + ")");
+                    loadErrors.add(
+                            Linkage.explainLoading(name, e, this).orElse(name + " cannot be loaded (" + e + ")"));
                 }
             }
         }

@@ -6,6 +6,7 @@ import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.workload.ModelWorkload;
 import io.schism.checkers.UsageException;
+import io.schism.checkers.spi.linkage.Linkage;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
@@ -19,7 +20,7 @@ import java.util.stream.Stream;
 /** Loads the user's own classes for the {@code --plugin} option. */
 final class UserPlugins {
     private static final String ADD_DEPENDENCIES =
-            "put its dependencies in a lib directory next to it, or run mvn dependency:copy-dependencies";
+            " (a plug-in's libraries go in a lib directory next to it, or come from mvn dependency:copy-dependencies)";
 
     private UserPlugins() {}
 
@@ -36,7 +37,7 @@ final class UserPlugins {
             Optional<String> loadError = classes.loadError();
             if (systems.isEmpty() && workloads.isEmpty() && loadError.isPresent()) {
                 throw new UsageException(
-                        "--plugin contains no usable system or workload: " + loadError.get() + "; " + ADD_DEPENDENCIES);
+                        "--plugin contains no usable system or workload: " + loadError.get() + ADD_DEPENDENCIES);
             }
             Plugins plugins = Plugins.load(classes, systems, workloads);
             if (plugins.userSystems().isEmpty() && workloads.isEmpty() && !classes.listsServices()) {
@@ -48,8 +49,11 @@ final class UserPlugins {
             }
             var unused = plugins.faults(); // rejects duplicate names
             return plugins;
-        } catch (ServiceConfigurationError e) {
-            throw new UsageException("--plugin (" + path + "): " + e.getMessage() + "; check its META-INF/services", e);
+        } catch (ServiceConfigurationError | LinkageError e) {
+            String problem = Linkage.explain(e, classes)
+                    .orElseGet(() -> e.getMessage()
+                            + (e.getCause() == null ? "; check its META-INF/services" : ": " + e.getCause()));
+            throw new UsageException("--plugin (" + path + "): " + problem, e);
         }
     }
 
@@ -98,10 +102,8 @@ final class UserPlugins {
             field.setAccessible(true);
             return Optional.ofNullable(
                     field.get(Modifier.isStatic(field.getModifiers()) ? null : instantiate(field.getDeclaringClass())));
-        } catch (ExceptionInInitializerError e) {
-            throw new UsageException(name + " cannot be initialized: " + e.getCause(), e);
         } catch (IllegalAccessException | LinkageError e) {
-            throw new UsageException(name + " cannot be loaded (" + e + "); " + ADD_DEPENDENCIES, e);
+            throw new UsageException(name + " cannot be read: " + describe(e, field.getDeclaringClass()), e);
         }
     }
 
@@ -110,10 +112,14 @@ final class UserPlugins {
             Constructor<T> constructor = type.getDeclaredConstructor();
             constructor.setAccessible(true);
             return constructor.newInstance();
-        } catch (InvocationTargetException e) {
-            throw new UsageException(type.getName() + " cannot be instantiated: " + e.getCause(), e);
-        } catch (ReflectiveOperationException e) {
-            throw new UsageException(type.getName() + " cannot be instantiated: " + e, e);
+        } catch (ReflectiveOperationException | LinkageError e) {
+            throw new UsageException(type.getName() + " cannot be instantiated: " + describe(e, type), e);
         }
+    }
+
+    private static String describe(Throwable failure, Class<?> type) {
+        return Linkage.explain(failure, type.getClassLoader())
+                .orElseGet(() ->
+                        String.valueOf(failure instanceof InvocationTargetException ? failure.getCause() : failure));
     }
 }

@@ -8,6 +8,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.core.internal.event.ResultSource;
 import io.schism.core.spi.engine.PhaseEnd;
 import io.schism.core.spi.jvm.Heap;
@@ -109,7 +110,8 @@ public final class RunProblems implements ResultSource {
         String what = failure instanceof EnvironmentException
                 ? String.valueOf(failure.getMessage())
                 : failure + (trace.length == 0 ? "" : ", at " + trace[0]);
-        String message = "the run was aborted: " + Heap.exhaustion(failure).orElse(what);
+        String message = "the run was aborted: "
+                + Heap.exhaustion(failure).or(() -> Linkage.explain(failure)).orElse(what);
         harnessFailed(message);
         return message;
     }

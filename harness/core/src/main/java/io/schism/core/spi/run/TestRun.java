@@ -8,8 +8,10 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.raft.RaftEvent;
+import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.core.internal.faults.CoverageFeedback;
 import io.schism.core.internal.replica.ReplicaWatch;
+import io.schism.core.internal.supervisor.LinkageWatch;
 import io.schism.core.internal.supervisor.ResourceWatch;
 import io.schism.core.internal.supervisor.Supervisor;
 import io.schism.core.spi.engine.Clock;
@@ -109,6 +111,10 @@ public final class TestRun {
             recording = new RunRecording(run.events(), directory, started, load.checking(), Clock.startingNow());
         } catch (RuntimeException | Error failure) {
             deployment.abandon(failure);
+            if (Linkage.caused(failure)
+                    && !(failure instanceof EnvironmentException || failure instanceof UsageException)) {
+                throw new EnvironmentException(Linkage.describe(failure), failure);
+            }
             throw failure;
         }
 
@@ -117,10 +123,11 @@ public final class TestRun {
         try (recording;
                 StallDetector stalls = StallDetector.start(events());
                 deployment) {
+            LinkageWatch linkage = LinkageWatch.start(events(), deployment.environment(), run.system(), load::stop);
             deployment.watchLogs();
             recording.coverage.unavailableFaults(
                     run.planning().unavailableFamilies(deployment.environment(), deployment.controls()));
-            exercise(deployment, recording, conclusion);
+            exercise(deployment, recording, conclusion, linkage);
         } catch (RuntimeException | Error failure) {
             run.abort(failure);
         }
@@ -135,11 +142,14 @@ public final class TestRun {
     }
 
     /** Runs the workload under faults, heals them, and tests the recovery. */
-    private void exercise(Deployment deployment, RunRecording recording, RunConclusion conclusion) {
+    private void exercise(
+            Deployment deployment, RunRecording recording, RunConclusion conclusion, LinkageWatch linkage) {
         Environment environment = deployment.environment();
         JvmWatchdog watchdog =
                 JvmWatchdog.start(() -> progress().phase() == Phase.RUNNING && Heap.nearlyFull(), load::stop);
-        BooleanSupplier broken = () -> environment.lossReason().isPresent() || watchdog.threadDied();
+        BooleanSupplier broken = () -> environment.lossReason().isPresent()
+                || watchdog.threadDied()
+                || linkage.failure().isPresent();
         try (watchdog;
                 ResourceWatch resources = deployment.watchResources();
                 Supervisor supervisor = deployment.supervise(recording.incidents);
@@ -197,6 +207,9 @@ public final class TestRun {
             watchdog.memoryShortage(recording.checking.buffering()).ifPresent(run.problems()::harnessFailed);
             failFast.conclude(environment, events());
             watchdog.failure().ifPresent(failure -> HarnessFailed.publish(events(), failure));
+            linkage.failure()
+                    .ifPresent(failure -> events().publish(new HarnessFailed(
+                            failure.time(), failure.message().get())));
         }
     }
 

@@ -72,6 +72,34 @@ class SupervisorTest {
     }
 
     @Test
+    void aLinkageErrorIsNoCrashAndHidesNoneOfAnotherNode() {
+        cluster.exit(N1, 1, false, """
+                Exception in thread "main" java.lang.NoClassDefFoundError: lib/Extra
+                \tat app.Main.main(Main.java:3)
+                """);
+
+        assertThat(result().verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(result().reason()).startsWith("on n1, app.Main needs lib.Extra, which no jar");
+
+        cluster.panic(N2);
+
+        assertThat(anomalies()).containsExactly(CRASH);
+    }
+
+    @Test
+    void aProbeForAnOptionalClassDoesNotHideACrash() {
+        cluster.exit(N1, 1, false, """
+                WARN epoll is unavailable
+                java.lang.NoClassDefFoundError: lib/Epoll
+                \tat app.Main.main(Main.java:2)
+                Exception in thread "main" java.lang.IllegalStateException: corrupt
+                \tat app.Main.main(Main.java:3)
+                """);
+
+        assertThat(result().verdict()).isEqualTo(Verdict.INVALID);
+    }
+
+    @Test
     void aLaterFaultDoesNotHideACrash() {
         cluster.panic(N2);
         cluster.controls.processes().restart(N2);

@@ -52,7 +52,7 @@ class UserPluginsTest {
 
         assertThatThrownBy(() -> UserPlugins.load(classes.toString()).userSystems())
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContainingAll("MyStore cannot be loaded", "Library", "copy-dependencies");
+                .hasMessageContainingAll("MyStore in ", "needs Library", "copy-dependencies");
     }
 
     @Test

@@ -363,6 +363,13 @@ public final class EtcdSystem
     }
 
     @Override
+    public boolean readyOrThrow(ClientContext context) {
+        var unused =
+                clients.operator(context.environment()).send(context.node(), context.timeout(), EtcdMembers::revision);
+        return proxies.map(all -> all.ready(context, logs)).orElse(true);
+    }
+
+    @Override
     public Optional<String> fatalError(Node node) {
         return proxies.flatMap(all -> all.fatalError(node));
     }

@@ -336,6 +336,12 @@ final class RatisSystem
     }
 
     @Override
+    public boolean readyOrThrow(ClientContext context) {
+        var unused = operator(context.environment()).send(context.node(), context.timeout(), NodeRpc::ping);
+        return true;
+    }
+
+    @Override
     public MembershipControl membership(Environment environment) {
         return new CatchUpMembership<>(operator(environment), new RatisMembers(), RatisMembers.TIMEOUT, joining);
     }

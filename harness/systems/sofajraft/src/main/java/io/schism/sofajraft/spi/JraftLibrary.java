@@ -11,6 +11,7 @@ import io.schism.api.application.StandaloneReplica;
 import io.schism.api.spi.library.LibraryUse;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.UsageException;
+import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.sofajraft.binding.ClosureFactory;
 import io.schism.sofajraft.binding.NodeSetter;
 import io.schism.sofajraft.binding.QueryHandler;
@@ -87,7 +88,9 @@ public record JraftLibrary<S extends StateMachine>(
             result = Objects.requireNonNull(queries).serve(stateMachine, query.bytes());
         } catch (StandaloneReplica.NeedsServerException e) {
             throw e;
-        } catch (Exception e) {
+        } catch (Exception | LinkageError e) {
+            Linkage.log(e, System.out);
+            Linkage.rethrow(e);
             if (e instanceof InterruptedException) {
                 Thread.currentThread().interrupt();
             }

@@ -17,6 +17,7 @@ import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
 import io.schism.api.application.ContractViolation;
 import io.schism.api.application.StandaloneReplica;
 import io.schism.api.application.StandaloneReplica.SnapshotCopy;
+import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -118,6 +119,7 @@ final class JraftSnapshots {
         } catch (StandaloneReplica.NeedsServerException e) {
             throw e;
         } catch (RuntimeException e) {
+            Linkage.rethrow(e);
             List<String> notSent = Files.readAllLines(snapshot.directory().resolve(NOT_SENT));
             if (notSent.isEmpty()) {
                 throw e;

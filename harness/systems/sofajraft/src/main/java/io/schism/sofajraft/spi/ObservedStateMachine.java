@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.schism.api.application.ContractViolation;
 import io.schism.api.spi.application.ApplicationRecorder;
+import io.schism.checkers.spi.linkage.Linkage;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -158,6 +159,7 @@ final class ObservedStateMachine implements StateMachine {
     }
 
     private static String threw(String method, Throwable thrown) {
+        Linkage.log(thrown, System.out);
         thrown.printStackTrace(System.out);
         return method + " threw " + thrown.toString().lines().findFirst().orElse("");
     }

@@ -16,6 +16,7 @@ import io.schism.api.application.ApplicationResponse;
 import io.schism.api.application.CommittedEntry;
 import io.schism.api.application.Payload;
 import io.schism.api.application.StandaloneReplica;
+import io.schism.checkers.spi.linkage.Linkage;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -243,6 +244,7 @@ final class StandaloneJraft<S extends StateMachine> implements StandaloneReplica
         try {
             step.run();
         } catch (Exception e) {
+            Linkage.rethrow(e);
             throwFailure();
             throw e;
         }

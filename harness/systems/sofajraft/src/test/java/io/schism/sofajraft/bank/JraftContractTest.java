@@ -33,9 +33,44 @@ import org.junit.jupiter.api.Test;
 /** Seeds one bug at a time into {@link JraftBank}, which is their control, and checks it without a cluster. */
 @Tag("ci")
 class JraftContractTest {
+    private static final String MISSING_METHOD = "'void com.alipay.sofa.jraft.Status.clear()'";
+
     @Test
     void acceptsACorrectBank() {
         assertValid(directory -> new JraftBank());
+    }
+
+    @Test
+    void doesNotCountALinkageErrorInAQuery() {
+        assertUnlinked(directory -> new JraftBank() {
+            @Override
+            synchronized Long balance(String account) {
+                throw new IllegalStateException(new NoSuchMethodError(MISSING_METHOD));
+            }
+        });
+    }
+
+    @Test
+    void doesNotCountALinkageErrorThatDropsAClosure() {
+        assertUnlinked(directory -> new JraftBank() {
+            @Override
+            void respond(Closure done, Status status) {
+                new Thread(() -> {
+                            throw new NoSuchMethodError(MISSING_METHOD);
+                        })
+                        .start();
+            }
+        });
+    }
+
+    @Test
+    void doesNotCountALinkageErrorThatIsPassedOnAsAStatus() {
+        assertUnlinked(directory -> new JraftBank() {
+            @Override
+            public void onApply(Iterator log) {
+                log.setErrorAndRollback(1, new Status(-1, "%s", new NoSuchMethodError(MISSING_METHOD)));
+            }
+        });
     }
 
     @Test
@@ -383,6 +418,12 @@ class JraftContractTest {
 
     private static void assertValid(StateMachineFactory<JraftBank> factory) {
         assertThat(check(factory).verify().toString()).doesNotContain("not checked");
+    }
+
+    private static void assertUnlinked(StateMachineFactory<JraftBank> factory) {
+        StandaloneReport report = check(factory).run();
+        assertThat(report.verdict()).as("%s", report).isEqualTo(Verdict.UNKNOWN);
+        assertThat(report.toString()).contains("is incompatible with com.alipay.sofa.jraft.Status in jraft-core-");
     }
 
     private static void assertBreaks(String rule, StateMachineFactory<JraftBank> factory) {

@@ -9,6 +9,7 @@ import io.schism.api.system.RaftProtocol;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
+import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.lockstep.EmbeddedNode;
 import io.schism.lockstep.EmbeddedServers;
@@ -284,10 +285,14 @@ final class EmbeddedDriver implements LockStep.Driver, SteppedStore {
                 process.setNode(instance);
                 instance.start(this);
                 started = instance;
-            } catch (NoSuchMethodException | IllegalAccessException | LinkageError e) {
+            } catch (NoSuchMethodException | IllegalAccessException e) {
                 mistake = Optional.of("cannot be loaded (" + NodeClassException.rootCause(e)
-                        + "); it needs a public constructor without parameters, and compatible jars");
-            } catch (Exception e) {
+                        + "); it needs a public constructor without parameters");
+            } catch (Exception | LinkageError e) {
+                if (Linkage.caused(e)) {
+                    mistake = Linkage.explain(e, loader).map(explanation -> "cannot start: " + explanation);
+                    return;
+                }
                 process.abortIfNotAtFault(e);
                 process.log().print("Exception in thread \"main\" ");
                 e.printStackTrace(process.log());

@@ -5,6 +5,7 @@ import io.schism.api.spi.process.Sha256;
 import io.schism.api.system.SettingSpace;
 import io.schism.api.system.SystemOptions;
 import io.schism.checkers.UsageException;
+import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.core.spi.jvm.Heap;
 import io.schism.lockstep.EmbeddedServers;
 import io.schism.lockstep.LockStep;
@@ -362,6 +363,9 @@ public final class EpisodePool implements AutoCloseable {
                 throw failure;
             } else if (e.getCause() instanceof UsageException mistake) {
                 throw mistake;
+            }
+            if (Linkage.caused(e)) {
+                throw new IOException(Linkage.describe(e), e);
             }
             throw new CompletionException(e.getCause());
         }

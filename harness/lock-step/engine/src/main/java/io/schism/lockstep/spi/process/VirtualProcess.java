@@ -1,5 +1,7 @@
 package io.schism.lockstep.spi.process;
 
+import io.schism.checkers.spi.linkage.Linkage;
+import io.schism.checkers.spi.linkage.LinkageLog;
 import io.schism.linux.spi.disk.InProcessDisk;
 import java.io.ByteArrayOutputStream;
 import java.io.FileDescriptor;
@@ -18,6 +20,7 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.PriorityQueue;
 import java.util.Queue;
@@ -326,19 +329,19 @@ public final class VirtualProcess implements ControlledProcess {
         }
         loader.lastActive = this;
         inputs++;
+        LinkageLog linkage;
         try {
             runStrands();
+            linkage = scanLog();
         } finally {
             flushLog();
         }
         if (uncontrolled != null) {
             throw new IOException(uncontrolled + "; test it in real time");
         }
-        if (abortCause instanceof LinkageError) {
-            throw new IOException(
-                    "the build is incompatible with Schism's node (" + abortCause
-                            + "); use a build with the API of the supported release",
-                    abortCause);
+        Optional<String> unlinked = abortCause == null ? linkage.explain(loader) : Linkage.explain(abortCause, loader);
+        if (unlinked.isPresent()) {
+            throw new IOException(unlinked.get(), abortCause);
         }
         if (abortCause != null) {
             throw new IOException("a thread failed with " + abortCause, abortCause);
@@ -356,6 +359,12 @@ public final class VirtualProcess implements ControlledProcess {
         List<String> lines = new ArrayList<>(List.of('"' + strand.identity.getName() + '"'));
         frames.forEach(frame -> lines.add("    at " + frame));
         return lines;
+    }
+
+    /** Searches the output since the last input for a linkage error, which must not count against the node. */
+    private LinkageLog scanLog() {
+        String output = logged.toString(StandardCharsets.UTF_8);
+        return LinkageLog.of(output.contains("java.lang.") ? output.lines().toList() : List.of());
     }
 
     private void flushLog() throws IOException {

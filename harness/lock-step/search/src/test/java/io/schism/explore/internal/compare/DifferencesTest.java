@@ -137,7 +137,8 @@ class DifferencesTest {
             Episode episode = builds.play("write settle");
 
             assertThat(episode.failures()).isEmpty();
-            assertThat(episode.inconclusiveReason().orElseThrow()).contains("incompatible", "toy.Log.append()");
+            assertThat(episode.inconclusiveReason().orElseThrow())
+                    .contains("ToyStore", "NoSuchMethodError: toy.Log.append()");
             assertThat(compare(builds, "write settle").groups()).isEmpty();
         }
     }

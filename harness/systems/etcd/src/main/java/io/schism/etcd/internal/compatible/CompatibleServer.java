@@ -87,10 +87,17 @@ final class CompatibleServer implements Database, NodeRequirements, StoreFeature
 
     @Override
     public boolean ready(ClientContext context) {
-        try (PinnedChannel channel = open(context)) {
-            return EtcdMembers.servesLinearizableReads(channel);
+        try {
+            return readyOrThrow(context);
         } catch (StoreException e) {
             return false;
+        }
+    }
+
+    @Override
+    public boolean readyOrThrow(ClientContext context) {
+        try (PinnedChannel channel = open(context)) {
+            return EtcdMembers.servesLinearizableReads(channel);
         }
     }
 

@@ -144,24 +144,37 @@ public final class EtcdEndpoints implements AutoCloseable {
         return query(address, timeout, this::read).isPresent();
     }
 
+    /** Like {@link #ready}, but throws the {@link StoreException} of a member that is not ready. */
+    void requireReady(InetSocketAddress address, Duration timeout) {
+        var unused = send(address, timeout, this::read);
+    }
+
     /** Returns a member's status, or empty if it does not respond or the user may not ask. */
     Optional<StatusResponse> status(InetSocketAddress address, Duration timeout) {
         return query(address, timeout, EtcdMembers::status);
     }
 
     private <T> Optional<T> query(InetSocketAddress address, Duration timeout, Function<PinnedChannel, T> request) {
+        try {
+            return Optional.of(send(address, timeout, request));
+        } catch (StoreException e) {
+            return Optional.empty();
+        }
+    }
+
+    private <T> T send(InetSocketAddress address, Duration timeout, Function<PinnedChannel, T> request) {
         Target target = new Target(address, timeout);
         Probe probe = probe(target);
         try {
             T response = request.apply(probe.channel());
             probes.replace(target, probe, new Probe(probe.channel(), System.nanoTime()));
-            return Optional.of(response);
+            return response;
         } catch (StoreException e) {
             // Reconnecting after every timeout would never finish a TLS handshake that takes longer than one poll.
             if (System.nanoTime() - probe.workedAt() > TIMEOUT.toNanos() && probes.remove(target, probe)) {
                 probe.channel().close();
             }
-            return Optional.empty();
+            throw e;
         }
     }
 

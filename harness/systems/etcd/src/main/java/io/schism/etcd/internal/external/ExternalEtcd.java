@@ -194,6 +194,12 @@ public final class ExternalEtcd implements Database, Leadership, RoleQuery, Life
     }
 
     @Override
+    public boolean readyOrThrow(ClientContext context) {
+        cluster.requireReady(context.address(), context.timeout());
+        return true;
+    }
+
+    @Override
     public Optional<RoleChange> role(ClientContext context) {
         return statuses.isEmpty()
                 ? Optional.empty()

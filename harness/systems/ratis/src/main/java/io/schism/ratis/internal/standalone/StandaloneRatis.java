@@ -7,6 +7,7 @@ import io.schism.api.application.ContractViolation;
 import io.schism.api.application.Payload;
 import io.schism.api.application.StandaloneReplica;
 import io.schism.api.cluster.NotAppliedException;
+import io.schism.checkers.spi.linkage.Linkage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -108,6 +109,7 @@ public final class StandaloneRatis<S extends StateMachine> implements Standalone
             }
             transaction = transaction.preAppendTransaction();
         } catch (Exception rejection) {
+            Linkage.rethrow(rejection);
             server.requireEmulated();
             if (transaction != null) {
                 transaction.setException(rejection).cancelTransaction();
@@ -212,6 +214,7 @@ public final class StandaloneRatis<S extends StateMachine> implements Standalone
         try {
             return await(stateMachine.query(message(query))).orElse(new ApplicationResponse(false, Payload.EMPTY));
         } catch (RuntimeException e) {
+            Linkage.rethrow(e);
             return ApplicationResponse.ofError(e.toString());
         } finally {
             server.requireEmulated();
@@ -223,6 +226,7 @@ public final class StandaloneRatis<S extends StateMachine> implements Standalone
             return Optional.ofNullable(future.get())
                     .map(reply -> ApplicationResponse.of(reply.getContent().toByteArray()));
         } catch (ExecutionException e) {
+            Linkage.rethrow(e);
             return Optional.of(ApplicationResponse.ofError(String.valueOf(e.getCause())));
         }
     }

@@ -2,6 +2,7 @@ package io.schism.ratis.internal.standalone;
 
 import io.schism.api.application.ContractViolation;
 import io.schism.api.application.StandaloneReplica.SnapshotCopy;
+import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.ratis.spi.node.SnapshotRules;
 import io.schism.results.spi.file.DirectoryTree;
 import java.io.File;
@@ -43,6 +44,7 @@ final class StandaloneSnapshots {
         try {
             index = stateMachine.takeSnapshot();
         } catch (IOException e) {
+            Linkage.rethrow(e);
             throw SnapshotRules.failedToTake(e);
         }
         int retained = RaftServerConfigKeys.Snapshot.retentionFileNum(server.properties());

@@ -7,6 +7,7 @@ import io.schism.api.application.Payload;
 import io.schism.api.spi.application.ApplicationRecorder;
 import io.schism.api.spi.application.ApplicationWire;
 import io.schism.api.spi.application.ReplicaEvent.Disturbance;
+import io.schism.checkers.spi.linkage.Linkage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -195,6 +196,7 @@ final class RecordingProbe implements StateMachineProbe {
 
     @Override
     public void snapshotFailed(IOException failure, boolean installing) {
+        Linkage.log(failure, System.err);
         if (installing) {
             disturbed(Disturbance.OVERLAPPING_INSTALL, List.of(SnapshotRules.FAILED));
         }
@@ -276,7 +278,12 @@ final class RecordingProbe implements StateMachineProbe {
         closed = true;
     }
 
+    /**
+     * Returns the root cause of an exception of the state machine. If that is a linkage error, logs it first, so that
+     * the harness disregards whatever follows from it.
+     */
     private static String describe(Throwable failure) {
+        Linkage.log(failure, System.err);
         return causes(failure)
                 .reduce(failure, (outer, inner) -> inner)
                 .toString()

@@ -1,0 +1,80 @@
+package io.schism.api.spi.admin;
+
+import io.schism.api.environment.Environment;
+import io.schism.api.environment.LaunchSpec;
+import io.schism.api.environment.Launcher;
+import io.schism.checkers.spi.linkage.LinkageLog;
+import io.schism.nemesis.control.Node;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Explains a linkage error in a node's log with the jars of that node, which may differ from the harness's. */
+public final class NodeLinkage {
+    private static final Set<String> CLASS_PATH_OPTIONS = Set.of("-cp", "-classpath", "--class-path", "-jar");
+
+    private NodeLinkage() {}
+
+    /**
+     * Returns one line that starts with the node's name; empty if the log has no linkage error. The line names only
+     * classes if the node's command has no class path, as when it is a script.
+     */
+    public static Optional<String> explain(LinkageLog log, Node node, Environment environment, Launcher system) {
+        if (!log.found()) {
+            return Optional.empty();
+        }
+        try (URLClassLoader jars =
+                new URLClassLoader(urls(classPath(node, environment, system)), ClassLoader.getPlatformClassLoader())) {
+            return log.explain(jars).map(explanation -> "on " + node + ", " + explanation);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static String classPath(Node node, Environment environment, Launcher system) {
+        try {
+            return environment.nodeConfigs().stream()
+                    .filter(config -> config.node().equals(node))
+                    .findFirst()
+                    .map(config -> classPath(system.launch(config, environment.nodeConfigs())))
+                    .orElse("");
+        } catch (RuntimeException noCommand) {
+            return "";
+        }
+    }
+
+    private static String classPath(LaunchSpec launch) {
+        return launch.command().stream()
+                .dropWhile(word -> !CLASS_PATH_OPTIONS.contains(word))
+                .skip(1)
+                .findFirst()
+                .orElseGet(() -> launch.environment().getOrDefault("CLASSPATH", ""));
+    }
+
+    private static URL[] urls(String classPath) throws IOException {
+        List<URL> urls = new ArrayList<>();
+        for (File entry : Stream.of(classPath.split(File.pathSeparator))
+                .filter(entry -> !entry.isEmpty())
+                .map(File::new)
+                .flatMap(NodeLinkage::expandWildcard)
+                .toList()) {
+            urls.add(entry.toURI().toURL());
+        }
+        return urls.toArray(URL[]::new);
+    }
+
+    private static Stream<File> expandWildcard(File entry) {
+        if (!entry.getName().equals("*")) {
+            return Stream.of(entry);
+        }
+        File[] jars = entry.getAbsoluteFile().getParentFile().listFiles((directory, name) -> name.endsWith(".jar"));
+        return jars == null ? Stream.empty() : Stream.of(jars);
+    }
+}

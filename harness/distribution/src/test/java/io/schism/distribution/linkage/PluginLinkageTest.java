@@ -1,0 +1,67 @@
+package io.schism.distribution.linkage;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.schism.checkers.UsageException;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.workloads.MismatchedJars;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Loads plug-ins with mismatched jars. */
+class PluginLinkageTest {
+    private static final String CLUSTER = " implements io.schism.api.cluster.Cluster {"
+            + " public void start() {} public io.schism.api.cluster.ClusterClient client() { return null; } ";
+
+    @TempDir
+    Path directory;
+
+    static Stream<Arguments> plugins() {
+        return Stream.of(
+                Arguments.of("class Store" + CLUSTER + "Store() { Calls.method(); } }", MismatchedJars.MISSING_METHOD),
+                Arguments.of(
+                        "class Store" + CLUSTER + "static { Calls.initializer(); } }",
+                        MismatchedJars.FAILED_INITIALIZER),
+                Arguments.of(
+                        "class Store extends lib.Extra" + CLUSTER + "}",
+                        "app.Store in app.jar needs lib.Extra, which no jar on the class path has"),
+                Arguments.of(
+                        "class Tests { static io.schism.api.application.Application<?> field; static { Calls.type(); } }",
+                        MismatchedJars.MISSING_CLASS));
+    }
+
+    @ParameterizedTest
+    @MethodSource("plugins")
+    void rejectsAClassThatCannotBeLinked(String source, String expected) throws IOException {
+        Path plugin = MismatchedJars.in(directory, "package app; " + source).app();
+
+        assertThatThrownBy(() -> Plugins.withUsers(plugin.toString()))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContaining(expected);
+    }
+
+    @Test
+    void rejectsAListedServiceThatCannotBeLinked() throws IOException {
+        Path plugin = MismatchedJars.in(directory, """
+                package app;
+                public class Fault implements io.schism.nemesis.catalog.FaultProvider {
+                    public Fault() { Calls.method(); }
+                    public java.util.List<io.schism.nemesis.family.FaultFamily> families() { return null; }
+                }
+                """).app();
+        Path services = Files.createDirectories(directory.resolve("resources/META-INF/services"));
+        Files.writeString(services.resolve("io.schism.nemesis.catalog.FaultProvider"), "app.Fault");
+
+        assertThatThrownBy(() -> Plugins.withUsers(plugin + File.pathSeparator + directory.resolve("resources")))
+                .isInstanceOf(UsageException.class)
+                .hasMessageEndingWith(MismatchedJars.MISSING_METHOD);
+    }
+}
