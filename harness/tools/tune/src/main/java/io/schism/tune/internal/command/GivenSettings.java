@@ -48,7 +48,8 @@ record GivenSettings(
                 && checked.or(() -> running).filter(Configuration::assumed).isPresent()) {
             throw new UsageException(
                     "--check needs the timeouts that " + argument.setting().orElse(String.valueOf(current))
-                            + " leaves to its chart, installer or image; pass the configuration that it generates, or the timeouts");
+                            + " leaves to its chart, installer or image; pass the configuration that it generates,"
+                            + " or the timeouts");
         }
         return new GivenSettings(running, checked, argument.session(), known);
     }

@@ -306,8 +306,8 @@ final class ConfigurationReader {
                         .filter(name -> !name.isEmpty())
                         .distinct()
                         .toList())
-                .filter(names ->
-                        !names.isEmpty() && names.stream().allMatch(name -> name.matches("(?:[\\w.:-]|\\$\\{\\w+})+")))
+                .filter(names -> !names.isEmpty()
+                        && names.stream().allMatch(name -> name.matches("(?:[\\w.:-]++|\\$\\{\\w+})++")))
                 .map(List::size)
                 .max(Integer::compare)
                 .or(() -> Optional.of(members.stream()
