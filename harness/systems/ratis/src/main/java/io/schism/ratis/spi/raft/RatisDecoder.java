@@ -3,17 +3,12 @@ package io.schism.ratis.spi.raft;
 import io.schism.api.system.RaftProtocol;
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.RaftEvent.Configured;
-import io.schism.checkers.raft.RaftEvent.HardState;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.nemesis.control.Node;
 import io.schism.ratis.spi.store.Reply;
-import java.io.IOException;
-import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
@@ -90,22 +85,6 @@ public final class RatisDecoder implements RaftProtocol.Decoder {
 
     @Override
     public RaftProtocol.FileDecoder file(Node node, String path, RaftProtocol.FileContent content) {
-        return path.endsWith(METADATA)
-                ? (offset, bytes) -> content.state(metadata(bytes))
-                : new LogSegment(content, ids);
-    }
-
-    /** Ratis writes this file in one piece, syncs it and renames it. */
-    private HardState metadata(byte[] bytes) throws IOException {
-        try {
-            Properties properties = new Properties();
-            properties.load(new StringReader(new String(bytes, StandardCharsets.UTF_8)));
-            return new HardState(
-                    Long.parseLong(properties.getProperty("term", "")),
-                    ids.name(properties.getProperty("votedFor", "")),
-                    0);
-        } catch (IllegalArgumentException e) {
-            throw new IOException("raft-meta has no term", e);
-        }
+        return path.endsWith(METADATA) ? new MetadataFile(content, ids) : new LogSegment(content, ids);
     }
 }

@@ -118,7 +118,7 @@ final class RatisDecoderTest {
             segment.write(4096, new byte[64]);
             segment.write(offset, piece);
         });
-        file("raft-meta.tmp").write(0, concat("#\nterm=4\nvotedFor=n2\n"));
+        feed(concat("#\nterm=4\nvotedFor=n2\n"), size, file("raft-meta.tmp")::write);
 
         assertThat(content.records).containsExactly(LogSegment.entry(ENTRY, PeerIds.NAMES), new HardState(4, "n2", 0));
     }
