@@ -10,13 +10,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
@@ -28,10 +26,11 @@ import org.apache.ratis.util.MD5FileUtil;
 
 /** An ordinary Ratis state machine, which knows nothing of Schism. Accounts may be overdrawn. */
 public class Bank extends BaseStateMachine {
-    private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
     private final Map<String, Long> balances = new TreeMap<>();
     private final boolean buggy;
     private long transfers;
+    private RaftStorage raftStorage;
+    private volatile SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
 
     /** Creates a bank that is buggy if the JVM was started with {@code -Dbuggy}. */
     public Bank() {
@@ -98,10 +97,17 @@ public class Bank extends BaseStateMachine {
         sync(unfinished);
         Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
         // After a restart, Ratis prefers an older snapshot that has a digest to a newer one without.
-        MD5Hash digest = MD5FileUtil.computeAndSaveMd5ForFile(file.toFile());
+        MD5FileUtil.saveMD5File(file.toFile(), MD5FileUtil.computeMd5ForFile(file.toFile()));
         sync(file.getParent());
-        storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file, digest), last));
+        findLatestSnapshot();
         return last.getIndex();
+    }
+
+    /** Reads the snapshot directory again. Since Ratis 3.1, {@code storage.loadLatestSnapshot()} does the same. */
+    private void findLatestSnapshot() throws IOException {
+        SimpleStateMachineStorage onDisk = new SimpleStateMachineStorage();
+        onDisk.init(raftStorage);
+        storage = onDisk;
     }
 
     private static void sync(Path path) throws IOException {
@@ -113,7 +119,7 @@ public class Bank extends BaseStateMachine {
     @Override
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage raftStorage) throws IOException {
         super.initialize(server, group, raftStorage);
-        storage.init(raftStorage);
+        this.raftStorage = raftStorage;
         reinitialize();
     }
 
@@ -130,7 +136,8 @@ public class Bank extends BaseStateMachine {
     }
 
     private void load() throws IOException {
-        SingleFileSnapshotInfo snapshot = storage.loadLatestSnapshot();
+        findLatestSnapshot();
+        SingleFileSnapshotInfo snapshot = storage.getLatestSnapshot();
         if (snapshot == null) {
             return;
         }

@@ -20,6 +20,7 @@ import java.util.function.Supplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.apache.ratis.client.RaftClient;
+import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.protocol.ClientId;
@@ -121,7 +122,7 @@ final class LibraryTransport implements PipelinedTransport {
                     .setLeaderId(RaftPeerId.valueOf(context.node().name()))
                     .setRetryPolicy(RetryPolicies.retryForeverWithSleep(RETRY_DELAY))
                     .setClientRpc(new ClientLinkRpc(
-                            new GrpcFactory(null).newRaftClientRpc(id, properties), context.environment()))
+                            new GrpcFactory(new Parameters()).newRaftClientRpc(id, properties), context.environment()))
                     .build();
         }
         return client;

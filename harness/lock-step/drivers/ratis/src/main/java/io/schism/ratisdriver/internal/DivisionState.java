@@ -1,5 +1,6 @@
 package io.schism.ratisdriver.internal;
 
+import io.schism.ratis.spi.node.RatisApi;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -36,9 +37,11 @@ final class DivisionState {
             state.put("flush-index", indexes(division.getRaftLog().getFlushIndex()));
             state.put("snapshot-index", indexes(division.getRaftLog().getSnapshotIndex()));
             state.put("next-index", indexes(info.getFollowerNextIndices()));
-            state.put("match-index", indexes(info.getFollowerMatchIndices()));
+            if (RatisApi.SINCE_3_2) {
+                state.put("match-index", indexes(info.getFollowerMatchIndices()));
+            }
         } catch (RuntimeException | LinkageError e) {
-            // A parked thread can leave a server half-updated, and an older build may lack a method.
+            // A parked thread can leave a server half-updated, and another build may lack a method.
             state.put("unreadable", e.getClass().getSimpleName());
         }
         return state;

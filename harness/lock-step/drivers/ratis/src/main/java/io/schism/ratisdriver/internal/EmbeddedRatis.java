@@ -145,6 +145,12 @@ public final class EmbeddedRatis implements EmbeddedNode {
         }
     }
 
+    /** The variant that Ratis 3.0 calls. */
+    @Intercepts
+    public static void notifyServerShutdown(StateMachine.EventApi events, RoleInfoProto role, EmbeddedRatis node) {
+        notifyServerShutdown(events, role, false, node);
+    }
+
     @Override
     public void start(Context newContext) throws IOException {
         context = newContext;

@@ -4,6 +4,7 @@ import io.schism.checkers.raft.RaftMessage;
 import io.schism.lockstep.EmbeddedNode;
 import io.schism.ratis.spi.node.LocalServer;
 import io.schism.ratis.spi.node.NodeOptions;
+import io.schism.ratis.spi.node.RatisConfiguration;
 import io.schism.ratis.spi.node.ReplicatedStore;
 import io.schism.ratis.spi.node.StateMachineWrapper;
 import java.io.IOException;
@@ -62,7 +63,7 @@ final class VariedStore extends ReplicatedStore {
     private record Fetched(long term, long index, ByteString state) {}
 
     VariedStore(NodeOptions options, EmbeddedNode.Context context) {
-        super(options.data(), options.log().snapshotFiles(), options.commonBootstrap());
+        super(options.data(), options.log().snapshotFiles(), RatisConfiguration.sharesInitialState(options));
         this.context = context;
         apply = LibraryUsage.get(LibraryUsage.APPLY, context);
         data = LibraryUsage.get(LibraryUsage.DATA, context);

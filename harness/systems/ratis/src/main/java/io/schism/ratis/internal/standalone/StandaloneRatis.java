@@ -8,6 +8,7 @@ import io.schism.api.application.Payload;
 import io.schism.api.application.StandaloneReplica;
 import io.schism.api.cluster.NotAppliedException;
 import io.schism.checkers.spi.linkage.Linkage;
+import io.schism.ratis.spi.node.RatisApi;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -129,16 +130,30 @@ public final class StandaloneRatis<S extends StateMachine> implements Standalone
         }
         LogEntryProto proto = toProto(entry);
         emulated(() -> {
-            TransactionContext transaction = transactions.computeIfAbsent(
-                    entry.index(), index -> stateMachine.startTransaction(proto, server.role()));
+            TransactionContext transaction =
+                    transactions.computeIfAbsent(entry.index(), index -> startTransaction(proto));
             if (!proto.getStateMachineLogEntry()
                     .getStateMachineEntry()
                     .getStateMachineData()
                     .isEmpty()) {
-                Optional.ofNullable(stateMachine.data().write(proto, transaction))
+                StateMachine.DataApi data = stateMachine.data();
+                Optional.<CompletableFuture<?>>ofNullable(
+                                RatisApi.SINCE_3_0 ? data.write(proto, transaction) : data.write(proto))
                         .ifPresent(dataWrites::add);
             }
         });
+    }
+
+    /** Returns the context of an entry that this replica has not proposed. Ratis 2 creates it on its own. */
+    private TransactionContext startTransaction(LogEntryProto entry) {
+        if (RatisApi.SINCE_3_0) {
+            return stateMachine.startTransaction(entry, server.role());
+        }
+        return TransactionContext.newBuilder()
+                .setServerRole(server.role())
+                .setStateMachine(stateMachine)
+                .setLogEntry(entry)
+                .build();
     }
 
     @Override
@@ -181,8 +196,7 @@ public final class StandaloneRatis<S extends StateMachine> implements Standalone
         TransactionContext transaction = transactions.remove(entry.index());
         if (transaction == null) {
             // The entry was appended before a restart, and the Raft log does not store state machine data.
-            transaction =
-                    stateMachine.startTransaction(LogProtoUtils.removeStateMachineData(toProto(entry)), server.role());
+            transaction = startTransaction(LogProtoUtils.removeStateMachineData(toProto(entry)));
         }
         CompletableFuture<Message> reply =
                 stateMachine.applyTransaction(stateMachine.applyTransactionSerial(transaction));
@@ -193,8 +207,14 @@ public final class StandaloneRatis<S extends StateMachine> implements Standalone
         return reply;
     }
 
-    /** A term begins with a configuration entry. Ratis' other entries record the commit index. */
+    /**
+     * A term begins with a configuration entry. Ratis' other entries record the commit index. Ratis 3.1 reversed the
+     * order in which it reports the index and the configuration.
+     */
     private void applyLibraryEntry(CommittedEntry entry, boolean beginsTerm) {
+        if (!RatisApi.SINCE_3_1) {
+            stateMachine.event().notifyTermIndexUpdated(entry.term(), entry.index());
+        }
         if (beginsTerm) {
             RaftConfigurationProto configuration = RaftConfigurationProto.newBuilder()
                     .addAllPeers(server.group().getPeers().stream()
@@ -202,11 +222,13 @@ public final class StandaloneRatis<S extends StateMachine> implements Standalone
                             .toList())
                     .build();
             stateMachine.event().notifyConfigurationChanged(entry.term(), entry.index(), configuration);
-            if (server.leads() && entry.term() == server.term()) {
+            if (RatisApi.SINCE_3_0 && server.leads() && entry.term() == server.term()) {
                 stateMachine.leaderEvent().notifyLeaderReady();
             }
         }
-        stateMachine.event().notifyTermIndexUpdated(entry.term(), entry.index());
+        if (RatisApi.SINCE_3_1) {
+            stateMachine.event().notifyTermIndexUpdated(entry.term(), entry.index());
+        }
     }
 
     @Override

@@ -89,7 +89,8 @@ final class StandaloneSnapshots {
             Path target = copy.resolve(directory.relativize(source.toRealPath()));
             Files.createDirectories(target.resolveSibling(""));
             Files.copy(source, target, StandardCopyOption.REPLACE_EXISTING);
-            MD5Hash digest = MD5FileUtil.computeAndSaveMd5ForFile(target.toFile());
+            MD5Hash digest = MD5FileUtil.computeMd5ForFile(target.toFile());
+            MD5FileUtil.saveMD5File(target.toFile(), digest);
             if (file.getFileDigest() != null && !file.getFileDigest().equals(digest)) {
                 throw new ContractViolation(
                         "snapshot-digest",

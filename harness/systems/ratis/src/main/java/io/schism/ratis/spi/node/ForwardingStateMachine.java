@@ -6,7 +6,6 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachine;
-import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
@@ -18,11 +17,6 @@ abstract class ForwardingStateMachine implements StateMachine, StateMachine.Even
     @Override
     public LifeCycle.State getLifeCycleState() {
         return delegate().getLifeCycleState();
-    }
-
-    @Override
-    public StateMachineStorage getStateMachineStorage() {
-        return delegate().getStateMachineStorage();
     }
 
     @Override
@@ -53,6 +47,12 @@ abstract class ForwardingStateMachine implements StateMachine, StateMachine.Even
     @Override
     public void notifySnapshotInstalled(InstallSnapshotResult result, long index, RaftPeer peer) {
         delegate().event().notifySnapshotInstalled(result, index, peer);
+    }
+
+    @Override
+    @SuppressWarnings("deprecation") // Ratis 3.0 has only this variant
+    public void notifyServerShutdown(RoleInfoProto role) {
+        delegate().event().notifyServerShutdown(role);
     }
 
     @Override

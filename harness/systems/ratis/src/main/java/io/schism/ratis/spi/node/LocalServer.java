@@ -203,7 +203,7 @@ public final class LocalServer {
     CompletableFuture<Reply> takeSnapshot() throws IOException {
         long callId = callIds.incrementAndGet();
         SnapshotManagementRequest request = SnapshotManagementRequest.newCreate(
-                client, server.getId(), RatisConfiguration.GROUP, callId, SNAPSHOT_TIMEOUT_MS, 1);
+                client, server.getId(), RatisConfiguration.GROUP, callId, SNAPSHOT_TIMEOUT_MS);
         return toReply(server.snapshotManagementAsync(request), callId, reply -> new Reply.Done(reply.getLogIndex()));
     }
 

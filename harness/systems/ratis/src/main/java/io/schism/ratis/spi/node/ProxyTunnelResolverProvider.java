@@ -13,11 +13,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.thirdparty.io.grpc.Attributes;
 import org.apache.ratis.thirdparty.io.grpc.EquivalentAddressGroup;
 import org.apache.ratis.thirdparty.io.grpc.NameResolver;
 import org.apache.ratis.thirdparty.io.grpc.NameResolverProvider;
 import org.apache.ratis.thirdparty.io.grpc.Status;
-import org.apache.ratis.thirdparty.io.grpc.StatusOr;
 
 /**
  * A gRPC name resolver that maps each peer to a loopback port, which leads through this node's HTTP CONNECT proxy.
@@ -38,16 +38,6 @@ final class ProxyTunnelResolverProvider extends NameResolverProvider {
     /** Returns a resolver that opens each tunnel on first use, because members may be added later. */
     static ProxyTunnelResolverProvider create(int proxyPort) {
         return new ProxyTunnelResolverProvider(proxyPort);
-    }
-
-    private StatusOr<List<EquivalentAddressGroup>> resolve(String name) {
-        try {
-            SocketAddress tunnel = tunnels.computeIfAbsent(name, this::open);
-            return StatusOr.fromValue(List.of(new EquivalentAddressGroup(tunnel)));
-        } catch (UncheckedIOException e) {
-            return StatusOr.fromStatus(
-                    Status.UNAVAILABLE.withDescription("cannot open a tunnel to " + name + ": " + e));
-        }
     }
 
     private SocketAddress open(String name) {
@@ -118,10 +108,13 @@ final class ProxyTunnelResolverProvider extends NameResolverProvider {
         }
 
         @Override
-        public void start(Listener2 listener) {
-            listener.onResult(ResolutionResult.newBuilder()
-                    .setAddressesOrError(resolve(name))
-                    .build());
+        public void start(Listener listener) {
+            try {
+                SocketAddress tunnel = tunnels.computeIfAbsent(name, ProxyTunnelResolverProvider.this::open);
+                listener.onAddresses(List.of(new EquivalentAddressGroup(tunnel)), Attributes.EMPTY);
+            } catch (UncheckedIOException e) {
+                listener.onError(Status.UNAVAILABLE.withDescription("cannot open a tunnel to " + name + ": " + e));
+            }
         }
 
         @Override

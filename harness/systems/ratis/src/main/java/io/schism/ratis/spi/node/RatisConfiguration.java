@@ -38,6 +38,14 @@ public final class RatisConfiguration {
         return RaftGroup.valueOf(GROUP, peers);
     }
 
+    /**
+     * Returns whether an empty node starts from the initial state that all nodes share. On Ratis 3.0, a joining node
+     * must not: its leader sends it that snapshot, and never adds a node that rejects a snapshot it already has.
+     */
+    public static boolean sharesInitialState(NodeOptions options) {
+        return options.commonBootstrap() && (RatisApi.SINCE_3_1 || !options.joining());
+    }
+
     /** Returns the properties of a server, with {@link NodeOptions#properties} applied last. */
     public static RaftProperties properties(NodeOptions options) {
         RaftProperties properties = new RaftProperties();
@@ -74,7 +82,7 @@ public final class RatisConfiguration {
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
                 properties, millis(options.election().stepDownWait().toMillis()));
         // By default, Ratis shuts down permanently after a pause of more than a minute.
-        RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(1, TimeUnit.DAYS));
+        properties.setTimeDuration(RaftServerConfigKeys.CLOSE_THRESHOLD_KEY, TimeDuration.valueOf(1, TimeUnit.DAYS));
         RaftServerConfigKeys.Rpc.setSlownessTimeout(properties, TimeDuration.valueOf(1, TimeUnit.DAYS));
         // By default, after 30 errors the leader retries a follower only every 5 s, which delays its recovery.
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, "10ms,10, 100ms,1000000");
@@ -108,9 +116,10 @@ public final class RatisConfiguration {
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf((1 << 20) + 64));
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(
                 properties, options.writes().unsafeFlush());
-        RaftServerConfigKeys.Log.setLogMetadataEnabled(
-                properties, !options.writes().unsafeFlush());
-        // A constant is compiled in, so the node also links with releases that lack this setting.
+        // Constants are compiled in, so the node also links with releases that lack these settings or their setters.
+        properties.setBoolean(
+                RaftServerConfigKeys.Log.LOG_METADATA_ENABLED_KEY,
+                !options.writes().unsafeFlush());
         properties.setBoolean(
                 RaftServerConfigKeys.Log.APPEND_ENTRIES_COMPOSE_ENABLED_KEY,
                 options.writes().composedAppend());

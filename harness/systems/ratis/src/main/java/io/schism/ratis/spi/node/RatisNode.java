@@ -14,9 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.io.grpc.NameResolverRegistry;
 import org.apache.ratis.thirdparty.io.grpc.Server;
@@ -37,7 +35,7 @@ public final class RatisNode implements Closeable {
     private final StateMachineWrapper stateMachine;
     private final RaftServer server;
     private final ExecutorService clientThreads = Executors.newFixedThreadPool(8);
-    /** Null if Ratis has opened the client port, and the customizer has added the service to it. */
+    /** Null if Ratis has opened the client port, which then has the service too. */
     private final @Nullable Server clientServer;
 
     /**
@@ -83,9 +81,7 @@ public final class RatisNode implements Closeable {
         // The server opens its port during construction, so early requests must wait for the router.
         CompletableFuture<RequestRouter> routerReady = new CompletableFuture<>();
         NodeService service = new NodeService(request -> routerReady.thenCompose(router -> router.handle(request)));
-        Parameters parameters = new Parameters();
-        GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> builder.addService(service));
-        server = stateMachine.newServer(properties).setParameters(parameters).build();
+        server = ExtraService.build(stateMachine.newServer(properties), service);
         LocalServer local = new LocalServer(server, stateMachine, options.read());
         RequestRouter router = new RequestRouter(local, new LeaderClient(local::address), options);
         server.start();
@@ -111,7 +107,7 @@ public final class RatisNode implements Closeable {
                 new ReplicatedStore(
                         options.data(),
                         options.log().snapshotFiles(),
-                        options.commonBootstrap(),
+                        RatisConfiguration.sharesInitialState(options),
                         SNAPSHOT_HISTORY_BYTES),
                 options);
     }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.ratis.io.MD5Hash;
@@ -53,6 +54,7 @@ public class ReplicatedStore extends BaseStateMachine {
 
     private final boolean commonBootstrap;
     private final Path restoreFile;
+    private volatile @Nullable RaftStorage raftStorage;
 
     /** Creates a state machine whose snapshots carry no change history. */
     protected ReplicatedStore(Path directory, NodeOptions.SnapshotFiles snapshotFiles, boolean commonBootstrap) {
@@ -83,12 +85,21 @@ public class ReplicatedStore extends BaseStateMachine {
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage raftStorage) throws IOException {
         super.initialize(server, group, raftStorage);
 
+        this.raftStorage = raftStorage;
         storage.init(raftStorage);
 
-        if (storage.loadLatestSnapshot() == null && !InitialEntry.hasLog(raftStorage.getStorageDir())) {
+        if (findLatestSnapshot() == null && !InitialEntry.hasLog(raftStorage.getStorageDir())) {
             writeInitialSnapshot();
         }
-        getLifeCycle().startAndTransition(() -> load(storage.loadLatestSnapshot()), IOException.class);
+        getLifeCycle().startAndTransition(() -> load(findLatestSnapshot()), IOException.class);
+    }
+
+    /** Makes the storage report the latest snapshot on disk. Ratis 3.0 reads the directory only for a new storage. */
+    private @Nullable SingleFileSnapshotInfo findLatestSnapshot() throws IOException {
+        SimpleStateMachineStorage onDisk = new SimpleStateMachineStorage();
+        onDisk.init(Objects.requireNonNull(raftStorage));
+        SingleFileSnapshotInfo latest = onDisk.getLatestSnapshot();
+        return latest == null ? null : storage.updateLatestSnapshot(latest);
     }
 
     /**
@@ -153,7 +164,7 @@ public class ReplicatedStore extends BaseStateMachine {
     @Override
     public void reinitialize() throws IOException {
 
-        getLifeCycle().startAndTransition(() -> load(storage.loadLatestSnapshot()), IOException.class);
+        getLifeCycle().startAndTransition(() -> load(findLatestSnapshot()), IOException.class);
     }
 
     @Override

@@ -27,7 +27,8 @@ final class SnapshotGuard {
     /** The last entry that was awaited, so that none is awaited twice. */
     private @Nullable TermIndex flushed;
 
-    void beforeInstall(RaftStorageDirectory directory, RaftLog log) throws IOException {
+    /** Syncs the files that a leader has sent so far. */
+    static void syncReceived(RaftStorageDirectory directory) throws IOException {
         if (Files.isDirectory(directory.getTmpDir().toPath())) {
             try (Stream<Path> files = Files.walk(directory.getTmpDir().toPath())) {
                 for (Path file : files.toList()) {
@@ -35,6 +36,10 @@ final class SnapshotGuard {
                 }
             }
         }
+    }
+
+    void beforeInstall(RaftStorageDirectory directory, RaftLog log) throws IOException {
+        syncReceived(directory);
         TermIndex last = log.getLastEntryTermIndex();
         if (last != null && last.equals(flushed)) {
             return;

@@ -32,6 +32,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
@@ -194,7 +195,9 @@ public final class StateMachineWrapper extends ForwardingStateMachine {
         }
         run("initialize", () -> delegate.initialize(newServer, group, storage));
         restored(delegate.getLatestSnapshot());
-        if (options.commonBootstrap() && deliveredIndex < 0 && !InitialEntry.hasLog(storage.getStorageDir())) {
+        if (RatisConfiguration.sharesInitialState(options)
+                && deliveredIndex < 0
+                && !InitialEntry.hasLog(storage.getStorageDir())) {
             InitialEntry.write(storage.getStorageDir());
         }
     }
@@ -204,6 +207,14 @@ public final class StateMachineWrapper extends ForwardingStateMachine {
         deliveredIndex = last.getIndex();
         retryHorizon.loadedSnapshot(last.getIndex());
         probe.restored(last);
+    }
+
+    @Override
+    public StateMachineStorage getStateMachineStorage() {
+        StateMachineStorage storage = delegate.getStateMachineStorage();
+        return options.log().guardedInstall() && !RatisApi.SINCE_3_3
+                ? new SyncingStorage(storage, () -> division().getRaftStorage().getStorageDir())
+                : storage;
     }
 
     @Override
