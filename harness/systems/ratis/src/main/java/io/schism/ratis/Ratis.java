@@ -15,8 +15,8 @@ public final class Ratis {
 
     /**
      * Returns an application without commands. A command is sent as a write request, and a query as a read-only
-     * request. Their generators may also return a Ratis {@code Message}, or a {@code ByteString} or message of its
-     * shaded protobuf.
+     * request. Their generators may also return a Ratis {@code Message}, or a protobuf message or {@code
+     * ByteString}.
      */
     public static <S extends StateMachine> Application<S> application(Application.StateMachineFactory<S> factory) {
         return new Application<>(new RatisLibrary<>(), factory);

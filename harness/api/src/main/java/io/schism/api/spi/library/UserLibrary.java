@@ -108,6 +108,11 @@ public record UserLibrary(
         }
     }
 
+    /** Returns whether {@code version} is older than the oldest that supports {@code use}, which must be declared. */
+    public boolean isTooOld(String version, LibraryUse use) {
+        return isOlder(version, Objects.requireNonNull(oldest.get(use)));
+    }
+
     /**
      * Returns the version that {@code loader} would load, from the Maven metadata in the library's jar, or else from
      * the jar's name. The manifest is not used, because in a fat jar it has the version of the application.

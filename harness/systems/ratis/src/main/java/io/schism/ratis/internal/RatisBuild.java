@@ -46,8 +46,18 @@ import org.jspecify.annotations.Nullable;
  * @param classPath the class path of a node
  */
 record RatisBuild(String version, String sha256, boolean isRelease, List<Path> jars, String classPath) {
-    /** Ratis 3.3.0. Before changing this, check which bugs in {@code ratis.yaml} are fixed. */
-    static final String RELEASE = "3d7bc9aa4dd603beb4819c1d77d697ce3e5d4c86547e425edea04808119c933b";
+    /** The digests of the published releases. Before adding one, check which bugs in {@code ratis.yaml} it has. */
+    private static final Set<String> RELEASES = Set.of(
+            "78adfc2f778dce0ec87f32ddc9639a0bda69227baed91c148f5d42119f9da0bf", // 3.0.0
+            "0a983f2347b1ce92799155a18239cbf67b7d102d67381e9e0515bbc8caf57130", // 3.0.1
+            "9a17989d6c616bfde745d61fae9d475e7c06a53fe28273ade143a8efed350ed9", // 3.1.0
+            "eb6d91ccf01109e7ef400afa897156d340fbda1421525d6d2f1631d2eaf89fa4", // 3.1.1
+            "07541130963759248efb5881fd783d1fa1adb192436859878ccd87d9e6886db9", // 3.1.2
+            "7f8ee55285358979ae1bf36e56140e26881991802507f97367564a844c0fc617", // 3.1.3
+            "3423398a309ccf1234f95c08097e49d600c8af17d77e742ce6952bce8e7e80ad", // 3.2.0
+            "c4874b2d6cce506eabef2ffe39f1bdf74e0bf8bc88676c7854d43bf3061d1b89", // 3.2.1
+            "053f3c72f805f9edfa5ea2d245eb188010330e2b8b8834eaa57d8b9fb36b43d3", // 3.2.2
+            "81a309dd1754b5f8d693a95edf3cd2e6df9a97d6f0d28801329c515f4e80954e"); // 3.3.0
 
     private static final Duration LINK_TIMEOUT = Duration.ofMinutes(2);
     /** The builds that link with the node, each with the class-data archive that its rehearsal may have left. */
@@ -70,9 +80,14 @@ record RatisBuild(String version, String sha256, boolean isRelease, List<Path> j
         }
     }
 
-    /** Returns the build on Schism's own class path. */
+    /**
+     * Returns the build on Schism's own class path.
+     *
+     * @throws UsageException if it is absent, incomplete or too old
+     */
     static synchronized RatisBuild current() {
         if (current == null) {
+            RatisModules.requireForClusters(RatisBuild.class.getClassLoader());
             current = of(RatisBuild.class.getClassLoader());
         }
         return current;
@@ -96,9 +111,10 @@ record RatisBuild(String version, String sha256, boolean isRelease, List<Path> j
      * Like {@link #select(Optional, Consumer)}, but starts no JVM to check that the node links with the build.
      */
     static RatisBuild find(Optional<String> program, Consumer<String> progress) {
-        if (program.isEmpty()
-                || (current().isRelease() && program.get().equals(current().version()))) {
-            return current();
+        // Schism decodes the messages of any build with its own.
+        RatisBuild own = current();
+        if (program.isEmpty() || (own.isRelease() && program.get().equals(own.version()))) {
+            return own;
         }
         Found found = FOUND.get(program.get());
         if (found == null || !found.equals(Found.now(found.build()))) {
@@ -154,7 +170,7 @@ record RatisBuild(String version, String sha256, boolean isRelease, List<Path> j
         try {
             String sha256 = digest(jars);
             return new RatisBuild(
-                    selected.version(), sha256, selected.downloaded() || sha256.equals(RELEASE), jars, classPath);
+                    selected.version(), sha256, selected.downloaded() || RELEASES.contains(sha256), jars, classPath);
         } catch (IOException e) {
             throw new UsageException("--binary: cannot read a jar (" + e + ")", e);
         }
@@ -173,7 +189,7 @@ record RatisBuild(String version, String sha256, boolean isRelease, List<Path> j
             return new RatisBuild(
                     Objects.requireNonNullElse(RaftServer.class.getPackage().getImplementationVersion(), "unknown"),
                     sha256,
-                    sha256.equals(RELEASE),
+                    RELEASES.contains(sha256),
                     List.of(),
                     System.getProperty("java.class.path"));
         } catch (IOException | URISyntaxException e) {
@@ -201,9 +217,7 @@ record RatisBuild(String version, String sha256, boolean isRelease, List<Path> j
 
     private static String digest(List<Path> files) throws IOException {
         return Sha256.of(files.stream()
-                // That jar is large, and holds only gRPC, Netty and other libraries.
-                .filter(file -> !file.getFileName().toString().contains("ratis-thirdparty"))
-                .filter(file -> !RatisJars.isUnused(file))
+                .filter(file -> !RatisJars.isAuxiliary(file))
                 .sorted(Comparator.comparing(Path::getFileName))
                 .distinct()
                 .toList());

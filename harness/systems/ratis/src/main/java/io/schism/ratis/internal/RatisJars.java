@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -31,20 +32,21 @@ record RatisJars(String version, Map<String, Path> files, boolean downloaded) {
     private static final Pattern RELEASE = Pattern.compile("\\d+\\.\\d+\\.\\d+");
     private static final Pattern JAR =
             Pattern.compile("ratis-([a-z-]+)-(\\d.*?)(?<!-tests|-sources|-javadoc|-shaded)\\.jar");
-    private static final List<String> REQUIRED =
-            List.of("client", "common", "grpc", "metrics-api", "proto", "server", "server-api");
+    private static final Set<String> REQUIRED = RatisModules.REQUIRED.keySet();
     /** Not every release has it, and the bundled one will do. */
-    private static final String METRICS = "metrics-default";
+    private static final String METRICS = RatisModules.METRICS;
     /** It has a version of its own, and is not built with Ratis. */
     private static final String THIRD_PARTY = "thirdparty-misc";
 
-    private static final String GROUP = "org.apache.ratis";
     private static final String CACHE_PREFIX = "ratis/";
     private static final int MAX_DEPTH = 8;
 
-    /** Returns why a value of {@code --binary} names neither a directory nor a release. */
+    /** Returns why a value of {@code --binary} names neither a directory nor a supported release. */
     static Optional<String> unsupportedReason(String program) {
-        return RELEASE.matcher(program).matches() || Files.isDirectory(Path.of(program))
+        if (RELEASE.matcher(program).matches()) {
+            return RatisModules.tooOldForClusters(program);
+        }
+        return Files.isDirectory(Path.of(program))
                 ? Optional.empty()
                 : Optional.of("ratis " + program + " is not available; name a directory with Ratis' jars, or a release"
                         + " such as 3.2.1");
@@ -97,7 +99,7 @@ record RatisJars(String version, Map<String, Path> files, boolean downloaded) {
         for (Path file : walk(directory)) {
             Matcher jar = JAR.matcher(file.getFileName().toString());
             String module = jar.matches() ? jar.group(1) : "";
-            if (!REQUIRED.contains(module) && !List.of(METRICS, THIRD_PARTY).contains(module)) {
+            if (!isUsed(module)) {
                 continue;
             }
             Path first = files.computeIfAbsent(module, none -> file);
@@ -106,6 +108,10 @@ record RatisJars(String version, Map<String, Path> files, boolean downloaded) {
             }
             versions.put(module, jar.group(2));
         }
+        String version = versions.getOrDefault("server", "");
+        RatisModules.tooOldForClusters(version).ifPresent(reason -> {
+            throw new UsageException("--binary: " + reason);
+        });
         List<String> missing = REQUIRED.stream()
                 .filter(module -> !files.containsKey(module))
                 .map(module -> "ratis-" + module)
@@ -114,13 +120,16 @@ record RatisJars(String version, Map<String, Path> files, boolean downloaded) {
             throw new UsageException("--binary: " + directory + " has no jar of " + String.join(", ", missing)
                     + "; build Ratis there with mvn package -DskipTests, or copy the jars into it");
         }
-        String version = versions.getOrDefault("server", "");
         files.forEach((module, file) -> {
             if (!module.equals(THIRD_PARTY) && !version.equals(versions.get(module))) {
                 throw ambiguous(directory, files.getOrDefault("server", file), file);
             }
         });
         return new RatisJars(version, files, false);
+    }
+
+    private static boolean isUsed(String module) {
+        return REQUIRED.contains(module) || List.of(METRICS, THIRD_PARTY).contains(module);
     }
 
     private static UsageException ambiguous(Path directory, Path one, Path other) {
@@ -140,40 +149,24 @@ record RatisJars(String version, Map<String, Path> files, boolean downloaded) {
         }
     }
 
-    /** Returns whether a file is the jar of a module that a server does not need, such as {@code ratis-netty}. */
-    static boolean isUnused(Path file) {
+    /** Returns whether a file is the jar of a module that does not identify a build, such as that of the metrics. */
+    static boolean isAuxiliary(Path file) {
         Matcher jar = JAR.matcher(String.valueOf(file.getFileName()));
-        return jar.matches()
-                && !REQUIRED.contains(jar.group(1))
-                && !List.of(METRICS, THIRD_PARTY).contains(jar.group(1));
+        return jar.matches() && !REQUIRED.contains(jar.group(1));
     }
 
-    /**
-     * Returns the first jar of each module on a class path, or empty if there is no jar of the server.
-     *
-     * @throws UsageException if their versions differ
-     */
+    /** Returns the first jar of each module on a class path, or empty if there is no jar of the server. */
     static Optional<RatisJars> on(List<Path> classPath) {
         Map<String, Path> files = new TreeMap<>();
         Map<String, String> versions = new TreeMap<>();
         for (Path entry : classPath) {
             Matcher jar = JAR.matcher(String.valueOf(entry.getFileName()));
-            if (jar.matches() && !isUnused(entry)) {
+            if (jar.matches() && isUsed(jar.group(1))) {
                 files.putIfAbsent(jar.group(1), entry);
                 versions.putIfAbsent(jar.group(1), jar.group(2));
             }
         }
-        String version = versions.get("server");
-        if (version == null) {
-            return Optional.empty();
-        }
-        for (String module : REQUIRED) {
-            if (!versions.getOrDefault(module, version).equals(version)) {
-                throw new UsageException("the class path mixes ratis-server " + version + " with ratis-" + module + " "
-                        + versions.get(module) + "; declare both dependencies with the same version");
-            }
-        }
-        return Optional.of(new RatisJars(version, files, false));
+        return Optional.ofNullable(versions.get("server")).map(version -> new RatisJars(version, files, false));
     }
 
     /** Returns whether one of these jars takes the place of an entry of Schism's own class path. */
@@ -184,7 +177,7 @@ record RatisJars(String version, Map<String, Path> files, boolean downloaded) {
 
     private static void download(String version, Path directory) {
         List<String> modules = REQUIRED.stream()
-                .map(module -> GROUP + ":ratis-" + module + ":" + version)
+                .map(module -> RatisModules.coordinates(module, version))
                 .toList();
         Path home = Path.of(System.getProperty("user.home"));
         try {
@@ -193,7 +186,7 @@ record RatisJars(String version, Map<String, Path> files, boolean downloaded) {
             try (MavenRepositories maven =
                     MavenRepositories.open(home, System.getenv(), Optional.empty(), staging.resolve("downloads"))) {
                 Path jars = Files.createDirectory(staging.resolve("jars"));
-                for (Path jar : maven.jarsWithDependencies(modules, GROUP)) {
+                for (Path jar : maven.jarsWithDependencies(modules, RatisModules.RATIS.group())) {
                     Files.copy(jar, jars.resolve(jar.getFileName()));
                 }
                 if (!Files.isDirectory(directory)) {

@@ -3,17 +3,18 @@ package io.schism.ratis.internal;
 import io.schism.api.application.Application;
 import io.schism.api.application.RaftLibrary;
 import io.schism.api.application.StandaloneReplica;
+import io.schism.api.spi.library.LibraryUse;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.ratis.internal.standalone.StandaloneRatis;
 import io.schism.ratis.spi.node.HashingStore;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.statemachine.StateMachine;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 
 /** Runs applications on Apache Ratis. Immutable. */
 public final class RatisLibrary<S extends StateMachine> implements RaftLibrary<S> {
@@ -22,6 +23,12 @@ public final class RatisLibrary<S extends StateMachine> implements RaftLibrary<S
                     "client", "conf", "grpc", "metrics", "netty", "server", "statemachine", "util")
             .map(name -> "org.apache.ratis." + name + ".")
             .toList();
+
+    /** The base classes of messages and byte strings, in Ratis' copy of protobuf or in the application's own. */
+    private static final Pattern PROTOBUF = Pattern.compile(".*\\.protobuf\\.(AbstractMessageLite|ByteString)");
+
+    /** Whether the version has been checked, which is too slow to repeat for every replica. */
+    private static volatile boolean supported;
 
     @Override
     public String name() {
@@ -38,14 +45,28 @@ public final class RatisLibrary<S extends StateMachine> implements RaftLibrary<S
     public Optional<byte[]> encode(Object message) {
         if (message instanceof Message request) {
             return encode(request.getContent());
-        } else if (message instanceof MessageLite proto) {
-            return Optional.of(proto.toByteArray());
         }
-        return message instanceof ByteString bytes ? Optional.of(bytes.toByteArray()) : Optional.empty();
+        return Stream.<Class<?>>iterate(message.getClass(), Objects::nonNull, Class::getSuperclass)
+                .filter(type -> PROTOBUF.matcher(type.getName()).matches())
+                .findFirst()
+                .map(type -> toByteArray(type, message));
+    }
+
+    private static byte[] toByteArray(Class<?> type, Object message) {
+        try {
+            return (byte[]) type.getMethod("toByteArray").invoke(message);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(
+                    "cannot serialize a " + message.getClass().getName(), e);
+        }
     }
 
     @Override
     public StandaloneReplica<S> open(Application<S> application, int node, Path directory) throws Exception {
+        if (!supported) {
+            RatisModules.RATIS.require(LibraryUse.STANDALONE, RatisLibrary.class.getClassLoader());
+            supported = true;
+        }
         return new StandaloneRatis<>(application, node, directory);
     }
 
@@ -56,6 +77,7 @@ public final class RatisLibrary<S extends StateMachine> implements RaftLibrary<S
 
     @Override
     public DatabaseProvider system(Application<S> application) {
+        RatisModules.requireForClusters(application.classLoader());
         return new RatisApplicationProvider(application);
     }
 }

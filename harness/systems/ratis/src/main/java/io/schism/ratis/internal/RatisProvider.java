@@ -134,6 +134,7 @@ public final class RatisProvider
 
     @Override
     public Database create(SystemOptions options) {
+        RatisModules.requireForClusters(RatisProvider.class.getClassLoader());
         NativeProperties.requireSnapshotTransfer(options.settings());
         return new RatisSystem(
                 RatisSettings.of(options.settings()), RatisBuild.select(options.program(), options.progress()));
@@ -141,8 +142,8 @@ public final class RatisProvider
 
     @Override
     public RatisCluster cluster(SystemOptions options) {
-        return new RatisSystem(
-                RatisSettings.of(options.settings()), RatisBuild.find(options.program(), options.progress()));
+        RatisBuild build = RatisBuild.find(options.program(), options.progress());
+        return new RatisSystem(RatisSettings.of(options.settings()), build);
     }
 
     @Override

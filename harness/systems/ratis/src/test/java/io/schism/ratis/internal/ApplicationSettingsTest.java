@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.checkers.UsageException;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -62,16 +60,5 @@ class ApplicationSettingsTest {
                         .settings(Map.of("snapshot-files", "several")))
                 .isInstanceOf(UsageException.class)
                 .hasMessageContaining("--set snapshot-files is not a setting");
-    }
-
-    @Test
-    void rejectsAClassPathThatMixesVersionsOfRatis() {
-        Path server = Path.of("ratis-server-3.2.2.jar");
-        Path bundled = Path.of("ratis-grpc-3.3.0.jar");
-
-        assertThat(RatisJars.on(List.of(server, Path.of("ratis-grpc-3.2.2.jar"), bundled))
-                        .map(RatisJars::version))
-                .contains("3.2.2");
-        assertThatThrownBy(() -> RatisJars.on(List.of(server, bundled))).hasMessageContaining("ratis-grpc 3.3.0");
     }
 }

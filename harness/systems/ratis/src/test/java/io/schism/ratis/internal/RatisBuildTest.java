@@ -3,11 +3,14 @@ package io.schism.ratis.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import java.io.File;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,6 +74,29 @@ final class RatisBuildTest {
         assertThat(jars.replaces(Path.of("lib/ratis-thirdparty-misc-1.1.0.jar")))
                 .isFalse();
         assertThat(jars.replaces(Path.of("lib/schism-ratis-0.1.0.jar"))).isFalse();
+    }
+
+    @Test
+    void namesTheOldestVersionForAnOlderBuild(@TempDir Path tree) throws IOException {
+        jars(tree, "2.5.1", "client", "common", "grpc", "metrics", "proto", "server", "server-api");
+
+        for (String program : List.of("2.5.1", tree.toString())) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> RatisJars.select(program, line -> {}))
+                    .withMessage(
+                            "--binary: Ratis 2.5.1 is too old for lock-step and real-time tests; use 3.0 or newer");
+        }
+    }
+
+    @Test
+    void releaseDoesNotDependOnItsMetricsOrThirdPartyJars() {
+        List<Path> classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .filter(entry -> !entry.contains("ratis-metrics-default") && !entry.contains("ratis-thirdparty"))
+                .map(Path::of)
+                .toList();
+
+        assertThat(RatisBuild.of(RatisJars.on(classPath).orElseThrow()).isRelease())
+                .isTrue();
     }
 
     @Test
