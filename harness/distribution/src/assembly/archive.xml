@@ -45,7 +45,7 @@
       </excludes>
     </fileSet>
     <fileSet>
-      <directory>src/assembly/licenses</directory>
+      <directory>../../shaded/licenses</directory>
       <outputDirectory>licenses</outputDirectory>
     </fileSet>
     <fileSet>
@@ -56,6 +56,24 @@
         <include>THIRD-PARTY.txt</include>
       </includes>
       <outputDirectory>licenses</outputDirectory>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
+      <directory>../../shaded/base/target/classes/META-INF/licenses</directory>
+      <excludes>
+        <exclude>README.txt</exclude>
+        <exclude>LGPL-2.1.txt</exclude>
+      </excludes>
+      <outputDirectory>licenses/schism-shaded</outputDirectory>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
+      <directory>../../shaded/grpc/target/classes/META-INF/licenses</directory>
+      <excludes>
+        <exclude>README.txt</exclude>
+        <exclude>LGPL-2.1.txt</exclude>
+      </excludes>
+      <outputDirectory>licenses/schism-shaded-grpc</outputDirectory>
       <fileMode>0644</fileMode>
     </fileSet>
 
