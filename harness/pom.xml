@@ -50,6 +50,8 @@
       </activation>
       <modules>
         <module>lock-step</module>
+        <!-- The starters include lock-step. -->
+        <module>starters</module>
       </modules>
     </profile>
     <profile>

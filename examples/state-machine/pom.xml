@@ -9,47 +9,29 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <ratis.version>3.3.0</ratis.version>
   </properties>
-
-  <dependencyManagement>
-    <dependencies>
-      <dependency>
-        <groupId>io.schism</groupId>
-        <artifactId>schism-bom</artifactId>
-        <version>0.1.0</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
 
   <dependencies>
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
-      <version>3.3.0</version>
+      <version>${ratis.version}</version>
     </dependency>
     <dependency>
-      <!-- The check without a cluster needs only this module. -->
-      <groupId>io.schism</groupId>
-      <artifactId>schism-ratis</artifactId>
-      <scope>test</scope>
+      <groupId>org.apache.ratis</groupId>
+      <artifactId>ratis-grpc</artifactId>
+      <version>${ratis.version}</version>
     </dependency>
     <dependency>
-      <!-- Adds real time. -->
-      <groupId>io.schism</groupId>
-      <artifactId>schism-junit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <!-- These two add lock-step. -->
-      <groupId>io.schism</groupId>
-      <artifactId>schism-explore</artifactId>
-      <scope>test</scope>
+      <groupId>org.apache.ratis</groupId>
+      <artifactId>ratis-metrics-default</artifactId>
+      <version>${ratis.version}</version>
     </dependency>
     <dependency>
       <groupId>io.schism</groupId>
-      <artifactId>schism-ratis-driver</artifactId>
+      <artifactId>schism-ratis-starter</artifactId>
+      <version>0.1.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -9,6 +9,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <testcontainers.version>2.0.5</testcontainers.version>
   </properties>
 
   <dependencyManagement>
@@ -35,17 +36,16 @@
   <dependencies>
     <dependency>
       <groupId>io.schism</groupId>
-      <artifactId>schism-junit</artifactId>
+      <artifactId>schism-etcd-starter</artifactId>
       <version>0.1.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>io.schism</groupId>
-      <artifactId>schism-docker</artifactId>
-      <version>0.1.0</version>
+      <groupId>org.testcontainers</groupId>
+      <artifactId>testcontainers</artifactId>
+      <version>${testcontainers.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- jetcd comes before schism-etcd, which would otherwise hide the libraries that jetcd-core needs. -->
     <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
@@ -56,12 +56,6 @@
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-test</artifactId>
       <version>0.8.6</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.schism</groupId>
-      <artifactId>schism-etcd</artifactId>
-      <version>0.1.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>

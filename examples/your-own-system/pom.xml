@@ -14,7 +14,7 @@
   <dependencies>
     <dependency>
       <groupId>io.schism</groupId>
-      <artifactId>schism-junit</artifactId>
+      <artifactId>schism-starter</artifactId>
       <version>0.1.0</version>
       <scope>test</scope>
     </dependency>

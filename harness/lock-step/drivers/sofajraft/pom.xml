@@ -32,7 +32,6 @@
     <dependency>
       <groupId>io.schism</groupId>
       <artifactId>schism-sofajraft</artifactId>
-      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>com.alipay.sofa</groupId>

@@ -40,10 +40,11 @@ class ModuleBoundariesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"etcd", "maelstrom", "docker"})
-    void onlyTheDistributionDependsOn(String plugin) throws IOException {
+    void onlyTheDistributionAndTheStartersDependOn(String plugin) throws IOException {
         List<String> dependents = new ArrayList<>();
         for (Path file : files(HARNESS)) {
             if (file.endsWith("pom.xml")
+                    && !file.startsWith(HARNESS.resolve("starters"))
                     && dependencies(file).stream()
                             .anyMatch(dependency -> dependency.contains(">schism-" + plugin + "<")
                                     && !dependency.contains("<scope>test"))) {
@@ -67,7 +68,7 @@ class ModuleBoundariesTest {
         for (Path file : files(HARNESS)) {
             String name = HARNESS.relativize(file).toString();
             if ((name.endsWith(".java") || file.endsWith("pom.xml"))
-                    && !name.matches("(lock-step|it|distribution/src/test)/.*")
+                    && !name.matches("(lock-step|starters|it|distribution/src/test)/.*")
                     && usesLockStep.test(Files.readString(file))) {
                 users.add(name);
             }
@@ -97,10 +98,10 @@ class ModuleBoundariesTest {
         assertThat(dependencies(HARNESS.resolve("..").resolve(module).resolve("pom.xml")))
                 .isNotEmpty()
                 .filteredOn(dependency -> dependency.contains(">io.schism<"))
-                .allMatch(Pattern.compile(">schism-(checkers|nemesis)<").asPredicate());
+                .allMatch(Pattern.compile(">schism-(shaded|checkers|nemesis)<").asPredicate());
     }
 
-    private static List<String> dependencies(Path pom) throws IOException {
+    static List<String> dependencies(Path pom) throws IOException {
         return DEPENDENCY
                 .matcher(Files.readString(pom))
                 .results()
