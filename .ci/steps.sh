@@ -124,6 +124,12 @@ step_outside() {
   .ci/outside
 }
 
+step_versions() {
+  has gradle || install_from_conda gradle gradle=9
+  PATH=$PATH:$conda/gradle/bin
+  .ci/versions
+}
+
 step_image() {
   start_docker
   .ci/image
