@@ -172,12 +172,13 @@ on_bare_machine() (
 
 # integration_tests TAG_EXPRESSION
 integration_tests() {
-  local status=0
+  local status=0 profiles=it
+  if [ -e harness/distribution/target/.built ]; then profiles+=,keep-shaded; fi
   start_docker
   rm -rf {*,harness/*,harness/*/*,harness/*/*/*}/target/failsafe-reports # reports of earlier steps must not count
   # Most modules have one or two integration tests that mostly wait, so test two modules at a time. harness/it comes
   # last and runs alone.
-  mvn_verify -Pit -DskipUnitTests "-Dgroups=$1" -T2 || status=1
+  mvn_verify "-P$profiles" -DskipUnitTests "-Dgroups=$1" -T2 || status=1
   .ci/results failsafe || status=1
   return $status
 }

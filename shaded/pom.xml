@@ -14,6 +14,11 @@
     versions. The modules have no sources, and their dependencies are optional so that no project inherits them.
   </description>
 
+  <properties>
+    <!-- Otherwise the shaded jar of an earlier build would count as up to date, and be shaded again. -->
+    <maven.jar.forceCreation>true</maven.jar.forceCreation>
+  </properties>
+
   <modules>
     <module>base</module>
     <module>grpc</module>
@@ -36,10 +41,6 @@
             <execution>
               <id>default-jar</id>
               <phase>process-resources</phase>
-              <configuration>
-                <!-- The shaded jar of an earlier build would count as up to date. -->
-                <forceCreation>true</forceCreation>
-              </configuration>
             </execution>
           </executions>
         </plugin>
@@ -117,6 +118,28 @@
   </build>
 
   <profiles>
+    <!-- Keeps the jars of the last build. New ones take several seconds, and make Maven compile every module again. -->
+    <profile>
+      <id>keep-shaded</id>
+      <properties>
+        <maven.jar.forceCreation>false</maven.jar.forceCreation>
+        <maven.resources.skip>true</maven.resources.skip>
+        <mdep.skip>true</mdep.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-shade-plugin</artifactId>
+              <configuration>
+                <skip>true</skip>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
     <profile>
       <id>release</id>
       <build>
