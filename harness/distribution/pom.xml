@@ -167,7 +167,6 @@
           <!-- Not part of the distribution, but part of the API. -->
           <groupId>io.schism</groupId>
           <artifactId>schism-sofajraft</artifactId>
-          <version>${project.version}</version>
           <scope>test</scope>
         </dependency>
         <dependency>

@@ -49,11 +49,12 @@
                   <groupId>net.java.dev.jna</groupId>
                   <artifactId>jna</artifactId>
                   <version>${jna.version}</version>
-                  <overWrite>true</overWrite>
                 </artifactItem>
               </artifactItems>
               <includes>com/sun/jna/**/*.class,com/sun/jna/linux-*/*,META-INF/LICENSE,META-INF/AL2.0</includes>
               <outputDirectory>${project.build.outputDirectory}/META-INF/schism/jna</outputDirectory>
+              <!-- If an IDE deletes the classes, the next build unpacks them again. -->
+              <markersDirectory>${project.build.outputDirectory}/META-INF/schism/jna</markersDirectory>
             </configuration>
           </execution>
         </executions>
