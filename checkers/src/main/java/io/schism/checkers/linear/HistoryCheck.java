@@ -102,8 +102,7 @@ final class HistoryCheck {
             try {
                 meter.checkTime();
                 int failing = firstFailure.firstFailing(part.calls, part.result, history.size(), meter);
-                byHarm.putIfAbsent(
-                        Harm.ofNonlinearizable(reasonOf(part, failing).anomaly()), part);
+                byHarm.putIfAbsent(Harm.ofLabel(reasonOf(part, failing).anomaly()), part);
             } catch (BudgetExceededException e) {
                 break;
             }

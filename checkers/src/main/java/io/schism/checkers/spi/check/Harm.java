@@ -87,8 +87,9 @@ public enum Harm {
 
     /** Returns the harm of a violation. A cycle that amounts to a stale read counts as one. */
     public static Harm of(Evidence violation) {
-        if (violation.anomaly().equals(Anomaly.NONLINEARIZABLE)) {
-            return ofNonlinearizable(violation.label());
+        if (violation.anomaly().equals(Anomaly.NONLINEARIZABLE)
+                || violation.label().equals(Anomaly.LOST_WRITE.label())) {
+            return ofLabel(violation.label());
         }
         Harm harm = of(violation.anomaly());
         boolean staleRead = harm == CYCLE
@@ -99,8 +100,8 @@ public enum Harm {
         return staleRead ? WRONG_RESULT : harm;
     }
 
-    /** Returns the harm of a violation of linearizability, given its {@linkplain Evidence#label label}. */
-    public static Harm ofNonlinearizable(String label) {
+    /** Returns the harm of a result that no order of the operations explains, given its {@linkplain Evidence#label label}. */
+    public static Harm ofLabel(String label) {
         if (label.equals(Anomaly.LOST_WRITE.label())) {
             return DATA_LOSS;
         }

@@ -12,6 +12,7 @@ import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.RaftChecker;
+import io.schism.checkers.txn.IsolationOptions;
 import io.schism.checkers.txn.ListAppend;
 import io.schism.lockstep.spi.process.Preemption;
 import io.schism.lockstep.spi.schedule.ClusterShape;
@@ -72,8 +73,15 @@ public record Episode(
         Optional<Stuck> stuck,
         ReachedLines reached) {
 
-    /** Checks a history of the list. A search for a linearization would not cope with its many indeterminate writes. */
-    public static final Checker HISTORY_CHECKER = ListAppend.ofDefaults();
+    /**
+     * Checks a history of the list. A search for a linearization would not cope with its many indeterminate writes.
+     * It forbids the anomalies of strict serializability by name: under the model, a later lost write would replace the
+     * cycle of an earlier stale read, and builds are compared by the anomaly and the step of each violation.
+     */
+    public static final Checker HISTORY_CHECKER = new ListAppend(IsolationOptions.builder()
+            .consistencyModels()
+            .anomalies("G1-realtime", "G2-realtime", "internal", "duplicate-elements", "cyclic-versions")
+            .build());
 
     /** The name of the result that reports crashes and stalls. */
     public static final String SYSTEM_CHECKER = "supervisor";

@@ -10,10 +10,7 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
-import io.schism.checkers.spi.Formats;
-import io.schism.checkers.spi.Records;
 import io.schism.checkers.spi.check.CombinedChecker;
-import io.schism.checkers.spi.txn.IsolationDetails;
 import io.schism.lockstep.LockStep.Request;
 import io.schism.lockstep.LockStep.Response;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
@@ -22,7 +19,6 @@ import io.schism.nemesis.control.Node;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -312,57 +308,10 @@ final class SteppedClients {
         if (!isCheckable(history())) {
             return CheckResult.valid(Episode.HISTORY_CHECKER.name(), "there is no read and write to compare");
         }
-        CheckResult result = CombinedChecker.checkSafely(
-                Episode.HISTORY_CHECKER, history(), Budget.ofDefaults().withThreads(1));
-        List<Evidence> evidence =
-                result.evidence().stream().map(SteppedClients::asStaleRead).toList();
-        return evidence.isEmpty()
-                ? result
-                : result.withEvidence(evidence).withReason(evidence.get(0).message());
-    }
-
-    /** Describes a cycle as the stale read that it amounts to. Returns any other violation unchanged. */
-    private static Evidence asStaleRead(Evidence violation) {
-        Optional<Long> reader =
-                violation.details(IsolationDetails.Conflict.class).flatMap(IsolationDetails.Conflict::staleReader);
-        if (reader.isEmpty()) {
-            return violation;
-        }
-        List<Operation> operations = violation.operations();
-        int process = operations.stream()
-                .filter(operation -> operation.index() == reader.get())
-                .findFirst()
-                .orElseThrow()
-                .process();
-        Operation read = operations.stream()
-                .filter(operation -> operation.process() == process && operation.index() > reader.get())
-                .findFirst()
-                .orElseThrow();
-        for (Operation earlier : operations) {
-            List<?> missed = earlier.type() == Operation.Type.OK ? ListAccess.elements(earlier) : List.of();
-            if (earlier.index() < reader.get() && !ListAccess.elements(read).containsAll(missed)) {
-                String message = "Stale read: %s returned the writes %s at %s, but %s had %s at %s."
-                        .formatted(
-                                read.node(),
-                                ListAccess.elements(read),
-                                Formats.timestamp(read.time()),
-                                earlier.node(),
-                                ListAccess.isRead(earlier)
-                                        ? "returned " + missed
-                                        : "acknowledged write " + missed.get(0),
-                                Formats.timestamp(earlier.time()));
-                Map<String, @Nullable Object> details = new LinkedHashMap<>(violation.details());
-                details.putAll(Records.toJson(new Evidence.Label(Anomaly.STALE_READ.label())));
-                return new Evidence(
-                        violation.anomaly(),
-                        message,
-                        violation.explanation(),
-                        operations,
-                        details,
-                        violation.drawing());
-            }
-        }
-        return violation;
+        History history = history();
+        return new MissedWrites(history)
+                .describe(CombinedChecker.checkSafely(
+                        Episode.HISTORY_CHECKER, history, Budget.ofDefaults().withThreads(1)));
     }
 
     /** Returns the result of comparing all reads, including the local ones. */

@@ -8,6 +8,7 @@ import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.lockstep.toy.ToyStore;
+import io.schism.results.spi.report.StepTimes;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
@@ -70,8 +71,8 @@ class ScheduleReplayerTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             amnesia        | read n1                       | Stale read: n1 returned the writes [] in step 3, but n1 had
-            amnesia        | write n1; read n1             | Lost write: T1's append of 1
-            assert_amnesia | write n1; read n1; check-logs | Lost write: T1's append of 1
+            amnesia        | write n1; read n1             | Lost write: n1 returned the writes [2] in step 4
+            assert_amnesia | write n1; read n1; check-logs | Lost write: n1 returned the writes [2] in step 4
             """)
     void everyOutputLeadsWithTheSameViolation(String flaw, String steps, String start) throws IOException {
         Path schedule = Files.writeString(
@@ -83,12 +84,14 @@ class ScheduleReplayerTest {
 
         Path run = trial.directory().orElseThrow();
         String lead = trial.reason();
-        String report = Files.readString(run.resolve("report.html")).replaceAll("&#(39|x27);|&apos;", "'");
+        String report = Files.readString(run.resolve("report.html"));
         assertThat(lead).startsWith(start);
         assertThat(String.join(" ", trial.summary().subList(2, trial.summary().size()))
                         .strip()
                         .replaceAll(" +", " "))
                 .startsWith(lead);
+        assertThat(RunStore.open(run).readFailures())
+                .anyMatch(failure -> StepTimes.inSteps(failure.message()).equals(lead));
         assertThat(report).contains("<p class=\"reason\">" + lead);
         assertThat(Files.readString(run.resolve("summary.md")).replace("\\", ""))
                 .contains("**Result:** " + start);
