@@ -118,8 +118,8 @@ final class Explanation {
     }
 
     private String loadedTwice(MatchResult found) {
-        return user() + " gets two copies of " + origins.describe(found.group(1))
-                + " from different class loaders; remove one of them";
+        return caller.map(origins::describe).orElse(UNKNOWN_CALLER) + " gets two copies of "
+                + origins.describe(found.group(1)) + " from different class loaders; remove one of them";
     }
 
     private String mismatch(List<Thrown> causes) {

@@ -9,6 +9,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +47,25 @@ class PluginLinkageTest {
         assertThatThrownBy(() -> Plugins.withUsers(plugin.toString()))
                 .isInstanceOf(UsageException.class)
                 .hasMessageContaining(expected);
+    }
+
+    /** The plug-in's class uses a field of Schism's Ratis, whose type comes from Schism's SLF4J. */
+    @Test
+    void namesBothCopiesOfALibraryThatItSharesWithSchism() throws IOException {
+        MismatchedJars.compile(
+                directory.resolve("lib/own-slf4j.jar"),
+                List.of(),
+                "package org.slf4j; public interface Logger { void debug(String message); }");
+        Path plugin = MismatchedJars.in(
+                        directory,
+                        "package app; class Store" + CLUSTER
+                                + "Store() { org.apache.ratis.server.RaftServer.LOG.debug(\"\"); } }")
+                .app();
+
+        assertThatThrownBy(() -> Plugins.withUsers(plugin.toString()))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContaining(
+                        "app.Store in app.jar gets two copies of org.slf4j.Logger in own-slf4j.jar (also in slf4j-api-");
     }
 
     @Test
