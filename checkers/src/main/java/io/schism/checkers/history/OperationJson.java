@@ -1,5 +1,6 @@
 package io.schism.checkers.history;
 
+import io.schism.checkers.spi.json.ValueWriter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;
@@ -19,89 +20,22 @@ import shaded.schism.com.fasterxml.jackson.core.JsonLocation;
 import shaded.schism.com.fasterxml.jackson.core.JsonParser;
 import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
 import shaded.schism.com.fasterxml.jackson.core.JsonToken;
-import shaded.schism.com.fasterxml.jackson.core.SerializableString;
-import shaded.schism.com.fasterxml.jackson.core.io.SerializedString;
 
-/**
- * Serializes an operation as a JSON object with the fields {@code index}, {@code time} (omitted if -1), {@code process}
- * (a number or {@code "nemesis"}), {@code type}, {@code f}, {@code value}, and, unless null, {@code key},
- * {@code error}, {@code errorKind} and {@code node}. The output round-trips through {@link HistoryReader}. Stateless.
- */
+/** Reads and writes the keys, values and errors of operations as JSON text. Stateless. */
 public final class OperationJson {
     private static final JsonFactory JSON = new JsonFactory();
-    private static final SerializableString INDEX = new SerializedString("index");
-    private static final SerializableString TIME = new SerializedString("time");
-    private static final SerializableString PROCESS = new SerializedString("process");
-    private static final SerializableString NEMESIS = new SerializedString("nemesis");
-    private static final SerializableString TYPE = new SerializedString("type");
-    private static final SerializableString F = new SerializedString("f");
-    private static final SerializableString KEY = new SerializedString("key");
-    private static final SerializableString VALUE = new SerializedString("value");
-    private static final SerializableString ERROR = new SerializedString("error");
-    private static final SerializableString NODE = new SerializedString("node");
-    private static final SerializableString ERROR_KIND = new SerializedString("errorKind");
 
     private OperationJson() {}
 
     /**
-     * Writes the operation as one object.
-     *
-     * @throws IllegalArgumentException if the key, value or error has an unsupported type, such as Integer
-     */
-    public static void write(JsonGenerator generator, Operation operation) throws IOException {
-        generator.writeStartObject();
-        generator.writeFieldName(INDEX);
-        generator.writeNumber(operation.index());
-        if (operation.time() >= 0) {
-            generator.writeFieldName(TIME);
-            generator.writeNumber(operation.time());
-        }
-        generator.writeFieldName(PROCESS);
-        if (operation.ofClient()) {
-            generator.writeNumber(operation.process());
-        } else {
-            generator.writeString(NEMESIS);
-        }
-        generator.writeFieldName(TYPE);
-        generator.writeString(operation.type().word());
-        generator.writeFieldName(F);
-        generator.writeString(operation.f());
-        if (operation.key() != null) {
-            generator.writeFieldName(KEY);
-            Values.write(generator, operation.key());
-        }
-        generator.writeFieldName(VALUE);
-        Values.write(generator, operation.value());
-        if (operation.error() != null) {
-            generator.writeFieldName(ERROR);
-            Values.write(generator, operation.error());
-        }
-        if (operation.declaredErrorKind() != null) {
-            generator.writeFieldName(ERROR_KIND);
-            generator.writeString(operation.declaredErrorKind().id());
-        }
-        if (operation.node() != null) {
-            generator.writeFieldName(NODE);
-            generator.writeString(operation.node());
-        }
-        generator.writeEndObject();
-    }
-
-    /**
-     * Writes a history value or a checker detail: null, Boolean, Long, finite Double, String, List, or Map with String
-     * keys.
+     * Returns a history value as JSON text: null, Boolean, Long, finite Double, String, List, or Map with String keys.
      *
      * @throws IllegalArgumentException if the value or a nested value has another type
      */
-    public static void writeValue(JsonGenerator generator, @Nullable Object value) throws IOException {
-        Values.write(generator, value);
-    }
-
-    /** Returns a history value as JSON text. */
     public static String text(@Nullable Object value) {
         StringWriter text = new StringWriter();
         try (JsonGenerator generator = JSON.createGenerator(text)) {
-            writeValue(generator, value);
+            ValueWriter.write(generator, value);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -164,7 +98,7 @@ public final class OperationJson {
     }
 
     /**
-     * Reads and writes history values: null, Boolean, Long, Double, String, List and Map. A number that neither Long
+     * Reads history values: null, Boolean, Long, Double, String, List and Map. A number that neither Long
      * nor Double represents exactly becomes a canonical string, so equal numbers stay equal. Reading uses an interner
      * and is not thread-safe.
      */
@@ -178,7 +112,7 @@ public final class OperationJson {
         private final Interner interner;
         private @Nullable String problem;
 
-        /** Creates a codec sized for the values of a whole history. */
+        /** Creates a reader sized for the values of a whole history. */
         Values() {
             this(new Interner());
         }
@@ -259,49 +193,6 @@ public final class OperationJson {
                 map.put(name, value);
             }
             return Collections.unmodifiableMap(map);
-        }
-
-        /**
-         * Writes a value.
-         *
-         * @throws IllegalArgumentException if the value or a nested value has an unsupported type
-         */
-        static void write(JsonGenerator generator, @Nullable Object value) throws IOException {
-            if (value == null) {
-                generator.writeNull();
-            } else if (value instanceof Long number) {
-                generator.writeNumber(number.longValue());
-            } else if (value instanceof String text) {
-                generator.writeString(text);
-            } else if (value instanceof List<?> list) {
-                generator.writeStartArray();
-                for (int i = 0; i < list.size(); i++) {
-                    write(generator, list.get(i));
-                }
-                generator.writeEndArray();
-            } else if (value instanceof Map<?, ?> map) {
-                generator.writeStartObject();
-                for (Map.Entry<?, ?> entry : map.entrySet()) {
-                    generator.writeFieldName(name(entry.getKey()));
-                    write(generator, entry.getValue());
-                }
-                generator.writeEndObject();
-            } else if (value instanceof Boolean bool) {
-                generator.writeBoolean(bool);
-            } else if (value instanceof Double number && !number.isNaN() && !number.isInfinite()) {
-                generator.writeNumber(number.doubleValue());
-            } else {
-                throw new IllegalArgumentException(
-                        "value " + value + " (" + value.getClass().getSimpleName()
-                                + ") cannot be written to a history; use null, Boolean, Long, finite Double, String, List or Map");
-            }
-        }
-
-        private static String name(@Nullable Object key) {
-            if (key instanceof String text) {
-                return text;
-            }
-            throw new IllegalArgumentException("map key " + key + " cannot be written to a history; use a String");
         }
     }
 }

@@ -4,7 +4,7 @@ import io.schism.checkers.bench.Clients.Load;
 import io.schism.checkers.bench.Registers.Writes;
 import io.schism.checkers.bench.Transactions.Mode;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.history.OperationJson;
+import io.schism.checkers.spi.history.OperationWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -63,7 +63,7 @@ public final class GeneratedHistories {
             json.setRootValueSeparator(null);
             generate(name, operation -> {
                 try {
-                    OperationJson.write(json, operation);
+                    OperationWriter.write(json, operation);
                     json.writeRaw('\n');
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);

@@ -2,6 +2,7 @@ package io.schism.checkers.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.spi.history.OperationWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,9 +56,9 @@ class ErrorKindTest {
         Path file = directory.resolve("history.jsonl");
         Operation completion = failure("any text", kind);
         try (JsonGenerator json = new JsonFactory().createGenerator(Files.newBufferedWriter(file))) {
-            OperationJson.write(json, new Operation(0, 0, 0, Operation.Type.INVOKE, "write", null, 1L, null));
+            OperationWriter.write(json, new Operation(0, 0, 0, Operation.Type.INVOKE, "write", null, 1L, null));
             json.writeRaw('\n');
-            OperationJson.write(json, completion);
+            OperationWriter.write(json, completion);
         }
 
         assertThat(HistoryReader.read(file).get(1)).isEqualTo(completion);

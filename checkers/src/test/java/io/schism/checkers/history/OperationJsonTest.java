@@ -3,6 +3,7 @@ package io.schism.checkers.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.checkers.spi.history.OperationWriter;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -26,7 +27,7 @@ class OperationJsonTest {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (JsonGenerator generator = new JsonFactory().createGenerator(out).setRootValueSeparator(null)) {
             for (Operation operation : operations) {
-                OperationJson.write(generator, operation);
+                OperationWriter.write(generator, operation);
                 generator.writeRaw('\n');
             }
         }

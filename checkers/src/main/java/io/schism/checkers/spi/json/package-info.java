@@ -1,4 +1,4 @@
-/** Reads JSON objects. */
+/** Reads JSON objects and writes JSON values. */
 @NullMarked
 package io.schism.checkers.spi.json;
 

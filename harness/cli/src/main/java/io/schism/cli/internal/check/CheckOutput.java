@@ -5,8 +5,8 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.history.OperationWriter;
 import io.schism.checkers.spi.txn.IsolationDetails;
 import io.schism.results.spi.Thoroughness;
 import io.schism.results.spi.store.Json;
@@ -220,7 +220,7 @@ interface CheckOutput {
             generator.writeStringField("message", evidence.message());
             generator.writeArrayFieldStart("operations");
             for (Operation operation : evidence.operations()) {
-                OperationJson.write(generator, operation);
+                OperationWriter.write(generator, operation);
             }
             generator.writeEndArray();
             generator.writeEndObject();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.history.OperationJson;
+import io.schism.checkers.spi.history.OperationWriter;
 import io.schism.cli.CommandRun;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.verdict.RunVerdict;
@@ -91,7 +91,7 @@ class CheckSourceAgreementIT {
         try (JsonGenerator generator =
                 new JsonFactory().createGenerator(Files.newOutputStream(file)).setRootValueSeparator(null)) {
             for (Operation operation : history.operations()) {
-                OperationJson.write(generator, operation);
+                OperationWriter.write(generator, operation);
                 generator.writeRaw('\n');
             }
         }

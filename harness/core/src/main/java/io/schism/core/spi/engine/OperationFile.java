@@ -1,7 +1,7 @@
 package io.schism.core.spi.engine;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.history.OperationJson;
+import io.schism.checkers.spi.history.OperationWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -64,7 +64,7 @@ final class OperationFile implements Closeable {
         }
         int start = lines.size();
         try {
-            OperationJson.write(generator, operation);
+            OperationWriter.write(generator, operation);
             generator.flush();
         } catch (IllegalArgumentException e) {
             // The value cannot be serialized. Write the operation without it, so that no operation is missing from the
@@ -73,7 +73,7 @@ final class OperationFile implements Closeable {
                     "operation " + operation.index() + " (" + operation.f() + ") cannot be written: " + e.getMessage();
             generator = json.createGenerator(lines).setRootValueSeparator(null);
             lines.truncate(start);
-            OperationJson.write(
+            OperationWriter.write(
                     generator,
                     new Operation(
                             operation.index(),

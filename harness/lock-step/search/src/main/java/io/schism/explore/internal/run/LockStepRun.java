@@ -7,8 +7,8 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.raft.RaftEvent;
+import io.schism.checkers.spi.history.OperationWriter;
 import io.schism.checkers.spi.raft.RaftTraceReader;
 import io.schism.checkers.spi.raft.RaftTraceWriter;
 import io.schism.core.spi.doctor.Doctor;
@@ -292,7 +292,7 @@ final class LockStepRun {
         try (JsonGenerator lines = new JsonFactory().createGenerator(Files.newOutputStream(directory.historyFile()))) {
             lines.setRootValueSeparator(null);
             for (Operation operation : episode.history().operations()) {
-                OperationJson.write(lines, operation);
+                OperationWriter.write(lines, operation);
                 lines.writeRaw('\n');
             }
         }

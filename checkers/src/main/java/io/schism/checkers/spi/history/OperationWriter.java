@@ -1,0 +1,74 @@
+package io.schism.checkers.spi.history;
+
+import io.schism.checkers.history.HistoryReader;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.json.ValueWriter;
+import java.io.IOException;
+import shaded.schism.com.fasterxml.jackson.core.JsonGenerator;
+import shaded.schism.com.fasterxml.jackson.core.SerializableString;
+import shaded.schism.com.fasterxml.jackson.core.io.SerializedString;
+
+/**
+ * Serializes an operation as a JSON object with the fields {@code index}, {@code time} (omitted if -1), {@code process}
+ * (a number or {@code "nemesis"}), {@code type}, {@code f}, {@code value}, and, unless null, {@code key},
+ * {@code error}, {@code errorKind} and {@code node}. The output round-trips through {@link HistoryReader}. Stateless.
+ */
+public final class OperationWriter {
+    private static final SerializableString INDEX = new SerializedString("index");
+    private static final SerializableString TIME = new SerializedString("time");
+    private static final SerializableString PROCESS = new SerializedString("process");
+    private static final SerializableString NEMESIS = new SerializedString("nemesis");
+    private static final SerializableString TYPE = new SerializedString("type");
+    private static final SerializableString F = new SerializedString("f");
+    private static final SerializableString KEY = new SerializedString("key");
+    private static final SerializableString VALUE = new SerializedString("value");
+    private static final SerializableString ERROR = new SerializedString("error");
+    private static final SerializableString NODE = new SerializedString("node");
+    private static final SerializableString ERROR_KIND = new SerializedString("errorKind");
+
+    private OperationWriter() {}
+
+    /**
+     * Writes the operation as one object.
+     *
+     * @throws IllegalArgumentException if the key, value or error has an unsupported type, such as Integer
+     */
+    public static void write(JsonGenerator generator, Operation operation) throws IOException {
+        generator.writeStartObject();
+        generator.writeFieldName(INDEX);
+        generator.writeNumber(operation.index());
+        if (operation.time() >= 0) {
+            generator.writeFieldName(TIME);
+            generator.writeNumber(operation.time());
+        }
+        generator.writeFieldName(PROCESS);
+        if (operation.ofClient()) {
+            generator.writeNumber(operation.process());
+        } else {
+            generator.writeString(NEMESIS);
+        }
+        generator.writeFieldName(TYPE);
+        generator.writeString(operation.type().word());
+        generator.writeFieldName(F);
+        generator.writeString(operation.f());
+        if (operation.key() != null) {
+            generator.writeFieldName(KEY);
+            ValueWriter.write(generator, operation.key());
+        }
+        generator.writeFieldName(VALUE);
+        ValueWriter.write(generator, operation.value());
+        if (operation.error() != null) {
+            generator.writeFieldName(ERROR);
+            ValueWriter.write(generator, operation.error());
+        }
+        if (operation.declaredErrorKind() != null) {
+            generator.writeFieldName(ERROR_KIND);
+            generator.writeString(operation.declaredErrorKind().id());
+        }
+        if (operation.node() != null) {
+            generator.writeFieldName(NODE);
+            generator.writeString(operation.node());
+        }
+        generator.writeEndObject();
+    }
+}
