@@ -111,6 +111,11 @@ class LinkageTest {
             12:00:01 [main] DEBUG Probe - ERROR ignored,  type,   false
             12:00:01 [main] WARN Updater - retrying,      method, true
             12:00:01 [main] DEBUG Probe - not available,  method, false
+            ts=1 level=debug msg="not available",         method, false
+            {"level":"debug" "msg":"ERROR ignored"},      type,   false
+            [info] falling back,                          method, false
+            [error] cannot apply,                         type,   true
+            no info about an error,                       method, true
             """)
     void disregardsProbesForOptionalClassesInALog(String message, String call, boolean found) throws IOException {
         try (URLClassLoader loader = jars.loader()) {

@@ -24,8 +24,9 @@ public final class LinkageLog {
             + ")|Linkage|NoClassDefFound|ExceptionInInitializer|UnsupportedClassVersion|ClassFormat|ClassCircularity"
             + "|Verify|IllegalAccess|Instantiation|UnsatisfiedLink|BootstrapMethod)Error\\b");
 
-    private static final Pattern LEVEL = Pattern.compile("(?<error>^Exception in thread |^Error: "
-            + "|\\b(?:ERROR|FATAL|SEVERE)\\b)|(?<verbose>\\b(?:INFO|DEBUG|TRACE|FINE[RST]*)\\b)|\\bWARN");
+    private static final Pattern LEVEL = Pattern.compile("(?<error>^Exception in thread |^Error: |"
+            + level("ERROR|FATAL|SEVERE") + ")|(?<verbose>" + level("INFO|DEBUG|TRACE|FINE[RST]*") + ")|"
+            + level("WARN(?:ING)?"));
     private static final Pattern THROWABLE = Pattern.compile(
             "(?:Exception in thread \".*?\" |" + CAUSED_BY + ")?((?:[\\w$]++\\.)++[\\w$]++)(?:: (.*))?");
     private static final Pattern FRAME =
@@ -42,6 +43,11 @@ public final class LinkageLog {
         LinkageLog log = new LinkageLog();
         lines.forEach(log::accept);
         return log;
+    }
+
+    /** Matches levels in upper case, and in any case in a field such as {@code level=debug} or {@code [debug]}. */
+    private static String level(String names) {
+        return "\\b(?:%1$s)\\b|(?i:level\\W{1,4}(?:%1$s)\\b|\\[(?:%1$s) *])".formatted(names);
     }
 
     static boolean isLinkageError(String type) {
