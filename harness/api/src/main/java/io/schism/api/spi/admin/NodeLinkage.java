@@ -30,9 +30,13 @@ public final class NodeLinkage {
         if (!log.found()) {
             return Optional.empty();
         }
-        try (URLClassLoader jars =
-                new URLClassLoader(urls(classPath(node, environment, system)), ClassLoader.getPlatformClassLoader())) {
-            return log.explain(jars).map(explanation -> "on " + node + ", " + explanation);
+        return explain(log, classPath(node, environment, system)).map(explanation -> "on " + node + ", " + explanation);
+    }
+
+    /** Explains the linkage error in the log of a JVM that had this class path; empty if there is none. */
+    public static Optional<String> explain(LinkageLog log, String classPath) {
+        try (URLClassLoader jars = new URLClassLoader(urls(classPath), ClassLoader.getPlatformClassLoader())) {
+            return log.explain(jars);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,10 +1,12 @@
 package io.schism.ratis.internal;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.admin.NodeLinkage;
 import io.schism.api.spi.process.JvmOptions;
 import io.schism.api.spi.process.Sha256;
 import io.schism.api.spi.process.Subprocess;
 import io.schism.checkers.UsageException;
+import io.schism.checkers.spi.linkage.LinkageLog;
 import io.schism.ratis.spi.node.Rehearsal;
 import java.io.File;
 import java.io.IOException;
@@ -245,18 +247,11 @@ record RatisBuild(String version, String sha256, boolean isRelease, List<Path> j
                 JvmOptions.withoutInherited(builder);
                 builder.environment().put("CLASSPATH", classPath);
                 Subprocess.Result result = Subprocess.run(LINK_TIMEOUT, builder);
-                // A JVM that only cannot write the archive has no such line.
-                if (result.exitCode() != 0 && result.output().contains("java.lang.")) {
-                    String reason = result.output()
-                            .lines()
-                            .filter(line -> line.contains("java.lang."))
-                            .map(line -> line.replaceFirst("^Exception in thread \\S+ ", ""))
-                            .findFirst()
-                            .orElse("exit status " + result.exitCode());
-                    throw new UsageException(subject + " is incompatible with Schism's node ("
-                            + reason.strip() + "); use a build with the API of Ratis "
-                            + current().version()
-                            + ", together with its ratis-thirdparty-misc jar");
+                // A JVM that only cannot write the archive also exits with an error.
+                Optional<String> unlinked = NodeLinkage.explain(
+                        LinkageLog.of(result.output().lines().toList()), classPath);
+                if (result.exitCode() != 0 && unlinked.isPresent()) {
+                    throw new UsageException(subject + " is incompatible with Schism's node: " + unlinked.get());
                 }
             } catch (Subprocess.TimedOutException e) {
                 // It has linked far enough to hang, which the run will show.

@@ -50,7 +50,8 @@ final class RatisBuildIT {
 
         assertThatIllegalArgumentException()
                 .isThrownBy(this::select)
-                .withMessageContainingAll("is incompatible", "GrpcServices$Customizer")
+                .withMessageContainingAll(
+                        "is incompatible", "GrpcServices$Customizer, which no jar on the class path has")
                 .withMessageNotContaining("\n");
     }
 }
