@@ -88,6 +88,7 @@ public abstract class JraftCluster extends StateMachineCluster
 
     @Override
     public Duration electionTimeout() {
+        requireLibrary(LibraryUse.REAL_TIME); // a run plans its faults before it prepares the cluster
         return Duration.ofMillis(JraftOptions.of(configured().settings()).getElectionTimeoutMs());
     }
 

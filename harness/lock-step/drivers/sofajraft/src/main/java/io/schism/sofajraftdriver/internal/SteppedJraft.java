@@ -31,6 +31,8 @@ final class SteppedJraft implements EmbeddedLibrary {
 
     @Override
     public Optional<Application<?>> steppedApplication() {
+        // The caller opens the application without a cluster, which would name that mode in its error.
+        JraftCluster.requireLibrary(LibraryUse.LOCK_STEP);
         return cluster instanceof ApplicationProvider user ? Optional.of(user.application()) : Optional.empty();
     }
 
