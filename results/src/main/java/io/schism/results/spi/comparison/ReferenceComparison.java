@@ -64,6 +64,7 @@ public record ReferenceComparison(
      * @param steps the length of that schedule
      * @param otherAnomalies the remaining anomalies
      * @param bug the id of the known bug that explains it; empty if it is unexplained
+     * @param caveat such as {@code known up to 3.7.5}, if the tested version is newer; otherwise empty
      * @param comparison the evidence on whether the reference has it too
      */
     public record Finding(
@@ -74,14 +75,18 @@ public record ReferenceComparison(
             int steps,
             List<Anomaly> otherAnomalies,
             String bug,
+            String caveat,
             ReferenceEvidence comparison) {
         public Finding {
             otherAnomalies = List.copyOf(otherAnomalies);
         }
 
-        /** Returns the id of the known bug, or {@code unexplained}. */
+        /** Returns the id of the known bug with its caveat, or {@code unexplained}. */
         public String describeCause() {
-            return bug.isEmpty() ? "unexplained" : bug;
+            if (bug.isEmpty()) {
+                return "unexplained";
+            }
+            return caveat.isEmpty() ? bug : bug + " (" + caveat + ")";
         }
 
         /** Returns all of its anomalies, the most harmful first. */

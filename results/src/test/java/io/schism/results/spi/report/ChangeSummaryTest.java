@@ -35,7 +35,7 @@ class ChangeSummaryTest {
     private static final String HOSTILE = "<img src=x>|\n# [a](b)\u001b[2J";
     private static final Anomaly LOST = Anomaly.of("lost-write");
     private static final ReferenceComparison.Finding LISTED = new ReferenceComparison.Finding(
-            LOST, 1, "lost", "1.schedule", 3, List.of(), "", ReferenceEvidence.Sampled.PENDING);
+            LOST, 1, "lost", "1.schedule", 3, List.of(), "", "", ReferenceEvidence.Sampled.PENDING);
     private static final RunVerdict VALID = RunVerdict.of(CheckResult.valid("search", "no violation"));
     private static final RunInfo INFO = new RunInfo(
             "explore",

@@ -78,6 +78,7 @@ record FailureListing(ReferenceComparison comparison, Optional<Hit> firstOld) {
                     saved.steps(),
                     group.anomalies().stream().skip(1).toList(),
                     group.bug(),
+                    run.caveatOf(group.bug()).orElse(""),
                     group.first().evidence()));
         }
         return findings;

@@ -1,6 +1,7 @@
 package io.schism.explore.internal.run;
 
 import io.schism.api.application.Application;
+import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
@@ -25,6 +26,7 @@ import io.schism.lockstep.spi.schedule.ScheduleFile;
 import io.schism.nemesis.control.Node;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
+import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.Json;
@@ -98,6 +100,14 @@ final class LockStepRun {
 
     Path path() {
         return directory.path();
+    }
+
+    /** Returns the {@linkplain KnownBug#caveat caveat} of a known bug for the tested version. */
+    Optional<String> caveatOf(String bugId) {
+        return KnownBugs.listedBy(target.system()).stream()
+                .filter(bug -> bug.id().equals(bugId))
+                .findFirst()
+                .flatMap(bug -> bug.caveat(info.softwareVersion()));
     }
 
     /** Stores the test that repeats a search. */

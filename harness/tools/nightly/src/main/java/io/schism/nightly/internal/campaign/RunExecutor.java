@@ -273,7 +273,7 @@ final class RunExecutor {
             return run;
         }
         for (Decision decision : gate.decide(run)) {
-            progress.accept("        " + decision.status().id() + " " + decision.id() + ": "
+            progress.accept("        " + decision.status().id() + " " + gate.label(decision, run) + ": "
                     + decision.failure().message());
         }
         if (run.inconclusive()) {

@@ -155,7 +155,7 @@ final class CampaignExports {
         listOld(campaign.old(), lines);
         campaign.fixed().forEach(fixed -> lines.add("FIXED  " + fixed.describe()));
         campaign.accepted()
-                .forEach(kind -> lines.add("accepted  " + kind.id() + "  " + kind.heading() + ", "
+                .forEach(kind -> lines.add("accepted  " + kind.withCaveat(kind.id()) + "  " + kind.heading() + ", "
                         + Formats.count(kind.occurrences().violations(), "violation") + " in "
                         + Formats.count(kind.occurrences().times(), "run")));
         campaign.staleEntries().forEach(entry -> lines.add("baseline  " + entry.id() + " " + entry.note()));

@@ -50,6 +50,7 @@ public record CampaignRun(
      * @param reason the reason that the failure matches this bug
      * @param workaround the workaround for the bug
      * @param build the build that was tested; empty if unknown
+     * @param version the version of that build; empty if unknown
      * @param cards the card of each failure
      * @param obstacles the ids of what kept the checkers from deciding; empty if the run stored no verdict
      * @param search the old and the undecided failures of a search in lock-step; null for other runs
@@ -61,6 +62,7 @@ public record CampaignRun(
             @JsonProperty("reason") String reason,
             @JsonProperty("workaround") String workaround,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) String build,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) String version,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Failure.Card> cards,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> obstacles,
 
@@ -72,16 +74,23 @@ public record CampaignRun(
         /** Creates the explanation of a run that was not compared with a reference. */
         public Explanation(
                 String cause, String bug, String reason, String workaround, String build, List<Failure.Card> cards) {
-            this(cause, bug, reason, workaround, build, cards, List.of(), null, false);
+            this(cause, bug, reason, workaround, build, "", cards, List.of(), null, false);
         }
 
         private Explanation with(@Nullable ReferenceComparison otherSearch, boolean inconclusive) {
-            return new Explanation(cause, bug, reason, workaround, build, cards, obstacles, otherSearch, inconclusive);
+            return new Explanation(
+                    cause, bug, reason, workaround, build, version, cards, obstacles, otherSearch, inconclusive);
         }
 
         /** Returns a copy with other obstacles. */
         public Explanation withObstacles(List<String> ids) {
-            return new Explanation(cause, bug, reason, workaround, build, cards, ids, search, referenceInconclusive);
+            return new Explanation(
+                    cause, bug, reason, workaround, build, version, cards, ids, search, referenceInconclusive);
+        }
+
+        Explanation withVersion(String tested) {
+            return new Explanation(
+                    cause, bug, reason, workaround, build, tested, cards, obstacles, search, referenceInconclusive);
         }
 
         /** Returns what a run has stored about its failure. Only a confirmed label names a bug. */
@@ -98,7 +107,8 @@ public record CampaignRun(
                     .map(label -> label.confirmed()
                             ? new Explanation(cause, label.id(), label.reason(), label.workaround(), build, cards)
                             : new Explanation((cause + " " + label.describe()).strip(), "", "", "", build, cards))
-                    .orElseGet(() -> new Explanation(cause, "", "", "", build, cards));
+                    .orElseGet(() -> new Explanation(cause, "", "", "", build, cards))
+                    .withVersion(run.readInfo().map(RunInfo::softwareVersion).orElse(""));
         }
     }
 

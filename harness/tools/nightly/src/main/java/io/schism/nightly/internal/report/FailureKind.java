@@ -280,6 +280,13 @@ record FailureKind(
         return isNew() ? "new" : "ongoing";
     }
 
+    /** Returns the text, followed by the {@linkplain KnownBug#caveat caveat} of the entry in the baseline, if any. */
+    String withCaveat(String text) {
+        return entry == null
+                ? text
+                : entry.withCaveat(text, representative.explanation().version());
+    }
+
     /** Describes the entry in the baseline; empty if there is none. */
     String baselineNote() {
         if (entry == null) {
@@ -287,7 +294,7 @@ record FailureKind(
         }
         String until = entry.until().isEmpty() ? "" : " until " + entry.until();
         return accepted()
-                ? "Accepted" + until + ": " + entry.reason()
+                ? "Accepted" + until + ": " + withCaveat(entry.reason())
                 : "Not accepted: " + decision.reason() + " (" + entry.reason() + ")";
     }
 

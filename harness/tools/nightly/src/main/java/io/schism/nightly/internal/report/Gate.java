@@ -2,6 +2,7 @@ package io.schism.nightly.internal.report;
 
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.RunVerdict;
@@ -20,6 +21,13 @@ public record Gate(Baseline baseline, LocalDate today, double maxUnknown) {
     /** Returns one decision for each fingerprint of a run; for a canary, only of system failures. */
     public List<Decision> decide(CampaignRun run) {
         return verdict(run).decisions();
+    }
+
+    /** Returns the id of a decision on a run, with the {@linkplain KnownBug#caveat caveat} of its baseline entry. */
+    public String label(Decision decision, CampaignRun run) {
+        return baseline.find(decision.id())
+                .map(entry -> entry.withCaveat(decision.id(), run.explanation().version()))
+                .orElse(decision.id());
     }
 
     private RunVerdict verdict(CampaignRun run) {

@@ -61,6 +61,20 @@ class GateTest {
     }
 
     @Test
+    void acceptedBugHasItsCaveatOnlyOnANewerVersion() {
+        entries.add(KnownBug.of("lease-bug", "reported upstream").with("versions", List.of("3.7.5")));
+        Gate gate = new Gate(new Baseline(entries), TODAY, 5);
+        CampaignRun seen = SampleRuns.onVersion(1, "3.7.5", LEASE);
+        CampaignRun newer = SampleRuns.onVersion(1, "3.8.0-alpha.0", LEASE);
+        campaign.add(newer);
+
+        assertThat(gate.label(gate.decide(seen).get(0), seen)).isEqualTo("lease-bug");
+        assertThat(gate.label(gate.decide(newer).get(0), newer)).isEqualTo("lease-bug (known up to 3.7.5)");
+        assertThat(report().consoleLines())
+                .anyMatch(line -> line.startsWith("accepted  lease-bug (known up to 3.7.5)"));
+    }
+
+    @Test
     void acceptedBugDoesNotHideALostWriteInTheSameRun() {
         accept("lease-bug", "");
         add(1, "", LEASE);
@@ -268,7 +282,7 @@ class GateTest {
         Failure crash = SampleRuns.CRASH.causedBy("");
         compared(1, old, LEASE.withComparison(old), crash.withComparison(old), LOST);
         ReferenceComparison.Finding inLockStep = new ReferenceComparison.Finding(
-                Anomaly.LOCK_HELD_TWICE, 3, "", "old.schedule", 4, List.of(), LEASE.bug(), old);
+                Anomaly.LOCK_HELD_TWICE, 3, "", "old.schedule", 4, List.of(), LEASE.bug(), "", old);
         search(2, List.of(inLockStep), List.of());
 
         assertThat(report().old())
@@ -367,6 +381,7 @@ class GateTest {
                 "old.schedule",
                 steps,
                 List.of(Anomaly.STALE_READ),
+                "",
                 "",
                 new ReferenceEvidence.Reproduced());
     }

@@ -21,6 +21,10 @@ public final class SampleRuns {
         return run(number, incomplete, false, List.of(), CampaignRun.Explanation.NONE.withObstacles(List.of(obstacle)));
     }
 
+    static CampaignRun onVersion(int number, String version, Failure failure) {
+        return run(number, "", false, List.of(), CampaignRun.Explanation.NONE.withVersion(version), failure);
+    }
+
     public static CampaignRun run(int number, String incomplete, Failure... failures) {
         return run(number, incomplete, false, failures);
     }
