@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +34,7 @@ record RatisJars(String version, Map<String, Path> files, boolean downloaded) {
     private static final Pattern JAR =
             Pattern.compile("ratis-([a-z-]+)-(\\d.*?)(?<!-tests|-sources|-javadoc|-shaded)\\.jar");
     private static final Set<String> REQUIRED = RatisModules.REQUIRED.keySet();
-    /** Not every release has it, and the bundled one will do. */
+    /** A directory may lack it, if the bundled one links with its other jars. */
     private static final String METRICS = RatisModules.METRICS;
     /** It has a version of its own, and is not built with Ratis. */
     private static final String THIRD_PARTY = "thirdparty-misc";
@@ -121,7 +122,8 @@ record RatisJars(String version, Map<String, Path> files, boolean downloaded) {
                     + "; build Ratis there with mvn package -DskipTests, or copy the jars into it");
         }
         files.forEach((module, file) -> {
-            if (!module.equals(THIRD_PARTY) && !version.equals(versions.get(module))) {
+            if (!module.equals(THIRD_PARTY)
+                    && !RatisModules.fits(module, versions.getOrDefault(module, version), version)) {
                 throw ambiguous(directory, files.getOrDefault("server", file), file);
             }
         });
@@ -175,10 +177,24 @@ record RatisJars(String version, Map<String, Path> files, boolean downloaded) {
         return jar.matches() && files.containsKey(jar.group(1));
     }
 
-    private static void download(String version, Path directory) {
+    private static List<Path> resolve(MavenRepositories maven, String version) throws IOException {
         List<String> modules = REQUIRED.stream()
                 .map(module -> RatisModules.coordinates(module, version))
                 .toList();
+        List<String> withMetrics = new ArrayList<>(modules);
+        withMetrics.add(RatisModules.coordinates(METRICS, version));
+        try {
+            return maven.jarsWithDependencies(withMetrics, RatisModules.RATIS.group());
+        } catch (IOException e) {
+            if (!RatisModules.fits(METRICS, RatisModules.RATIS.tested(), version)) {
+                throw e;
+            }
+            // Not every release has the metrics, and the bundled ones will do for this one.
+            return maven.jarsWithDependencies(modules, RatisModules.RATIS.group());
+        }
+    }
+
+    private static void download(String version, Path directory) {
         Path home = Path.of(System.getProperty("user.home"));
         try {
             Path staging = Files.createTempDirectory(
@@ -186,7 +202,7 @@ record RatisJars(String version, Map<String, Path> files, boolean downloaded) {
             try (MavenRepositories maven =
                     MavenRepositories.open(home, System.getenv(), Optional.empty(), staging.resolve("downloads"))) {
                 Path jars = Files.createDirectory(staging.resolve("jars"));
-                for (Path jar : maven.jarsWithDependencies(modules, RatisModules.RATIS.group())) {
+                for (Path jar : resolve(maven, version)) {
                     Files.copy(jar, jars.resolve(jar.getFileName()));
                 }
                 if (!Files.isDirectory(directory)) {

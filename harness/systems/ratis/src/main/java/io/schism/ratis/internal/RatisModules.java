@@ -6,7 +6,6 @@ import io.schism.checkers.UsageException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -24,16 +23,17 @@ final class RatisModules {
             "grpc", "org.apache.ratis.grpc.GrpcConfigKeys",
             "metrics-api", "org.apache.ratis.metrics.MetricRegistries",
             "proto", "org.apache.ratis.proto.RaftProtos",
-            "server", "org.apache.ratis.server.raftlog.LogProtoUtils",
+            "server", RATIS.markerClass(),
             "server-api", "org.apache.ratis.server.RaftServer"));
 
-    /** The default implementation of metrics. Its version may differ from that of the other modules. */
+    /** The default implementation of metrics. It must be of the same minor release as the other modules. */
     static final String METRICS = "metrics-default";
+
+    private static final String METRICS_CLASS = "org.apache.ratis.metrics.impl.MetricRegistriesImpl";
 
     /** A server needs one of these: the default implementation of metrics, or the service entry of another. */
     private static final List<String> METRICS_RESOURCES = List.of(
-            "org/apache/ratis/metrics/impl/MetricRegistriesImpl.class",
-            "META-INF/services/org.apache.ratis.metrics.MetricRegistries");
+            METRICS_CLASS.replace('.', '/') + ".class", "META-INF/services/org.apache.ratis.metrics.MetricRegistries");
 
     /** The releases that were published without {@link #METRICS}, each with a substitute. */
     private static final Map<String, String> METRICS_SUBSTITUTES = Map.of("3.1.1", "3.1.2", "3.2.1", "3.2.2");
@@ -55,7 +55,7 @@ final class RatisModules {
      * @throws UsageException if Ratis is too old, or a module is missing or has another version
      */
     static void requireForClusters(ClassLoader loader) {
-        Optional<String> version = versionOf("server", loader);
+        Optional<String> version = RATIS.version(loader);
         version.flatMap(RatisModules::tooOldForClusters).ifPresent(reason -> {
             throw new UsageException(reason);
         });
@@ -90,17 +90,27 @@ final class RatisModules {
     }
 
     private static void requireSameVersion(String version, ClassLoader loader) {
-        for (String module : REQUIRED.keySet()) {
-            String other = versionOf(module, loader).orElse(version);
-            if (!other.equals(version)) {
+        Map<String, String> markers = new TreeMap<>(REQUIRED);
+        markers.put(METRICS, METRICS_CLASS);
+        markers.forEach((module, marker) -> {
+            String other = versionOf(module, marker, loader).orElse(version);
+            if (!fits(module, other, version)) {
                 throw new UsageException("the class path mixes ratis-server " + version + " with ratis-" + module + " "
                         + other + "; add " + coordinates(module, version));
             }
-        }
+        });
     }
 
-    private static Optional<String> versionOf(String module, ClassLoader loader) {
-        String marker = Objects.requireNonNull(REQUIRED.get(module));
+    /** Returns whether a version of a module can be used with a version of the server. */
+    static boolean fits(String module, String version, String server) {
+        return module.equals(METRICS) ? minorRelease(version).equals(minorRelease(server)) : version.equals(server);
+    }
+
+    private static String minorRelease(String version) {
+        return version.replaceFirst("^(\\d+\\.\\d+).*", "$1");
+    }
+
+    private static Optional<String> versionOf(String module, String marker, ClassLoader loader) {
         return new UserLibrary(RATIS.name(), RATIS.group(), "ratis-" + module, marker, RATIS.oldest(), RATIS.tested())
                 .version(loader);
     }

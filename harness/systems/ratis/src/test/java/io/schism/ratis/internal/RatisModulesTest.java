@@ -35,8 +35,20 @@ final class RatisModulesTest {
     @ValueSource(strings = {"3.0.0", "3.1.3", "3.4.0-SNAPSHOT", "10.0.0"})
     void acceptsSupportedAndNewerVersions(String version) throws IOException {
         addModules(version);
-        jars.put("ratis-metrics-default-3.3.0.jar", DEFAULT_METRICS);
+        jars.put("ratis-metrics-default-" + version + ".jar", DEFAULT_METRICS);
 
+        assertThat(error()).isEmpty();
+    }
+
+    @Test
+    void requiresTheDefaultMetricsOfTheSameMinorRelease() throws IOException {
+        addModules("3.2.1");
+        jars.put("ratis-metrics-default-3.3.0.jar", DEFAULT_METRICS);
+        assertThat(error())
+                .hasValue("the class path mixes ratis-server 3.2.1 with ratis-metrics-default 3.3.0;"
+                        + " add org.apache.ratis:ratis-metrics-default:3.2.2");
+
+        jars.put("ratis-metrics-default-3.2.2.jar", DEFAULT_METRICS);
         assertThat(error()).isEmpty();
     }
 
