@@ -6,7 +6,7 @@
   description: >-
     Reads at the same commit index share one round of heartbeats, so responses to earlier heartbeats confirm a new
     read. See [the report](../found/ratis-stale-linearizable-reads.md).
-  versions: [3.2.1, 3.2.2, 3.3.0]
+  versions: [3.0.1, 3.1.1, 3.1.3, 3.2.1, 3.2.2, 3.3.0]
   settings: {read: [linearizable, lease]}
   match:
     - anomaly: read-index-confirmed
