@@ -1,30 +1,35 @@
 package io.schism.checkers.history;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
  * Decides what a successful read without a {@code value} field returned. Some serializers omit nulls, so it returned
- * null if the file has other results, but no explicit null. Otherwise its result was not recorded, and it counts as
- * indeterminate, as does a transaction whose reads were not recorded. Not thread-safe.
+ * null if the file has other scalar results, but no explicit null. Otherwise its result was not recorded, and it counts
+ * as indeterminate. So do a drain and a transaction with reads, which never return null. Not thread-safe.
  */
 final class AbsentResults {
-    private static final Set<String> READS = Set.of("read", "get", "dequeue", "drain");
+    private static final String DRAIN = "drain";
+    private static final Set<String> READS = Set.of("read", "get", "dequeue", DRAIN);
     private static final String TRANSACTION = "txn";
     private static final String ERROR = "the result was not recorded";
 
-    /** The indexes of the reads without a value, and of the transactions with reads but without a value. */
+    /** The indexes of the reads without a value that may have returned null. */
     private final List<Integer> reads = new ArrayList<>();
 
-    private final List<Integer> transactions = new ArrayList<>();
+    /** The indexes of the drains and the reading transactions without a value. */
+    private final List<Integer> neverNull = new ArrayList<>();
+
     /** The processes whose last invocation was a transaction with a read. */
     private final Set<Integer> reading = new HashSet<>();
 
     private int index;
     private boolean hasNulls;
-    private boolean hasResults;
+    private boolean hasScalars;
 
     /** Returns whether the value of such an operation may be a result. */
     static boolean isResult(Operation.Type type, String f) {
@@ -38,12 +43,13 @@ final class AbsentResults {
             if (operation.type() == Operation.Type.INVOKE && hasRead(operation)) {
                 reading.add(operation.process());
             } else if (reading.remove(operation.process()) && operation.type() == Operation.Type.OK && !hasValueField) {
-                transactions.add(index);
+                neverNull.add(index);
             }
         } else if (operation.process() != Operation.NEMESIS && isResult(operation.type(), operation.f())) {
-            hasResults |= hasValueField;
+            hasScalars |=
+                    hasValueField && !(operation.value() instanceof Collection || operation.value() instanceof Map);
             if (!hasValueField) {
-                reads.add(index);
+                (operation.f().equals(DRAIN) ? neverNull : reads).add(index);
             }
         }
         index++;
@@ -58,8 +64,8 @@ final class AbsentResults {
 
     /** Replaces the reads whose result was not recorded, in the list of all operations that were consumed. */
     void resolve(List<Operation> operations) {
-        List<Integer> unrecorded = new ArrayList<>(transactions);
-        if (!hasResults || hasNulls) {
+        List<Integer> unrecorded = new ArrayList<>(neverNull);
+        if (!hasScalars || hasNulls) {
             unrecorded.addAll(reads);
         }
         for (int at : unrecorded) {

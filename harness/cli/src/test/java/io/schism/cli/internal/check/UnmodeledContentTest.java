@@ -155,10 +155,12 @@ class UnmodeledContentTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             0 enqueue 1 -> ok; 0 drain nil -> ok ABSENT                                | 2 | the drain (operation 3) has no value
+            0 enqueue 1 -> ok; 0 enqueue 2 -> ok; 0 dequeue 1 -> ok 1; 0 drain ABSENT -> ok ABSENT | 2 | the drain (operation 7) has no value
+            0 add 1 -> ok; 0 read ABSENT -> ok [1]; 0 read ABSENT -> ok ABSENT          | 2 | the read (operation 5) has no value
             0 txn [[:append,:x,1]] -> ok; 0 txn [[:r,:x,nil]] -> ok ABSENT              | 2 | the txn (operation 3) has no value
             0 txn [[:append,:x,1]] -> ok ABSENT; 0 txn [[:r,:x,nil]] -> ok [[:r,:x,[]]] | 1 | invalid
             """)
-    void absentResultOfADrainOrATransactionIsUnknown(String calls, int exit, String text) throws IOException {
+    void absentCollectionIsUnknown(String calls, int exit, String text) throws IOException {
         String history = Files.readString(edn(calls)).replace(" :value ABSENT", "");
 
         assertCheck(file("history.edn", history), null, exit, text);
