@@ -6,6 +6,7 @@ import io.schism.api.cluster.ClusterClient;
 import io.schism.api.cluster.Killable;
 import io.schism.api.cluster.Partitionable;
 import io.schism.api.cluster.Pausable;
+import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.process.ProcessCluster;
 import io.schism.api.spi.client.ClientWorkloads;
@@ -17,6 +18,7 @@ import io.schism.api.workload.ModelWorkload;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.core.internal.request.AccompaniedRun;
 import io.schism.core.internal.request.NoWorkload;
 import io.schism.core.spi.doctor.Doctor;
@@ -43,6 +45,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -295,22 +298,34 @@ public final class ClusterTest {
 
     /** Runs the test and returns its outcome, whatever the verdict. */
     public TestResult run() {
-        RunConfiguration configuration = configuration();
+        RunConfiguration configuration = linked(this::configuration);
         if (configuration.selectedWorkload() instanceof NoWorkload) {
             throw new UsageException(
                     "workload (none) checks nothing by itself; choose another, or run your own code with start()");
         }
-        return new TestResult(new TestRun(configuration, line -> {}).execute());
+        return new TestResult(linked(() -> new TestRun(configuration, line -> {}).execute()));
     }
 
     /**
      * Starts the test in the background, and returns once the cluster is ready. Your own code then runs beside the
      * workload and the scheduled faults, and can inject faults itself. Close the cluster to get the verdict.
      *
-     * @throws io.schism.api.environment.EnvironmentException if the cluster does not start
+     * @throws EnvironmentException if the cluster does not start
      */
     public RunningCluster start() {
-        return new RunningCluster(new AccompaniedRun(configuration()));
+        return linked(() -> new RunningCluster(new AccompaniedRun(configuration())));
+    }
+
+    /** Runs a step that calls the user's adapter, and explains a linkage error that nothing has explained yet. */
+    private static <T> T linked(Supplier<T> step) {
+        try {
+            return step.get();
+        } catch (RuntimeException | LinkageError e) {
+            if (Linkage.caused(e) && !(e instanceof UsageException || e instanceof EnvironmentException)) {
+                throw new EnvironmentException(Linkage.describe(e), e);
+            }
+            throw e;
+        }
     }
 
     private RunConfiguration configuration() {

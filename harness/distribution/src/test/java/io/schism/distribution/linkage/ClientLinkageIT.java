@@ -46,7 +46,7 @@ class ClientLinkageIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"start", "ready"})
+    @ValueSource(strings = {"version", "start", "ready"})
     void failsTheStart(String point) {
         assertThatThrownBy(() -> test(new Store(point, false)).run())
                 .isInstanceOf(EnvironmentException.class)
@@ -102,6 +102,12 @@ class ClientLinkageIT {
             if (here.equals(point)) {
                 calls.accept("method");
             }
+        }
+
+        @Override
+        public String softwareVersion() {
+            at("version");
+            return "1";
         }
 
         @Override

@@ -8,7 +8,6 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.raft.RaftEvent;
-import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.core.internal.faults.CoverageFeedback;
 import io.schism.core.internal.replica.ReplicaWatch;
 import io.schism.core.internal.supervisor.LinkageWatch;
@@ -111,10 +110,6 @@ public final class TestRun {
             recording = new RunRecording(run.events(), directory, started, load.checking(), Clock.startingNow());
         } catch (RuntimeException | Error failure) {
             deployment.abandon(failure);
-            if (Linkage.caused(failure)
-                    && !(failure instanceof EnvironmentException || failure instanceof UsageException)) {
-                throw new EnvironmentException(Linkage.describe(failure), failure);
-            }
             throw failure;
         }
 
