@@ -89,7 +89,7 @@ public record JraftLibrary<S extends StateMachine>(
         } catch (StandaloneReplica.NeedsServerException e) {
             throw e;
         } catch (Exception | LinkageError e) {
-            Linkage.log(e, System.out);
+            ObservedStateMachine.logIfUnlinked(e);
             Linkage.rethrow(e);
             if (e instanceof InterruptedException) {
                 Thread.currentThread().interrupt();

@@ -159,8 +159,13 @@ final class ObservedStateMachine implements StateMachine {
     }
 
     private static String threw(String method, Throwable thrown) {
-        Linkage.log(thrown, System.out);
+        logIfUnlinked(thrown);
         thrown.printStackTrace(System.out);
         return method + " threw " + thrown.toString().lines().findFirst().orElse("");
+    }
+
+    /** Logs a failure if a linkage error caused it, so that the harness disregards whatever follows from it. */
+    static void logIfUnlinked(Throwable failure) {
+        Linkage.log(failure, System.out);
     }
 }

@@ -6,7 +6,6 @@ import com.alipay.sofa.jraft.closure.TaskClosure;
 import io.schism.api.application.ApplicationResponse;
 import io.schism.api.application.Payload;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.sofajraft.binding.ClosureFactory;
 import io.schism.workloads.client.StoreException;
 import java.lang.ref.Reference;
@@ -48,7 +47,7 @@ final class Proposal implements TaskClosure {
             closure = Objects.requireNonNull(
                     factory.create(stateMachine, command.bytes(), client), "the closure is null");
         } catch (Exception | LinkageError e) {
-            Linkage.log(e, System.out);
+            ObservedStateMachine.logIfUnlinked(e);
             throw new UsageException("the closure factory threw " + e + "; fix it in the test", e);
         }
         if (response.isDone()) {

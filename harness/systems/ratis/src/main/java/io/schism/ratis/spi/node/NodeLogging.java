@@ -1,5 +1,6 @@
 package io.schism.ratis.spi.node;
 
+import io.schism.checkers.spi.linkage.Linkage;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.reflect.Field;
@@ -173,5 +174,10 @@ public final class NodeLogging {
             print(level.name(), name, MessageFormatter.basicArrayFormat(pattern, arguments), failure);
             trackShutdown(level, name, pattern, arguments, failure);
         }
+    }
+
+    /** Logs a failure if a linkage error caused it, so that the harness disregards whatever follows from it. */
+    static void logIfUnlinked(Throwable failure) {
+        Linkage.log(failure, System.err);
     }
 }

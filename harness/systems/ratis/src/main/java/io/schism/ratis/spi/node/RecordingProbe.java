@@ -7,7 +7,6 @@ import io.schism.api.application.Payload;
 import io.schism.api.spi.application.ApplicationRecorder;
 import io.schism.api.spi.application.ApplicationWire;
 import io.schism.api.spi.application.ReplicaEvent.Disturbance;
-import io.schism.checkers.spi.linkage.Linkage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -196,7 +195,7 @@ final class RecordingProbe implements StateMachineProbe {
 
     @Override
     public void snapshotFailed(IOException failure, boolean installing) {
-        Linkage.log(failure, System.err);
+        NodeLogging.logIfUnlinked(failure);
         if (installing) {
             disturbed(Disturbance.OVERLAPPING_INSTALL, List.of(SnapshotRules.FAILED));
         }
@@ -283,7 +282,7 @@ final class RecordingProbe implements StateMachineProbe {
      * the harness disregards whatever follows from it.
      */
     private static String describe(Throwable failure) {
-        Linkage.log(failure, System.err);
+        NodeLogging.logIfUnlinked(failure);
         return causes(failure)
                 .reduce(failure, (outer, inner) -> inner)
                 .toString()
