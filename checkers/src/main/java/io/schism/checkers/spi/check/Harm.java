@@ -100,7 +100,7 @@ public enum Harm {
         return staleRead ? WRONG_RESULT : harm;
     }
 
-    /** Returns the harm of a result that no order of the operations explains, given its {@linkplain Evidence#label label}. */
+    /** Returns the harm of a result that no order of operations explains, by its {@link Evidence#label label}. */
     public static Harm ofLabel(String label) {
         if (label.equals(Anomaly.LOST_WRITE.label())) {
             return DATA_LOSS;

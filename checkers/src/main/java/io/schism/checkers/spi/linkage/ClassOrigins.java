@@ -33,7 +33,7 @@ record ClassOrigins(ClassLoader loader) {
         return loader.getResource(file(className)) != null;
     }
 
-    /** Returns a phrase such as {@code lib.Util in lib-1.jar (also in lib-2.jar)}, or only the name if it is unknown. */
+    /** Returns a phrase such as {@code lib.Util in lib-1.jar (also in lib-2.jar)}, or the name if no jar has it. */
     String describe(String className) {
         String file = file(className);
         URL supplied = loader.getResource(file);

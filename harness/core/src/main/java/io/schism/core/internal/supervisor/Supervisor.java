@@ -51,7 +51,8 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <ul>
  *   <li>excused, if the node was exposed to a {@link Hazard} that explains the exit;
- *   <li>inconclusive, if the machine, the harness or a linkage error may have caused it, or if nothing links it to the hazard;
+ *   <li>inconclusive, if the machine, the harness or a linkage error may have caused it, or if nothing links it to
+ *       the hazard;
  *   <li>a lost member, if the node has left the cluster;
  *   <li>a failed restart, if the node keeps exiting without becoming ready;
  *   <li>a crash otherwise.
