@@ -50,7 +50,10 @@ public enum EtcdIssue {
             "avoided-bug", "clients avoid what triggers this known bug of etcd; see --set known-bugs");
 
     private final String number;
+
+    @SuppressWarnings("ImmutableEnumChecker") // it holds immutable lists
     private final AffectedVersions versions;
+
     private final Optional<Feature> extra;
 
     EtcdIssue(String number, AffectedVersions versions) {
