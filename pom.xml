@@ -418,13 +418,6 @@
         <groupId>io.etcd</groupId>
         <artifactId>jetcd-grpc</artifactId>
         <version>${jetcd.version}</version>
-        <exclusions>
-          <!-- Only the generated Vert.x stubs need it. -->
-          <exclusion>
-            <groupId>io.vertx</groupId>
-            <artifactId>vertx-grpc</artifactId>
-          </exclusion>
-        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.google.errorprone</groupId>

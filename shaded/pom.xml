@@ -30,6 +30,11 @@
         <directory>../licenses</directory>
         <targetPath>META-INF/licenses</targetPath>
       </resource>
+      <resource>
+        <!-- A release lists the libraries there. -->
+        <directory>${project.build.directory}/licenses</directory>
+        <targetPath>META-INF/licenses</targetPath>
+      </resource>
     </resources>
     <pluginManagement>
       <plugins>
@@ -153,9 +158,6 @@
                 <goals>
                   <goal>add-third-party</goal>
                 </goals>
-                <configuration>
-                  <outputDirectory>${project.build.outputDirectory}/META-INF/licenses</outputDirectory>
-                </configuration>
               </execution>
             </executions>
           </plugin>

@@ -15,6 +15,21 @@
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-grpc</artifactId>
       <optional>true</optional>
+      <exclusions>
+        <!-- The stubs that Schism uses need none of these. -->
+        <exclusion>
+          <groupId>io.vertx</groupId>
+          <artifactId>vertx-grpc</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>javax.annotation</groupId>
+          <artifactId>javax.annotation-api</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.slf4j</groupId>
+          <artifactId>slf4j-api</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
@@ -38,12 +53,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
         <configuration>
-          <artifactSet>
-            <excludes>
-              <exclude>javax.annotation:*</exclude>
-              <exclude>org.slf4j:*</exclude>
-            </excludes>
-          </artifactSet>
           <relocations>
             <relocation>
               <pattern>com.google.</pattern>

@@ -17,17 +17,6 @@
     <grpc.version>1.82.4</grpc.version>
   </properties>
 
-  <dependencyManagement>
-    <dependencies>
-      <dependency>
-        <!-- Overrides the parent POM, which excludes Vert.x. -->
-        <groupId>io.etcd</groupId>
-        <artifactId>jetcd-grpc</artifactId>
-        <version>${jetcd.version}</version>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
-
   <dependencies>
     <dependency>
       <groupId>io.etcd</groupId>
