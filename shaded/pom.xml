@@ -38,7 +38,20 @@
     </resources>
     <pluginManagement>
       <plugins>
-        <!-- The jar is complete after the phase "compile", so that "mvn compile" and "mvn test" work in a clone. -->
+        <!--
+          The jar is complete after the phase "compile", so that "mvn compile" and "mvn test" work in a clone. Each step
+          has its own phase, because profiles change the order within one.
+        -->
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-resources-plugin</artifactId>
+          <executions>
+            <execution>
+              <id>default-resources</id>
+              <phase>generate-resources</phase>
+            </execution>
+          </executions>
+        </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
@@ -155,6 +168,7 @@
             <executions>
               <execution>
                 <id>list-licenses</id>
+                <phase>generate-sources</phase>
                 <goals>
                   <goal>add-third-party</goal>
                 </goals>

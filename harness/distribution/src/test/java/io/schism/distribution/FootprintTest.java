@@ -51,8 +51,7 @@ class FootprintTest {
         }
 
         assertThat(files)
-                .filteredOn(
-                        file -> !file.matches("shaded/schism/.*|META-INF/(services/shaded\\.schism\\..*|MANIFEST.MF)"))
+                .filteredOn(file -> !file.matches("shaded/schism/.*|META-INF/services/shaded\\.schism\\..*"))
                 .allMatch(file -> file.startsWith("META-INF/licenses/"))
                 .contains("META-INF/licenses/README.txt")
                 .anyMatch(file -> file.endsWith("-jar/META-INF/LICENSE"));
