@@ -68,6 +68,9 @@ public class PrimaryBackup extends ToyStore {
         }
 
         private void heartbeat() {
+            if (flaw.startsWith("ignoring-with-errors")) {
+                complain();
+            }
             if (++ticks == 1 && flaw.startsWith("resending") && !log.isEmpty()) {
                 context.send("n3", "again", "again", Optional.empty());
             }
@@ -78,6 +81,17 @@ public class PrimaryBackup extends ToyStore {
                 send(List.of());
             } else if (!flaw.endsWith("late") || ticks % 5 != 0) {
                 send(flaw.endsWith("lazy") ? List.of() : log);
+            }
+        }
+
+        /** Logs exceptions about both followers, and may then campaign once. */
+        private void complain() {
+            if (ticks == 0) {
+                System.err.println("java.io.IOException: n3 is unreachable");
+                System.err.println("java.io.IOException: n2 is slow");
+            } else if (ticks == 1 && flaw.endsWith("before-election")) {
+                RaftMessage vote = RaftMessage.of(RaftMessage.MessageType.VOTE, "n1", "n2", ++term);
+                context.send("n2", "vote", "", Optional.of(vote));
             }
         }
 

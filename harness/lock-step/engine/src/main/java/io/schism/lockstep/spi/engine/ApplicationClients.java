@@ -280,6 +280,11 @@ public final class ApplicationClients implements AutoCloseable {
                 outcome.errorKind()));
     }
 
+    /** Returns the ID by which the library knows a node. */
+    String idOf(Node node) {
+        return application.nodeId(Integer.parseInt(node.name().substring(1)));
+    }
+
     /** Returns how many commands a node's state machine has been given, including those in its snapshot. */
     public int commandsAt(Node node) {
         return commandIndexes

@@ -7,11 +7,13 @@ import io.schism.checkers.spi.Formats;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.nemesis.control.Node;
+import io.schism.results.RoleChange;
 import io.schism.results.spi.run.Incident;
 import io.schism.results.spi.run.Incident.LoggedError;
 import io.schism.results.spi.run.Incident.StallKind;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -206,6 +208,9 @@ final class FairRounds {
             logged.forEach(error -> log.add((error.duringHeal() ? "during" : "before") + " the heal: " + error.text()));
             errors.addAll(logged);
         }
+        if (nodes.size() == 1) {
+            log.addAll(leaderExceptionsAbout(nodes.get(0)));
+        }
         log.addAll(cluster.threads.contention());
         cluster.failures.add(new Incident.Failed(
                 cluster.log.now(),
@@ -216,6 +221,27 @@ final class FairRounds {
                         + (cluster.messages.cutLinks().isEmpty() ? "" : "other ") + "message was delivered",
                 Incident.NodeFacts.NONE.withErrors(errors),
                 log));
+    }
+
+    /** Returns the exceptions that name a member, and that its leader has logged since its election. */
+    private List<String> leaderExceptionsAbout(Node member) throws IOException {
+        SteppedNode leader = latestLeader().orElse(null);
+        if (leader == null || leader.name().equals(member)) {
+            return List.of();
+        }
+        String sinceElection = cluster.output(leader, Math.max(leader.logOffset, leader.campaignLogOffset));
+        String id = cluster.application.map(all -> all.idOf(member)).orElse(member.name());
+        return StallLog.exceptionsNaming(id, sinceElection).stream()
+                .map(text -> "from its leader " + leader.name() + ": " + text)
+                .toList();
+    }
+
+    /** Returns the leader of the latest term, even if it seems to have stepped down because its heartbeat is late. */
+    private Optional<SteppedNode> latestLeader() {
+        return cluster.log.roles.stream()
+                .filter(change -> change.role() == RoleChange.Role.LEADER)
+                .max(Comparator.comparingLong(RoleChange::term))
+                .flatMap(change -> cluster.find(new Node(change.node())));
     }
 
     private List<LoggedError> exceptionsOf(Node name) throws IOException {

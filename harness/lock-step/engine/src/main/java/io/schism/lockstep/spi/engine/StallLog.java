@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Selects the exceptions that a node of a stalled cluster has logged, which often name the cause. */
 final class StallLog {
@@ -33,16 +34,25 @@ final class StallLog {
         return errors.subList(Math.max(0, errors.size() - MAX_EXCEPTIONS), errors.size());
     }
 
+    /** Like {@link #exceptions}, for those whose message has the ID of a node as a whole word. */
+    static List<String> exceptionsNaming(String id, String log) {
+        Pattern naming = Pattern.compile("(?:Exception|Error): .*(?<!\\w)" + Pattern.quote(id) + "(?!\\w)");
+        String lines = linesWithExceptions(log).filter(naming.asPredicate()).collect(Collectors.joining("\n"));
+        return exceptions("", lines).stream().map(LoggedError::text).toList();
+    }
+
     /** Returns the first exception in a log, in one line. */
     static Optional<String> firstException(String log) {
         return EXCEPTION.matcher(log).results().findFirst().map(found -> CrashReport.printable(found.group()));
     }
 
+    /** A stalled node can log megabytes, on which a pattern alone is slow. */
+    private static Stream<String> linesWithExceptions(String log) {
+        return log.lines().filter(line -> line.contains("Exception: ") || line.contains("Error: "));
+    }
+
     private static void collect(String log, boolean duringHeal, Map<String, LoggedError> latest) {
-        // A stalled node can log megabytes, on which the pattern alone is slow.
-        String candidates = log.lines()
-                .filter(line -> line.contains("Exception: ") || line.contains("Error: "))
-                .collect(Collectors.joining("\n"));
+        String candidates = linesWithExceptions(log).collect(Collectors.joining("\n"));
         for (Matcher exception = EXCEPTION.matcher(candidates); exception.find(); ) {
             String kind = exception.group().replaceAll("\\w*\\d\\w*", "");
             latest.remove(kind);

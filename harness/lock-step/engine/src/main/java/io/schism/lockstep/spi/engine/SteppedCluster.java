@@ -438,6 +438,9 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
                     long time = log.now();
                     log.roles.add(new RoleChange(sender.name().name(), time, time, after.role(), after.term()));
                 }
+                if (raft.type() == MessageType.VOTE) {
+                    sender.campaignLogOffset = outputSize(sender);
+                }
                 if (raft.type() == MessageType.READ_INDEX
                         && raft.from().equals(message.from().name())) {
                     clients.askedForReadIndex(message.from());

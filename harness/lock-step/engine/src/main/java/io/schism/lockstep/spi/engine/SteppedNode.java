@@ -37,6 +37,9 @@ public final class SteppedNode {
     /** The size of its log before its latest start, in bytes. */
     long logOffset;
 
+    /** The size of its log when it last asked for votes, in bytes. */
+    long campaignLogOffset;
+
     /** The size of its log before the current step, in bytes, if its trigger is active. */
     long stepLogOffset;
 

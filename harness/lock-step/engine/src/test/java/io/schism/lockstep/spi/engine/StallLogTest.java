@@ -16,4 +16,16 @@ class StallLogTest {
                         new LoggedError("IllegalStateException: closed", false),
                         new LoggedError("IOException: call 27 failed", true));
     }
+
+    @Test
+    void selectsTheExceptionsWhoseMessageNamesANode() {
+        String log = """
+                java.io.IOException: n3->n1: call 1 failed
+                java.io.IOException: n3->n2: call 2 failed
+                java.io.IOException: n3->n10: call 3 failed
+                [n1] java.lang.IllegalStateException: closed
+                """;
+
+        assertThat(StallLog.exceptionsNaming("n1", log)).containsExactly("IOException: n3->n1: call 1 failed");
+    }
 }

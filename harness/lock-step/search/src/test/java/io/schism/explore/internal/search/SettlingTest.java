@@ -255,6 +255,25 @@ class SettlingTest {
     }
 
     @Test
+    void quotesWhatTheLeaderHasLoggedAboutAStalledMemberSinceItsElection() throws IOException {
+        assertThat(explanationOfStall("ignoring-with-errors"))
+                .contains("from its leader n1: IOException: n3 is unreachable")
+                .doesNotContain("n2 is slow");
+        assertThat(explanationOfStall("ignoring-with-errors-and-late")).contains("n3 is unreachable");
+        assertThat(explanationOfStall("ignoring-with-errors-before-election")).doesNotContain("IOException");
+    }
+
+    private static String explanationOfStall(String flaw) throws IOException {
+        return run(new PrimaryBackup(), 3, flaw, "write n1; settle")
+                .result()
+                .allEvidence()
+                .filter(evidence -> evidence.anomaly().id().equals("no-progress (ignored member)"))
+                .findFirst()
+                .orElseThrow()
+                .explanation();
+    }
+
+    @Test
     void startsAnElectionIfTheLeaderStaysSilent() throws IOException {
         assertThat(run(new PrimaryBackup(), 3, "abdicating", "crash n1; settle")
                         .counts()
