@@ -234,6 +234,54 @@ final class RuleRecognitionTest extends RecognitionFixture {
                 .isEqualTo(bug);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "3.2.2, release, ignored member, from its leader n1, ratis-abandoned-follower",
+        "3.2.2, release, member,         from its leader n1, ratis-abandoned-follower",
+        "3.2.1, release, member,         from its leader n1, ''",
+        "3.3.0, release, member,         from its leader n1, ''",
+        "3.2.2, custom,  member,         from its leader n1, ''",
+        "3.2.2, release, no read,        from its leader n1, ''",
+        "3.2.2, release, member,         before the heal,    ''"
+    })
+    void explainsALaggingMemberByAnErrorOfItsLeader(
+            String version, String build, String stall, String source, String bug) {
+        String line = source + ": NullPointerException: n1->n3: Previous TermIndex not found for firstIndex = 27";
+
+        assertThat(bugBehindStall(Map.of("version", version, "build", build), stall, List.of(), List.of(line)))
+                .isEqualTo(bug);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3.0.1, true, ratis-rejected-snapshot", "3.0.1, false, ''", "3.1.0, true, ''"})
+    void explainsALoopByASnapshotThatIsStillRejected(String version, boolean duringHeal, String bug) {
+        Incident.LoggedError error = new Incident.LoggedError(
+                "IllegalStateException: n3 log's commit index is 14, last included index in snapshot is 14",
+                duringHeal);
+        Map<String, String> release = Map.of("version", version, "build", "release");
+
+        assertThat(bugBehindStall(release, "message loop", List.of(error), List.of()))
+                .isEqualTo(bug);
+    }
+
+    private String bugBehindStall(
+            Map<String, String> versions, String signature, List<Incident.LoggedError> errors, List<String> log) {
+        staleRead("a", 2);
+        RunRecord run = record("ratis", versions);
+        Incident.Failed stall = new Incident.Failed(
+                nanos(20),
+                SystemFailure.NO_PROGRESS,
+                signature,
+                List.of("n3"),
+                "n3 did not apply a new write",
+                Incident.NodeFacts.NONE.withErrors(errors),
+                log);
+        return ApplicableBugs.of(PLUGINS.system("ratis"), run.info(), List.of())
+                .behind(run, stall.evidence())
+                .map(KnownBug::id)
+                .orElse("");
+    }
+
     private Finding finding(String rule, String fact, int count, Occurrence... occurrences) {
         return new Finding(
                 rule,

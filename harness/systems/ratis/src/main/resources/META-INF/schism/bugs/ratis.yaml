@@ -326,6 +326,27 @@
       settings: {build: release}
       evidence: {errors: {text: "IllegalStateException: Found duplicated element*"}}
 
+- id: ratis-abandoned-follower
+  reason: A leader sends a lagging follower neither entries nor a snapshot
+  description: Its log appender fails, as in earlier releases, but is no longer started again.
+  versions: [3.2.2]
+  fixed: [3.3.0]
+  match:
+    - anomaly: no-progress (*member)
+      settings: {build: release}
+      evidence: {log: "from its leader *: NullPointerException: *: Previous TermIndex not found for firstIndex*"}
+  workaround: use Ratis 3.3.0 or newer
+
+- id: ratis-rejected-snapshot
+  reason: A follower keeps rejecting a snapshot that it does not need
+  versions: [3.0.1]
+  fixed: [3.1.0]
+  match:
+    - anomaly: [no-progress (*member), no-progress (message loop)]
+      settings: {build: release}
+      evidence: {errors: {text: "*commit index is *, last included index in snapshot is *", duringHeal: true}}
+  workaround: use Ratis 3.1.0 or newer
+
 - id: ratis-idle-leader
   reason: A new leader stays in office without ever accepting a write
   versions: [3.3.0]
