@@ -3,7 +3,6 @@ package io.schism.ratis.internal;
 import io.schism.api.application.Application;
 import io.schism.api.application.RaftLibrary;
 import io.schism.api.application.StandaloneReplica;
-import io.schism.api.spi.library.LibraryUse;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.ratis.internal.standalone.StandaloneRatis;
 import io.schism.ratis.spi.node.HashingStore;
@@ -64,7 +63,7 @@ public final class RatisLibrary<S extends StateMachine> implements RaftLibrary<S
     @Override
     public StandaloneReplica<S> open(Application<S> application, int node, Path directory) throws Exception {
         if (!supported) {
-            RatisModules.RATIS.require(LibraryUse.STANDALONE, RatisLibrary.class.getClassLoader());
+            RatisModules.requireForStandalone(RatisLibrary.class.getClassLoader());
             supported = true;
         }
         return new StandaloneRatis<>(application, node, directory);

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Checks that a class path has the modules of Ratis that a cluster needs. Loads no class of Ratis. Thread-safe. */
+/** Checks that a class path has the modules of Ratis that a test needs. Loads no class of Ratis. Thread-safe. */
 final class RatisModules {
     /** The supported versions, from {@code META-INF/schism/libraries/ratis.properties}. */
     static final UserLibrary RATIS = UserLibrary.declared("ratis", RatisModules.class.getClassLoader());
@@ -70,7 +70,21 @@ final class RatisModules {
                             ? ""
                             : " in one version, " + RATIS.oldest().get(LibraryUse.REAL_TIME) + " or newer"));
         }
-        version.ifPresent(known -> requireSameVersion(known, loader));
+        Map<String, String> markers = new TreeMap<>(REQUIRED);
+        markers.put(METRICS, METRICS_CLASS);
+        version.ifPresent(known -> requireSameVersion(known, markers, loader));
+    }
+
+    /**
+     * Checks that a state machine can run without a cluster on the Ratis of a class loader.
+     *
+     * @throws UsageException if Ratis is absent or too old, or the modules that this mode uses differ in version
+     */
+    static void requireForStandalone(ClassLoader loader) {
+        RATIS.require(LibraryUse.STANDALONE, loader);
+        Map<String, String> markers = new TreeMap<>(REQUIRED);
+        markers.keySet().retainAll(List.of("common", "proto", "server-api"));
+        RATIS.version(loader).ifPresent(known -> requireSameVersion(known, markers, loader));
     }
 
     private static List<String> missingModules(ClassLoader loader) {
@@ -89,9 +103,7 @@ final class RatisModules {
         return missing;
     }
 
-    private static void requireSameVersion(String version, ClassLoader loader) {
-        Map<String, String> markers = new TreeMap<>(REQUIRED);
-        markers.put(METRICS, METRICS_CLASS);
+    private static void requireSameVersion(String version, Map<String, String> markers, ClassLoader loader) {
         markers.forEach((module, marker) -> {
             String other = versionOf(module, marker, loader).orElse(version);
             if (!fits(module, other, version)) {

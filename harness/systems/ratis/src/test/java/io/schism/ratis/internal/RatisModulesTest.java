@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import org.junit.jupiter.api.Test;
@@ -88,6 +89,18 @@ final class RatisModulesTest {
                         + " add org.apache.ratis:ratis-grpc:3.1.3");
     }
 
+    @Test
+    void comparesOnlyTheModulesThatATestWithoutAClusterUses() throws IOException {
+        addModules("3.3.0", "grpc", "common");
+        addModule("grpc", "3.1.3");
+        assertThat(error(RatisModules::requireForStandalone)).isEmpty();
+
+        addModule("common", "3.1.3");
+        assertThat(error(RatisModules::requireForStandalone))
+                .hasValue("the class path mixes ratis-server 3.3.0 with ratis-common 3.1.3;"
+                        + " add org.apache.ratis:ratis-common:3.3.0");
+    }
+
     private void addModules(String version, String... except) {
         RatisModules.REQUIRED.keySet().stream()
                 .filter(module -> !List.of(except).contains(module))
@@ -100,6 +113,10 @@ final class RatisModulesTest {
     }
 
     private Optional<String> error() throws IOException {
+        return error(RatisModules::requireForClusters);
+    }
+
+    private Optional<String> error(Consumer<ClassLoader> check) throws IOException {
         List<URL> classPath = new ArrayList<>();
         for (Map.Entry<String, String> jar : jars.entrySet()) {
             Path file = directory.resolve(jar.getKey());
@@ -109,7 +126,7 @@ final class RatisModulesTest {
             classPath.add(file.toUri().toURL());
         }
         try (URLClassLoader loader = new URLClassLoader(classPath.toArray(URL[]::new), null)) {
-            RatisModules.requireForClusters(loader);
+            check.accept(loader);
             return Optional.empty();
         } catch (UsageException e) {
             return Optional.ofNullable(e.getMessage());
