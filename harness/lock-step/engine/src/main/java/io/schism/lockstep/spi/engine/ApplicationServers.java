@@ -62,7 +62,10 @@ record ApplicationServers(
     @Override
     public Map<String, String> description() {
         Map<String, String> description = new LinkedHashMap<>(library.description());
-        description.computeIfPresent("software", (key, software) -> application.name() + " with " + software);
+        description.computeIfPresent(
+                "software",
+                (key, software) ->
+                        software.equals(application.name()) ? software : application.name() + " with " + software);
         return description;
     }
 
