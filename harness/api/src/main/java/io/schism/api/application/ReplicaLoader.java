@@ -1,5 +1,6 @@
 package io.schism.api.application;
 
+import io.schism.api.spi.library.JdkLoader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
@@ -33,7 +34,7 @@ final class ReplicaLoader extends ClassLoader {
     private final long offsetMillis;
 
     ReplicaLoader(ClassLoader source, Duration clockOffset) {
-        super("replica", getPlatformClassLoader());
+        super("replica", JdkLoader.INSTANCE);
         this.source = source;
         this.offsetMillis = clockOffset.toMillis();
     }
@@ -50,8 +51,7 @@ final class ReplicaLoader extends ClassLoader {
             byte[] bytes = offsetClock(file.readAllBytes());
             return defineClass(name, bytes, 0, bytes.length);
         } catch (IOException | IllegalArgumentException e) {
-            throw new LinkageError(
-                    "cannot rewrite " + name + ": " + e.getMessage() + "; is org.ow2.asm:asm too old?", e);
+            throw new LinkageError("cannot rewrite " + name + ": " + e.getMessage(), e);
         }
     }
 

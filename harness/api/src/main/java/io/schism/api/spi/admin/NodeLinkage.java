@@ -3,6 +3,7 @@ package io.schism.api.spi.admin;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.Launcher;
+import io.schism.api.spi.library.JdkLoader;
 import io.schism.checkers.spi.linkage.LinkageLog;
 import io.schism.nemesis.control.Node;
 import java.io.File;
@@ -35,7 +36,7 @@ public final class NodeLinkage {
 
     /** Explains the linkage error in the log of a JVM that had this class path; empty if there is none. */
     public static Optional<String> explain(LinkageLog log, String classPath) {
-        try (URLClassLoader jars = new URLClassLoader(urls(classPath), ClassLoader.getPlatformClassLoader())) {
+        try (URLClassLoader jars = new URLClassLoader(urls(classPath), JdkLoader.INSTANCE)) {
             return log.explain(jars);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -1,4 +1,4 @@
-/** Declares the libraries that the user's project provides, and checks their versions. */
+/** Declares the libraries that the user's project provides, checks their versions, and isolates them. */
 @NullMarked
 package io.schism.api.spi.library;
 

@@ -1,5 +1,6 @@
 package io.schism.ratis.internal;
 
+import io.schism.api.spi.library.JdkLoader;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.nemesis.spi.input.Spelling;
@@ -122,8 +123,7 @@ final class NativeProperties {
             for (String entry : build.classPath().split(File.pathSeparator, -1)) {
                 classPath.add(Path.of(entry).toUri().toURL());
             }
-            try (URLClassLoader loader =
-                    new URLClassLoader(classPath.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+            try (URLClassLoader loader = new URLClassLoader(classPath.toArray(URL[]::new), JdkLoader.INSTANCE)) {
                 return declaredIn(loader);
             }
         } catch (IOException e) {

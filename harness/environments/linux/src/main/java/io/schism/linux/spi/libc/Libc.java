@@ -1,5 +1,6 @@
 package io.schism.linux.spi.libc;
 
+import io.schism.api.spi.library.JdkLoader;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
@@ -79,8 +80,7 @@ public final class Libc {
                     System.getProperties().putIfAbsent(TEMPORARY_DIRECTORY, System.getProperty("java.io.tmpdir"))
                             == null;
             try {
-                ClassLoader loader =
-                        new URLClassLoader("jna", new URL[] {root()}, ClassLoader.getPlatformClassLoader());
+                ClassLoader loader = new URLClassLoader("jna", new URL[] {root()}, JdkLoader.INSTANCE);
                 Method lastError =
                         Class.forName("com.sun.jna.Native", true, loader).getMethod("getLastError");
                 return new Jna(

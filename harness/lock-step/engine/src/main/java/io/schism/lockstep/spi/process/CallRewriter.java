@@ -1,5 +1,6 @@
 package io.schism.lockstep.spi.process;
 
+import io.schism.api.spi.library.JdkLoader;
 import io.schism.lockstep.EmbeddedNode;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -139,7 +140,7 @@ final class CallRewriter {
     /** Inspects the JDK's types by reflection, because the running JDK may be newer than ASM. */
     private Stream<String> directSupertypes(String type) {
         try {
-            Class<?> platform = Class.forName(type.replace('/', '.'), false, ClassLoader.getPlatformClassLoader());
+            Class<?> platform = Class.forName(type.replace('/', '.'), false, JdkLoader.INSTANCE);
             return Stream.concat(Stream.ofNullable(platform.getSuperclass()), Stream.of(platform.getInterfaces()))
                     .map(Type::getInternalName);
         } catch (ClassNotFoundException notInPlatform) {

@@ -1,5 +1,6 @@
 package io.schism.lockstep.spi.process;
 
+import io.schism.api.spi.library.JdkLoader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -98,7 +99,7 @@ public final class RewritingLoader extends ClassLoader implements AutoCloseable 
     /** Creates a loader that reads class files from another loader than that of the node's class. */
     public RewritingLoader(
             Class<?> nodeClass, ClassLoader fallback, List<Path> classPath, InstrumentedClasses instrumented) {
-        super("lock-step", getPlatformClassLoader());
+        super("lock-step", JdkLoader.INSTANCE);
         this.instrumented = instrumented;
         library = LIBRARIES.computeIfAbsent(new Source(nodeClass, fallback, classPath, instrumented), Library::new);
     }

@@ -2,6 +2,7 @@ package io.schism.etcd.internal.jetcd;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.library.JdkLoader;
 import io.schism.api.system.ClientContext;
 import io.schism.checkers.store.KeyRange;
 import io.schism.checkers.store.StoreRequest.Get;
@@ -184,7 +185,7 @@ public final class ReleasedJetcd {
     /** Parent class loader that exposes only the platform classes and the shared interfaces. */
     private static final class SharedApiClassLoader extends ClassLoader {
         SharedApiClassLoader() {
-            super("ports", ClassLoader.getPlatformClassLoader());
+            super("ports", JdkLoader.INSTANCE);
         }
 
         @Override
