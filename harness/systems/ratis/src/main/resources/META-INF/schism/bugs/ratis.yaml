@@ -292,7 +292,7 @@
 - id: ratis-log-worker-assertion
   reason: A follower closes itself after an assertion in its log worker fails
   description: The nodes do not work around it. See [the report](../found/ratis-stuck-follower.md).
-  versions: [3.3.0]
+  versions: [3.1.3, 3.2.2, 3.3.0]
   match:
     # A change can make the same assertion fail more often, so a custom build needs trials.
     - anomaly: crash (*lastWrittenIndex == *.SegmentedRaftLogWorker$WriteLog.execute)
