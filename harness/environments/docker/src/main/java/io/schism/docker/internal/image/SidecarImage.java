@@ -1,6 +1,7 @@
 package io.schism.docker.internal.image;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.library.JdkLoader;
 import io.schism.api.spi.process.JvmOptions;
 import io.schism.api.spi.process.SearchPath;
 import io.schism.docker.internal.tunnel.Tunnel;
@@ -27,8 +28,8 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 
 /**
- * Defines the helper image: a shell, network tools, a Java runtime, the shaper and the {@link Tunnel}. These two
- * are the only Schism code in it, so other code changes do not trigger a rebuild.
+ * Defines the helper image: a shell, network tools, a Java runtime, the shaper and the {@link Tunnel}. These two,
+ * and what loads JNA for them, are the only Schism code in it, so other code changes do not trigger a rebuild.
  */
 final class SidecarImage {
     private static final String MODULES = "java.base,java.logging,jdk.unsupported";
@@ -146,7 +147,7 @@ final class SidecarImage {
     private static Map<String, byte[]> ownFiles() {
         Map<String, byte[]> files = new TreeMap<>();
         try {
-            for (Class<?> type : List.of(ContainerNetwork.shaper(), Tunnel.class, Libc.class)) {
+            for (Class<?> type : List.of(ContainerNetwork.shaper(), Tunnel.class, Libc.class, JdkLoader.class)) {
                 read(origin(type), type.getPackageName().replace('.', '/') + "/", files);
             }
             read(origin(Libc.class), Libc.JNA_DIRECTORY, files);

@@ -3,9 +3,11 @@ package io.schism.linux.spi.libc;
 import io.schism.api.spi.library.JdkLoader;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.net.URL;
@@ -50,8 +52,8 @@ public final class Libc {
     /** Returns the {@code errno} of the last function that this thread called. */
     public static int errno() {
         try {
-            return (Integer) Jna.LOADED.lastError.invoke(null);
-        } catch (ReflectiveOperationException e) {
+            return (int) Jna.LOADED.lastError.invokeExact();
+        } catch (Throwable e) {
             throw new LinkageError("cannot read errno", e);
         }
     }
@@ -71,7 +73,7 @@ public final class Libc {
         long memset(ByteBuffer bytes, int value, long length);
     }
 
-    private record Jna(Constructor<? extends InvocationHandler> handler, Method lastError) {
+    private record Jna(Constructor<? extends InvocationHandler> handler, MethodHandle lastError) {
         static final Jna LOADED = load();
 
         private static Jna load() {
@@ -81,8 +83,12 @@ public final class Libc {
                             == null;
             try {
                 ClassLoader loader = new URLClassLoader("jna", new URL[] {root()}, JdkLoader.INSTANCE);
-                Method lastError =
-                        Class.forName("com.sun.jna.Native", true, loader).getMethod("getLastError");
+                // Reflection would resolve every method, and some need java.desktop, which the images of helpers lack.
+                MethodHandle lastError = MethodHandles.publicLookup()
+                        .findStatic(
+                                Class.forName("com.sun.jna.Native", true, loader),
+                                "getLastError",
+                                MethodType.methodType(int.class));
                 return new Jna(
                         loader.loadClass("com.sun.jna.Library$Handler")
                                 .asSubclass(InvocationHandler.class)
