@@ -99,6 +99,16 @@ public final class Readiness {
         }
     }
 
+    /** Probes a node once, and returns the error in one line; empty if the probe returned, ready or not. */
+    public static Optional<String> probeError(Environment environment, Database system, Node node) {
+        try {
+            var unused = system.readyOrThrow(ClientContext.of(environment, node, PROBE_TIMEOUT));
+            return Optional.empty();
+        } catch (RuntimeException e) {
+            return Optional.of(describe(e));
+        }
+    }
+
     private static Optional<Boolean> probe(Database system, ClientContext context, Map<Node, RuntimeException> errors) {
         try {
             return Optional.of(system.readyOrThrow(context)).filter(yes -> yes);

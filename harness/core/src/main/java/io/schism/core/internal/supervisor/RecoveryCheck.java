@@ -278,10 +278,13 @@ public final class RecoveryCheck {
             return reason;
         }
 
-        String lastWords = CrashReport.in(log(stuck.get(0), LOG_LINES))
-                .map(report -> " (" + stuck.get(0) + ": " + report.message() + ")")
+        Node first = stuck.get(0);
+        String cause = CrashReport.in(log(first, LOG_LINES))
+                .map(CrashReport::message)
+                .or(() -> Readiness.probeError(environment, supervisor.system, first))
+                .map(error -> " (" + first + ": " + error + ")")
                 .orElse("");
-        return notReady(stuck, environment.nodes(), problem.waited()) + lastWords;
+        return notReady(stuck, environment.nodes(), problem.waited()) + cause;
     }
 
     /** Names a node that an unhealed fault keeps down, which would otherwise be reported as having exited. */
