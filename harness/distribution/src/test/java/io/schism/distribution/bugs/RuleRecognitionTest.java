@@ -264,6 +264,16 @@ final class RuleRecognitionTest extends RecognitionFixture {
                 .isEqualTo(bug);
     }
 
+    @ParameterizedTest
+    @CsvSource({"release, true, ratis-append-gap", "release, false, ''", "custom, true, ''"})
+    void explainsALaggingMemberByEntriesThatItStillRejects(String build, boolean duringHeal, String bug) {
+        Incident.LoggedError error = new Incident.LoggedError(
+                "IllegalStateException: gap between start index 29 and first entry to append 44", duringHeal);
+
+        assertThat(bugBehindStall(Map.of("version", "3.3.0", "build", build), "member", List.of(error), List.of()))
+                .isEqualTo(bug);
+    }
+
     private String bugBehindStall(
             Map<String, String> versions, String signature, List<Incident.LoggedError> errors, List<String> log) {
         staleRead("a", 2);

@@ -337,6 +337,15 @@
       evidence: {log: "from its leader *: NullPointerException: *: Previous TermIndex not found for firstIndex*"}
   workaround: use Ratis 3.3.0 or newer
 
+- id: ratis-append-gap
+  reason: A follower rejects every entry, because its log ends before its snapshot
+  description: It has been observed only in lock-step.
+  versions: [3.1.3, 3.3.0]
+  match:
+    - anomaly: no-progress (*member)
+      settings: {build: release}
+      evidence: {errors: {text: "*gap between start index * and first entry to append *", duringHeal: true}}
+
 - id: ratis-rejected-snapshot
   reason: A follower keeps rejecting a snapshot that it does not need
   versions: [3.0.1]
