@@ -74,7 +74,7 @@
             </goals>
             <configuration>
               <includeScope>compile</includeScope>
-              <excludeGroupIds>io.schism,org.jspecify</excludeGroupIds>
+              <excludeGroupIds>org.jspecify</excludeGroupIds>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
             </configuration>
           </execution>
