@@ -100,7 +100,10 @@ class RatisLockStepIT {
 
         assertThat(result.get("failed").asInt()).isEqualTo(3);
         assertThat(result.get("diverged").asInt()).isZero();
-        assertThat(result.get("reason").asText()).startsWith("Raft rule ");
+        // The reason is the worst violation, which may be a stale read that the broken rule caused.
+        assertThat(Path.of(result.get("directory").asText(), "verdict.json"))
+                .content()
+                .containsPattern("Raft rule \\S+ broken");
     }
 
     @ParameterizedTest
