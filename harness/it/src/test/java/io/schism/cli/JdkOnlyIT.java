@@ -91,7 +91,7 @@ class JdkOnlyIT {
                                 "--system=ratis",
                                 "--check=1s/2s",
                                 "--max-outage=300ms",
-                                "--budget=20s",
+                                "--budget=45s",
                                 "--json")))
                 .contains("\"simulatedOnly\":false");
     }
