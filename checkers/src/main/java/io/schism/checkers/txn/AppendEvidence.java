@@ -10,6 +10,7 @@ import io.schism.checkers.txn.DependencyCycle.Edge;
 import io.schism.checkers.txn.TransactionTable.Codes;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the evidence for non-cycle anomalies in list-append histories. */
@@ -58,8 +59,12 @@ final class AppendEvidence {
                 clash.other());
     }
 
-    /** Builds the evidence for an acknowledged append that the last read of its key lacks. */
-    Evidence lostAppend(int append, int read) {
+    /**
+     * Builds the evidence for an acknowledged append that the last read of its key lacks.
+     *
+     * @param proof the transactions which show that the read is more than stale
+     */
+    Evidence lostAppend(int append, int read, List<Integer> proof) {
         int writer = transactions.owner()[append];
         int reader = transactions.owner()[read];
         Operation acknowledged = transactions.history().get(transactions.completion()[writer]);
@@ -73,8 +78,10 @@ final class AppendEvidence {
                 message,
                 new Loss(details(transactions.key()[append]).key(), formatter.valueOf(append), missed.index()),
                 List.of(new CycleDrawing.Arrow(0, 1, Edge.Type.REALTIME)),
-                writer,
-                reader);
+                Stream.concat(Stream.of(writer, reader), proof.stream())
+                        .distinct()
+                        .mapToInt(Integer::intValue)
+                        .toArray());
     }
 
     private static String where(Operation completion) {

@@ -46,8 +46,9 @@ final class LostAppends implements Anomalies.LostWrites {
      *
      * @param read the last read of the key
      * @param seenBy an earlier read that returned the element; negative if there is none
+     * @param proof the transactions which show that the last read is more than stale
      */
-    private record Loss(int append, int read, int seenBy) {}
+    private record Loss(int append, int read, int seenBy, List<Integer> proof) {}
 
     @Override
     public Found find(List<DependencyCycle> cycles, Set<String> forbidden) {
@@ -75,8 +76,8 @@ final class LostAppends implements Anomalies.LostWrites {
         for (Loss loss : losses.values()) {
             if (realTime
                     || inCycles.contains(loss.append())
-                    || (forbidden.contains("incompatible-order") && overwritten(loss))) {
-                writes.add(() -> evidence.lostAppend(loss.append(), loss.read()));
+                    || (forbidden.contains("incompatible-order") && overwritten(loss.read(), loss.seenBy()))) {
+                writes.add(() -> evidence.lostAppend(loss.append(), loss.read(), loss.proof()));
             }
         }
         return new Found(writes, replaced);
@@ -130,27 +131,39 @@ final class LostAppends implements Anomalies.LostWrites {
         }
         // A list that ends with an element that no transaction appended is no earlier state either.
         boolean foreign = remaining.contains(transactions.value()[last]);
-        int witnessed = witnessedSince(reads, witnesses);
+        List<Integer> witnessing = witnessing(reads, witnesses);
         List<Loss> losses = new ArrayList<>();
         for (int append : appends) {
-            Loss loss = new Loss(append, last, seenBy.getOrDefault(transactions.value()[append], -1));
-            int missingSince = Math.max(after(append), loss.seenBy() < 0 ? 0 : after(loss.seenBy()));
-            if (foreign || after(append) <= newest || missingSince <= witnessed || overwritten(loss)) {
-                losses.add(loss);
+            int seen = seenBy.getOrDefault(transactions.value()[append], -1);
+            int missingSince = Math.max(after(append), seen < 0 ? 0 : after(seen));
+            if (foreign) {
+                losses.add(new Loss(append, last, seen, List.of()));
+            } else if (after(append) <= newest) {
+                losses.add(new Loss(append, last, seen, List.of(newest)));
+            } else if (overwritten(last, seen)) {
+                losses.add(new Loss(append, last, seen, List.of(transactions.owner()[seen])));
+            } else if (!witnessing.isEmpty() && missingSince <= witnessing.get(0)) {
+                losses.add(new Loss(append, last, seen, witnessing));
             }
         }
         return losses;
     }
 
-    /** Returns the latest transaction from which on the reads suffice to show a loss, or -1 if they never do. */
-    private int witnessedSince(int[] reads, LossWitnesses witnesses) {
+    /**
+     * Returns the transactions of the last reads that suffice to show a loss, earliest first; empty if all reads do
+     * not. Reads that add no witness are left out.
+     */
+    private List<Integer> witnessing(int[] reads, LossWitnesses witnesses) {
+        List<Integer> owners = new ArrayList<>();
         for (int i = reads.length - 1; i >= 0; i--) {
-            witnesses.lacks(completion(reads[i]));
+            if (witnesses.lacks(completion(reads[i]))) {
+                owners.add(0, transactions.owner()[reads[i]]);
+            }
             if (witnesses.showLoss()) {
-                return transactions.owner()[reads[i]];
+                return owners;
             }
         }
-        return -1;
+        return List.of();
     }
 
     private Operation completion(int mop) {
@@ -168,9 +181,9 @@ final class LostAppends implements Anomalies.LostWrites {
     }
 
     /** Returns whether the last read is more than an old state of the list that had the element. */
-    private boolean overwritten(Loss loss) {
-        long[] last = elements(loss.read());
-        return loss.seenBy() >= 0 && !Arrays.equals(last, Arrays.copyOf(elements(loss.seenBy()), last.length));
+    private boolean overwritten(int read, int seenBy) {
+        long[] last = elements(read);
+        return seenBy >= 0 && !Arrays.equals(last, Arrays.copyOf(elements(seenBy), last.length));
     }
 
     private long[] elements(int read) {

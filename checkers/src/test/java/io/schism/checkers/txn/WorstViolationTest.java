@@ -97,7 +97,7 @@ class WorstViolationTest {
     }
 
     @Test
-    void showsOnlyTheAppendAndTheReadOfALostWrite() {
+    void showsOnlyTheLostAppendALaterOneAndTheRead() {
         History history = TxnHistory.sequential("ax19", "ax7", "ax29", "ax58", "rx[19,29,58]");
 
         CheckResult result = check("strict-serializable", history);
@@ -107,7 +107,7 @@ class WorstViolationTest {
                 .contains("lost: T2 read [19 29 58] by process 4");
         assertThat(result.evidence()).singleElement().satisfies(lost -> {
             assertThat(lost.anomaly()).isEqualTo(Anomaly.LOST_WRITE);
-            assertThat(lost.operations()).extracting(Operation::index).containsExactly(2L, 3L, 8L, 9L);
+            assertThat(lost.operations()).extracting(Operation::index).containsExactly(2L, 3L, 6L, 7L, 8L, 9L);
             assertThat(lost.subject().failing()).hasValue(9L);
         });
     }

@@ -21,12 +21,11 @@ public final class LossWitnesses {
         }
     }
 
-    /** Records that one of the last reads lacks the write. */
-    public void lacks(Operation completion) {
-        lackingProcesses.add(completion.process());
-        if (completion.node() != null) {
-            lackingNodes.add(completion.node());
-        }
+    /** Records that one of the last reads lacks the write, and returns whether it adds a witness that was needed. */
+    public boolean lacks(Operation completion) {
+        boolean process = lackingProcesses.size() < 2 && lackingProcesses.add(completion.process());
+        boolean node = completion.node() != null && lackingNodes.add(completion.node());
+        return process || node;
     }
 
     /** Forgets the reads that lack the write, because they turned out not to be the last. */
