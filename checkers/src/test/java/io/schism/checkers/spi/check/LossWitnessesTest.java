@@ -69,7 +69,7 @@ class LossWitnessesTest {
                 assertThat(first.operations())
                         .filteredOn(operation -> operation.index() >= operations.size() - 4)
                         .as("the last reads in %s", model)
-                        .hasSize(model.equals("list-append") ? 2 : 4);
+                        .hasSize(4);
             }
         }
     }
