@@ -53,6 +53,11 @@ public class MicroraftStore extends StateMachineCluster implements ElectionTimeo
         return Duration.ofSeconds(Long.parseLong(setting("heartbeat-timeout-s")));
     }
 
+    @Override
+    public Map<String, String> timeoutSettings(Duration timeout) {
+        return Map.of("heartbeat-timeout-s", Long.toString(Math.max(2, timeout.toSeconds()))); // above the heartbeat
+    }
+
     // Everything below is for lock-step.
 
     @Override

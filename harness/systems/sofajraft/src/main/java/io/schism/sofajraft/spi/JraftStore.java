@@ -1,6 +1,7 @@
 package io.schism.sofajraft.spi;
 
 import io.schism.api.application.Application;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
@@ -20,6 +21,11 @@ public final class JraftStore extends JraftCluster {
     @Override
     public Application<?> configured(UnaryOperator<String> settings) {
         return JraftKeyValue.configured(settings);
+    }
+
+    @Override
+    public Map<String, String> timeoutSettings(Duration timeout) {
+        return Map.of(JraftKeyValue.ELECTION_MS, Long.toString(timeout.toMillis()));
     }
 
     @Override
