@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
@@ -66,7 +67,7 @@ class AttachedEnvironmentIT {
     static void start() throws IOException {
         StandInImages.requireCompose();
         Path file = Files.writeString(directory.resolve("compose.yaml"), FILE.formatted(StandInImages.of("etcd")));
-        Compose compose = ComposeProject.resolve(file, List.of("a", "b"), "etcd", OptionalInt.of(2379));
+        Compose compose = ComposeProject.resolve(file, List.of("a", "b"), "etcd", OptionalInt.of(2379), Map.of());
         Database etcd = Plugins.installed().system("etcd").create();
         List<Node> nodes = List.of(ONE, TWO);
         cluster = AttachedEnvironment.create(

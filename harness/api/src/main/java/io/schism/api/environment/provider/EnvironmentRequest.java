@@ -5,6 +5,8 @@ import io.schism.api.system.Database;
 import io.schism.nemesis.control.Node;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -70,6 +72,14 @@ public record EnvironmentRequest(
      * @param services the services whose containers are the nodes, in order, each as {@code SERVICE:PORT}
      * @param nodes the number of those containers
      * @param image the image of the first node
+     * @param variables the variables that Schism adds for the interpolation of the file
+     * @param contentHash a hash code of the file after interpolation
      */
-    public record Compose(Path file, List<String> services, int nodes, String image) {}
+    public record Compose(
+            Path file, List<String> services, int nodes, String image, Map<String, String> variables, int contentHash) {
+        /** Returns the variable that holds a setting, such as {@code SCHISM_ELECTION_MS} for {@code election-ms}. */
+        public static String variableFor(String setting) {
+            return "SCHISM_" + setting.toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "_");
+        }
+    }
 }

@@ -27,10 +27,12 @@ public interface ImageStore {
          * @param nodes the value of {@code --compose-nodes}; empty to infer them
          * @param system the name of the system under test
          * @param defaultPort the port on which that system usually serves clients
+         * @param variables variables for the interpolation of the file, which override those of the environment
          * @throws UsageException if the file is invalid, unsafe or ambiguous
          * @throws io.schism.api.environment.EnvironmentException if Compose, the engine or an image is unavailable
          */
-        Compose readCompose(Path file, List<String> nodes, String system, OptionalInt defaultPort);
+        Compose readCompose(
+                Path file, List<String> nodes, String system, OptionalInt defaultPort, Map<String, String> variables);
     }
 
     /**

@@ -319,6 +319,11 @@ public final class RunConfiguration {
         return containers().compose().map(Compose::image).or(containers()::image);
     }
 
+    /** Returns the nodes of {@code --compose}, if it is given. */
+    public Optional<Compose> compose() {
+        return containers().compose();
+    }
+
     /** Returns the name of the workload. */
     public String workload() {
         return selectedWorkload().name();

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,13 +90,23 @@ public final class RunOptions {
                 file,
                 test.get(TestKey.COMPOSE_NODES),
                 system.name(),
-                TestDefaults.of(system).defaultClientPort());
+                TestDefaults.of(system).defaultClientPort(),
+                composeVariables(system));
         int nodes = test.find(TestKey.NODES).orElse(compose.nodes());
         if (nodes != compose.nodes()) {
             throw new UsageException(
                     "--nodes (" + nodes + ") differs from the " + compose.nodes() + " in " + file + "; omit it");
         }
         return Optional.of(compose);
+    }
+
+    /** Includes the defaults, so that the nodes have the settings that the system reports. */
+    private Map<String, String> composeVariables(DatabaseProvider system) {
+        Map<String, String> variables = new TreeMap<>();
+        system.parameters()
+                .forEach(setting -> variables.put(Compose.variableFor(setting.name()), setting.defaultValue()));
+        test.get(TestKey.SET).forEach((name, value) -> variables.put(Compose.variableFor(name), value));
+        return variables;
     }
 
     private EnvironmentProvider selectedEnvironment(Plugins registry) {

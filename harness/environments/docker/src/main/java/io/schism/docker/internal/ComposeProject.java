@@ -48,7 +48,7 @@ final class ComposeProject implements UserContainers {
 
     ComposeProject(Compose compose, List<Node> nodes, Consumer<String> progress) {
         this.file = compose.file();
-        this.model = read(file);
+        this.model = read(file, compose.variables());
         this.progress = progress;
         List<String> others = new ArrayList<>(model.services());
         for (NodeService service : model.nodes(compose.services(), "", OptionalInt.empty())) {
@@ -70,8 +70,9 @@ final class ComposeProject implements UserContainers {
     }
 
     /** Implements {@link io.schism.api.spi.image.ImageStore.Provider#readCompose}. */
-    static Compose resolve(Path file, List<String> named, String system, OptionalInt defaultPort) {
-        ComposeModel model = read(file);
+    static Compose resolve(
+            Path file, List<String> named, String system, OptionalInt defaultPort, Map<String, String> variables) {
+        ComposeModel model = read(file, variables);
         ObjectNode isolated = model.isolated(Map.of());
         List<NodeService> nodes = model.nodes(named, system, defaultPort);
         DockerEngine engine = DockerEngine.connect();
@@ -89,7 +90,9 @@ final class ComposeProject implements UserContainers {
                 file.toAbsolutePath().normalize(),
                 nodes.stream().map(NodeService::toString).toList(),
                 model.containers(names),
-                model.image(names.get(0)));
+                model.image(names.get(0)),
+                variables,
+                isolated.toString().hashCode());
     }
 
     @Override
@@ -252,13 +255,14 @@ final class ComposeProject implements UserContainers {
                 .getId();
     }
 
-    private static ComposeModel read(Path file) {
+    private static ComposeModel read(Path file, Map<String, String> variables) {
         if (!Files.isRegularFile(file)) {
             throw new UsageException("--compose (" + file + ") is not a file; check the path");
         }
         try {
-            Subprocess.Result result = Subprocess.run(
-                    TIMEOUT, command("--file", file.toAbsolutePath().toString(), "config", "--format", "json"));
+            ProcessBuilder config = command("--file", file.toAbsolutePath().toString(), "config", "--format", "json");
+            config.environment().putAll(variables);
+            Subprocess.Result result = Subprocess.run(TIMEOUT, config);
             int json = ("\n" + result.output()).indexOf("\n{"); // warnings come first
             if (result.exitCode() != 0 || json < 0) {
                 throw new UsageException(file + " is not a valid Compose file: " + lastLine(result));

@@ -17,6 +17,7 @@ import io.schism.linux.spi.image.ImageSpec;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
@@ -39,9 +40,10 @@ public final class DockerProvider implements EnvironmentProvider, ContainerImage
     }
 
     @Override
-    public Compose readCompose(Path file, List<String> nodes, String system, OptionalInt defaultPort) {
+    public Compose readCompose(
+            Path file, List<String> nodes, String system, OptionalInt defaultPort, Map<String, String> variables) {
         TestcontainersLibrary.require();
-        return ComposeProject.resolve(file, nodes, system, defaultPort);
+        return ComposeProject.resolve(file, nodes, system, defaultPort, variables);
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
@@ -61,7 +62,8 @@ class DockerProviderTest {
                         () -> engine.pullIfMissing("etcd", Duration.ofSeconds(1)),
                         () -> engine.run("etcd", List.of()),
                         () -> store.images(line -> {}),
-                        () -> store.readCompose(Path.of("compose.yaml"), List.of(), "etcd", OptionalInt.empty()))
+                        () -> store.readCompose(
+                                Path.of("compose.yaml"), List.of(), "etcd", OptionalInt.empty(), Map.of()))
                 .forEach(use -> assertThatThrownBy(use)
                         .isInstanceOf(UsageException.class)
                         .hasMessage(HINT));
