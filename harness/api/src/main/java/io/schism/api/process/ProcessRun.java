@@ -79,14 +79,11 @@ final class ProcessRun {
         return reported.map(Node::new).filter(nodes::contains).or(() -> roles.leader(runEnvironment, nodes));
     }
 
-    /** Checks whether a node has been started and accepts client connections. */
+    /** Checks whether a node accepts client connections. Compose starts its nodes without {@link #starting}. */
     boolean accepts(Node node) {
         NodeConfig config = started.get(node);
-        if (config == null) {
-            return false;
-        }
         try (Socket socket = new Socket()) {
-            if (config.isProxied()) {
+            if (config != null && config.isProxied()) {
                 socket.connect(new InetSocketAddress(config.listenHost(), config.clientPort()));
                 return true;
             }
