@@ -31,7 +31,11 @@ case $name in
   java)
     home=${program%/bin/java}
     add "$home/lib/server/libjvm.so"
-    "$home/bin/jlink" --add-modules java.base --output "$root/jre"
+    # Native libraries in jars, such as RocksDB's and Netty's, expect these of the operating system.
+    for library in libstdc++.so.6 libdl.so.2 libpthread.so.0 librt.so.1; do
+      add "$(PATH=$PATH:/sbin ldconfig -p | awk -v name="$library" '$1 == name && !found++ { print $NF }')"
+    done
+    "$home/bin/jlink" --add-modules java.se,jdk.management,jdk.unsupported --output "$root/jre"
     changes=(--change 'ENV PATH=/jre/bin')
     ;;
   kine) changes+=(--change 'ENTRYPOINT ["kine"]' --change 'USER 65534') ;;
