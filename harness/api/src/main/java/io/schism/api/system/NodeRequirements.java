@@ -5,7 +5,6 @@ import io.schism.api.environment.Launcher;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /** A {@link Database} whose nodes need something unusual from the environment. Every method is optional. */
 public interface NodeRequirements {
@@ -55,14 +54,6 @@ public interface NodeRequirements {
      */
     default Optional<String> dataDirectory(LaunchSpec container) {
         return Optional.empty();
-    }
-
-    /**
-     * Returns the port on which a container that the user has defined serves its peers without TLS, if its command or
-     * variables tell. Empty by default, so that its traffic is not {@linkplain RaftProtocol decoded}.
-     */
-    default OptionalInt peerPort(LaunchSpec container) {
-        return OptionalInt.empty();
     }
 
     /** Returns the requirements of the nodes that a launcher starts, or the defaults. */

@@ -60,14 +60,19 @@ public interface Tappable {
         /** Opens a port on the loopback interface through which clients reach a node, and returns it. */
         InetSocketAddress openClientPort(Node node, InetSocketAddress target);
 
+        /** A node that connects to another, and the DSCP value of the packets with which the relay does so for it. */
+        record Sender(Node node, int dscp) {}
+
         /**
-         * Opens a port through which the other nodes reach a node, and returns it.
+         * Opens a port on all local addresses through which the other nodes reach a node, and returns it.
          *
-         * @param host the address on which to listen
-         * @param senders returns the node that has an address; connections from any other are reset
+         * @param targets returns the real destination of a connection, given the local address that accepted it
+         * @param senders returns the node that has a remote address; connections from any other are reset
          */
-        InetSocketAddress openPeerPort(
-                Node node, InetAddress host, InetSocketAddress target, Function<InetAddress, Optional<Node>> senders);
+        int openPeerPort(
+                Node node,
+                Function<InetAddress, InetSocketAddress> targets,
+                Function<InetAddress, Optional<Sender>> senders);
 
         /** Records whether a node is running. While it is not, its client port refuses connections. */
         void reachable(Node node, boolean running);

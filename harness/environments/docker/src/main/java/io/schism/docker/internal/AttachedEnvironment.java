@@ -54,7 +54,6 @@ public final class AttachedEnvironment extends ContainerEnvironment {
     private final EnvironmentRequest request;
     private final UserContainers containers;
     private final ReappliedNetwork links;
-    private final Map<Node, NodeDefinition> definitions;
 
     /** The containers that have a holder. */
     private final Set<Node> held = ConcurrentHashMap.newKeySet();
@@ -71,10 +70,8 @@ public final class AttachedEnvironment extends ContainerEnvironment {
             Setup setup,
             EnvironmentRequest request,
             UserContainers containers,
-            Map<Node, NodeDefinition> definitions,
             Map<Node, String> data) {
         super(engine, setup, HostProcesses.ofThisMachine());
-        this.definitions = definitions;
         this.run = setup.run();
         this.helperImage = setup.sidecarImage();
         this.request = request;
@@ -114,20 +111,19 @@ public final class AttachedEnvironment extends ContainerEnvironment {
                 true,
                 Instrumentation.Wanted.by(
                         request,
-                        proxyUnsupportedReason(containers, definitions, system),
+                        proxyUnsupportedReason(containers, definitions),
                         disksUnsupportedReason(containers, definitions, data)));
-        return createOrCleanUp(
-                engine, run, () -> new AttachedEnvironment(engine, setup, request, containers, definitions, data));
+        return createOrCleanUp(engine, run, () -> new AttachedEnvironment(engine, setup, request, containers, data));
     }
 
     private static Optional<String> proxyUnsupportedReason(
-            UserContainers containers, Map<Node, NodeDefinition> definitions, NodeRequirements system) {
+            UserContainers containers, Map<Node, NodeDefinition> definitions) {
         if (definitions.isEmpty()) {
             return Optional.of(RUNNING);
         }
-        if (definitions.values().stream().anyMatch(node -> node.peerPort(system).isEmpty())) {
-            return Optional.of("the nodes name no port on which they serve peers without TLS; in a Compose file, add"
-                    + " x-schism: {peer-port: PORT}");
+        if (definitions.keySet().stream()
+                .anyMatch(node -> containers.clientPort(node).isEmpty())) {
+            return Optional.of("the proxy needs the client port of the nodes; define them in a Compose file");
         }
         return containers.holdersUnsupportedReason();
     }
@@ -247,11 +243,8 @@ public final class AttachedEnvironment extends ContainerEnvironment {
                 sidecars.put(node, helpers.adopt(node, holder, addresses(holder), () -> onSidecarExit(node)));
             });
             held.addAll(holders.keySet());
-            NodeRequirements system = NodeRequirements.of(request.database());
-            proxy.ifPresent(peers -> definitions.forEach((node, definition) -> addToProxy(
-                    node,
-                    containers.clientPort(node).orElseThrow(),
-                    definition.peerPort(system).orElseThrow())));
+            proxy.ifPresent(peers -> nodes().forEach(
+                            node -> addToProxy(node, containers.clientPort(node).orElseThrow())));
             redirectPeers();
         }
 

@@ -103,12 +103,12 @@ final class ComposeModel {
         JsonNode extension = root.path("x-schism");
         boolean wellFormed = extension.isObject()
                 && extension.properties().stream()
-                        .allMatch(entry -> Set.of("port", "peer-port", "data").contains(entry.getKey())
+                        .allMatch(entry -> Set.of("port", "data").contains(entry.getKey())
                                 || (entry.getKey().equals("nodes")
                                         && entry.getValue().isArray()));
         refuseIf(
                 !extension.isMissingNode() && !wellFormed,
-                "x-schism is malformed; write it as {nodes: [a, b], port: 2379, peer-port: 2380, data: /data}");
+                "x-schism is malformed; write it as {nodes: [a, b], port: 2379, data: /data}");
         List<String> entries = new ArrayList<>(named);
         if (entries.isEmpty()) {
             extension.path("nodes").forEach(node -> entries.add(node.asText()));
@@ -165,7 +165,6 @@ final class ComposeModel {
         JsonNode service = service(name);
         Map<String, String> variables = new HashMap<>();
         service.path("environment").forEachEntry((key, value) -> variables.put(key, value.asText("")));
-        JsonNode peerPort = root.at("/x-schism/peer-port");
         return NodeDefinition.of(
                 client,
                 image(name),
@@ -174,8 +173,7 @@ final class ComposeModel {
                         words(service.path("command")),
                         variables,
                         service.path("working_dir").textValue()),
-                Optional.ofNullable(root.at("/x-schism/data").textValue()),
-                peerPort.isMissingNode() ? OptionalInt.empty() : OptionalInt.of(peerPort.asInt()));
+                Optional.ofNullable(root.at("/x-schism/data").textValue()));
     }
 
     private static @Nullable List<String> words(JsonNode list) {

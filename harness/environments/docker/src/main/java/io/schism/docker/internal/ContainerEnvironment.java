@@ -225,10 +225,10 @@ abstract class ContainerEnvironment implements Environment, Tappable, RunExtensi
     }
 
     /** Adds a node whose sidecar owns its addresses to the proxy, which the run must have. */
-    void addToProxy(Node node, int clientPort, int peerPort) {
+    void addToProxy(Node node, int clientPort) {
         InetSocketAddress target = tunnel.map(ports -> ports.address(node, clientPort))
                 .orElseGet(() -> new InetSocketAddress(sidecar(node).address(), clientPort));
-        proxy.orElseThrow().add(sidecar(node), target, peerPort);
+        proxy.orElseThrow().add(sidecar(node), target);
     }
 
     /** Redirects the peer traffic of all nodes, after some were added to the proxy. */

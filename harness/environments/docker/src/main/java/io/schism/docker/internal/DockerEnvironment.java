@@ -49,7 +49,7 @@ public final class DockerEnvironment extends ContainerEnvironment {
         Sidecar sidecar = helpers.sidecar(node, () -> onSidecarExit(node));
         sidecars.put(node, sidecar);
         instrumentation.disks().ifPresent(all -> all.volume(node));
-        proxy.ifPresent(peers -> addToProxy(node, DockerOptions.CLIENT_PORT, DockerOptions.PEER_PORT));
+        proxy.ifPresent(peers -> addToProxy(node, DockerOptions.CLIENT_PORT));
         route(node);
     }
 

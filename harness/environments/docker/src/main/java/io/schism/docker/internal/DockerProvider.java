@@ -74,13 +74,10 @@ public final class DockerProvider implements EnvironmentProvider, ContainerImage
                         : Optional.of(program ->
                                 images.node(database.name(), ImageSpec.packaging(database, Optional.of(program)))),
                 NodeRequirements.of(database).monotonicClockUnsupportedReason());
-        Optional<String> noProxy = NodeRequirements.of(database).tcpPeerPorts() > 1
-                ? Optional.of("the proxy of containers carries one peer port; use --env local")
-                : Optional.empty();
         return DockerEnvironment.create(
                 engine,
                 options,
-                Instrumentation.Wanted.by(request, noProxy, Optional.empty()),
+                Instrumentation.Wanted.by(request, Optional.empty(), Optional.empty()),
                 HostProcesses.ofThisMachine());
     }
 

@@ -11,16 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
  * How a container of the user's will be started.
  *
  * @param data the data directory, if the user has named it
- * @param peerPort the port for peers, if the user has named it
  */
-public record NodeDefinition(LaunchSpec launch, String workingDirectory, Optional<String> data, OptionalInt peerPort) {
+public record NodeDefinition(LaunchSpec launch, String workingDirectory, Optional<String> data) {
     /**
      * What a container sets in place of its image. A null value leaves the image's.
      *
@@ -33,8 +31,7 @@ public record NodeDefinition(LaunchSpec launch, String workingDirectory, Optiona
             @Nullable String workingDirectory) {}
 
     /** Completes the settings of a container with those of its image, which the engine must have. */
-    public static NodeDefinition of(
-            DockerClient client, String image, Overrides own, Optional<String> data, OptionalInt peerPort) {
+    public static NodeDefinition of(DockerClient client, String image, Overrides own, Optional<String> data) {
         ContainerConfig base = Objects.requireNonNullElseGet(
                 client.inspectImageCmd(image).exec().getConfig(), ContainerConfig::new);
         List<String> command =
@@ -49,7 +46,7 @@ public record NodeDefinition(LaunchSpec launch, String workingDirectory, Optiona
         }
         variables.putAll(own.variables);
         return new NodeDefinition(
-                new LaunchSpec(command, variables), either(own.workingDirectory, base.getWorkingDir()), data, peerPort);
+                new LaunchSpec(command, variables), either(own.workingDirectory, base.getWorkingDir()), data);
     }
 
     private static List<String> listOf(String @Nullable [] values) {
@@ -69,9 +66,5 @@ public record NodeDefinition(LaunchSpec launch, String workingDirectory, Optiona
                         .normalize()
                         .toString())
                 .filter(path -> !path.equals("/"));
-    }
-
-    OptionalInt peerPort(NodeRequirements system) {
-        return peerPort.isPresent() ? peerPort : system.peerPort(launch);
     }
 }

@@ -26,39 +26,68 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Sends the traffic between containers through the agent's proxy. In each node's network namespace, a NAT rule
- * redirects connections to the peer ports of the others, so no peer URL changes. The source address identifies the
- * sender. Clients run on this machine, so their links have a proxy here, which can refuse connections while a node is
- * down. Thread-safe.
+ * Sends all TCP traffic between containers through the agent's proxy, whatever its port. Clients run on this machine,
+ * so their links have a proxy here, which can refuse connections while a node is down. Thread-safe.
+ *
+ * <p>NAT hides the detour at both ends, because some systems learn or authenticate their peers by source address. Each
+ * address of a node has a <em>tag</em>, which a SYN carries in its DSCP field:
+ *
+ * <ol>
+ *   <li>The sender tags the SYN with its destination, and redirects it to the same port of the agent.
+ *   <li>The agent redirects it to the proxy's port for that destination. The original port moves into the last two
+ *       bytes of a local address, where a Java program can read it.
+ *   <li>The proxy connects to the destination with the tag of the sender, and the receiver restores the source address.
+ * </ol>
  *
  * <p>Other protocols bypass the proxy, so partitions and resets are also applied to packets.
  */
 final class PeerProxy implements NetworkControl, AutoCloseable {
+    /** The DSCP field has six bits, and 0 means untagged. */
+    private static final int MAX_TAG = 63;
+
     private static final String CHAINS = """
             add table ip schism_proxy
-            add chain ip schism_proxy redirect_peers { type nat hook output priority -100; }
-            add chain ip schism_proxy choose_source { type nat hook postrouting priority 100; }
-            flush chain ip schism_proxy redirect_peers
-            flush chain ip schism_proxy choose_source
+            add chain ip schism_proxy tag { type filter hook output priority -150; }
+            add chain ip schism_proxy to_agent { type nat hook output priority -100; }
+            add chain ip schism_proxy to_proxy { type nat hook prerouting priority -100; }
+            add chain ip schism_proxy from_proxy { type nat hook input priority 100; }
+            """;
+
+    /** Reserved addresses (RFC 1112), which the agent treats as its own. */
+    private static final String PORT_ADDRESSES = "240.0.0.0/16";
+
+    /** Takes a tag and the proxy's port. The first 32 bits of the TCP header end with the destination port. */
+    private static final String TO_PROXY = "add rule ip schism_proxy to_proxy meta l4proto tcp ip dscp %s"
+            + " dnat to (@th,0,32 & 0xffff | 0xf0000000):%s\n";
+
+    /** Takes a tag, the peer's address that it stands for, and the agent's address on the same network. */
+    private static final String THROUGH_AGENT = """
+            add rule ip schism_proxy tag ip daddr %2$s tcp flags & (syn | ack) == syn ip dscp set %1$s
+            add rule ip schism_proxy to_agent ip daddr %2$s meta l4proto tcp dnat to %3$s
+            add rule ip schism_proxy from_proxy ip saddr %3$s ip dscp %1$s snat to %2$s
             """;
 
     private final Tappable.Relay relay;
     private final AgentContainer agent;
     private final Helpers helpers;
-    private final String agentNamespace;
+    private final Sidecar agentNamespace;
     private final Supplier<NetworkControl> packets;
     private final Map<Node, Member> members = new ConcurrentHashMap<>();
 
-    /** A node, with the proxy's ports for it, and the agent's address on its network. */
-    private record Member(
-            Sidecar sidecar, int peerPort, String agentAddress, int forPeers, InetSocketAddress forClients) {}
+    private int lastTag;
+
+    /** A node, with the proxy's port for its clients. */
+    private record Member(Sidecar sidecar, List<Endpoint> endpoints, InetSocketAddress forClients) {}
+
+    /** An address of a node, with the agent's address on the same network. */
+    private record Endpoint(int tag, String address, String agentAddress) {}
 
     /** Creates a proxy without nodes. {@code packets} impairs what bypasses it. */
     PeerProxy(AgentContainer agent, Helpers helpers, Sidecar clients, Supplier<NetworkControl> packets) {
         this.relay = lender().orElseThrow().relay();
         this.agent = agent;
         this.helpers = helpers;
-        this.agentNamespace = clients.sidecarId();
+        this.agentNamespace = clients;
         this.packets = packets;
     }
 
@@ -76,13 +105,12 @@ final class PeerProxy implements NetworkControl, AutoCloseable {
             return Optional.of("the proxy is not installed; add io.schism:schism-local");
         }
         try {
-            sidecar.shell()
-                    .run("nft --check -f - <<'EOF'\n" + CHAINS
-                            + "add rule ip schism_proxy choose_source ct status dnat masquerade\nEOF");
+            String rules = TO_PROXY.formatted(1, 1) + THROUGH_AGENT.formatted(1, "192.0.2.1", "192.0.2.2");
+            sidecar.shell().run("nft --check -f - <<'EOF'\n" + CHAINS + rules + "EOF");
             return Optional.empty();
         } catch (FaultException e) {
             return Optional.of(
-                    "the engine's kernel has no NAT for nftables; run modprobe -a nft_chain_nat nft_nat nft_masq nft_ct on its machine");
+                    "the engine's kernel has no NAT for nftables; run modprobe -a nft_chain_nat nft_nat on its machine");
         }
     }
 
@@ -91,33 +119,36 @@ final class PeerProxy implements NetworkControl, AutoCloseable {
      *
      * @param clientTarget where this machine reaches the node's client port
      */
-    synchronized void add(Sidecar sidecar, InetSocketAddress clientTarget, int peerPort) {
+    synchronized void add(Sidecar sidecar, InetSocketAddress clientTarget) {
         Node node = sidecar.node();
         try {
-            int forPeers = agent.control.openPeerPort(node, sidecar.addresses(), peerPort);
-            members.put(
-                    node,
-                    new Member(
-                            sidecar,
-                            peerPort,
-                            joinNetworkOf(sidecar),
-                            forPeers,
-                            relay.openClientPort(node, clientTarget)));
+            members.put(node, new Member(sidecar, openPeerPorts(sidecar), relay.openClientPort(node, clientTarget)));
         } catch (FaultException | UncheckedIOException e) {
             throw new EnvironmentException(
                     "cannot open a proxy port for " + node + " (" + e.getMessage() + "); use --protocol off", e);
         }
     }
 
-    /** Connects the agent to the first network of a node, and returns its address there. */
-    private String joinNetworkOf(Sidecar sidecar) {
-        String network = helpers.addresses(sidecar.sidecarId()).entrySet().stream()
-                .filter(entry -> entry.getValue().equals(sidecar.address()))
-                .findFirst()
-                .orElseThrow()
-                .getKey();
-        helpers.join(agentNamespace, Set.of(network));
-        return Objects.requireNonNull(helpers.addresses(agentNamespace).get(network));
+    /** Connects the agent to the networks of a node, and opens a proxy port for its address on each. */
+    private List<Endpoint> openPeerPorts(Sidecar sidecar) {
+        Map<String, String> addresses = helpers.addresses(sidecar.sidecarId());
+        if (lastTag + addresses.size() > MAX_TAG) {
+            throw new FaultException("the nodes have more than " + MAX_TAG + " addresses");
+        }
+        helpers.join(agentNamespace.sidecarId(), addresses.keySet());
+        Map<String, String> ofAgent = helpers.addresses(agentNamespace.sidecarId());
+
+        List<Endpoint> endpoints = new ArrayList<>();
+        StringBuilder rules = new StringBuilder(CHAINS);
+        addresses.forEach((network, address) -> {
+            int tag = ++lastTag;
+            rules.append(TO_PROXY.formatted(tag, agent.control.openPeerPort(sidecar.node(), address, tag)));
+            endpoints.add(new Endpoint(tag, address, Objects.requireNonNull(ofAgent.get(network))));
+        });
+        agentNamespace
+                .shell()
+                .run("ip route replace local " + PORT_ADDRESSES + " dev lo && nft -f - <<'EOF'\n" + rules + "EOF");
+        return endpoints;
     }
 
     Set<Node> nodes() {
@@ -126,16 +157,13 @@ final class PeerProxy implements NetworkControl, AutoCloseable {
 
     /** Redirects a node's connections to all other nodes. The rules end with the sidecar's shell, like its faults. */
     void redirect(Node node) {
-        StringBuilder rules = new StringBuilder(CHAINS);
-        String host = member(node).agentAddress;
+        StringBuilder rules = new StringBuilder(CHAINS).append("flush table ip schism_proxy\n");
         members.forEach((other, peer) -> {
             if (!other.equals(node)) {
-                rules.append("add rule ip schism_proxy redirect_peers ip daddr { %s } tcp dport %s dnat to %s:%s\n"
-                        .formatted(String.join(", ", peer.sidecar.addresses()), peer.peerPort, host, peer.forPeers));
+                peer.endpoints.forEach(
+                        at -> rules.append(THROUGH_AGENT.formatted(at.tag, at.address, at.agentAddress)));
             }
         });
-        // The source address was chosen for the peer, which may be on another network than the proxy.
-        rules.append("add rule ip schism_proxy choose_source ip daddr %s ct status dnat masquerade\n".formatted(host));
         member(node).sidecar.shell().run("nft -f - <<'EOF'\n" + rules + "EOF");
     }
 

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -55,13 +54,7 @@ public final class PreparedContainers {
                     container.getEnvMap(),
                     container.getWorkingDirectory());
             definitions.put(
-                    node,
-                    NodeDefinition.of(
-                            container.getDockerClient(),
-                            container.getDockerImageName(),
-                            own,
-                            data,
-                            OptionalInt.empty()));
+                    node, NodeDefinition.of(container.getDockerClient(), container.getDockerImageName(), own, data));
         }
         return definitions;
     }

@@ -34,12 +34,14 @@ final class LentProxy implements Tappable.Relay {
     }
 
     @Override
-    public synchronized InetSocketAddress openPeerPort(
-            Node node, InetAddress host, InetSocketAddress target, Function<InetAddress, Optional<Node>> senders) {
-        InetSocketAddress at = new InetSocketAddress(host, ports.next());
+    public synchronized int openPeerPort(
+            Node node,
+            Function<InetAddress, InetSocketAddress> targets,
+            Function<InetAddress, Optional<Sender>> senders) {
+        InetSocketAddress at = new InetSocketAddress("0.0.0.0", ports.next());
         proxy.addNode(node);
-        proxy.openPeerPort(node, at, target, senders);
-        return at;
+        proxy.openPeerPort(node, at, targets, senders);
+        return at.getPort();
     }
 
     @Override

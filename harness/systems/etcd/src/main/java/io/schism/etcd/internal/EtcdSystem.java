@@ -73,7 +73,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
@@ -228,11 +227,6 @@ public final class EtcdSystem
     @Override
     public Optional<String> dataDirectory(LaunchSpec container) {
         return UserMember.dataDirectory(container);
-    }
-
-    @Override
-    public OptionalInt peerPort(LaunchSpec container) {
-        return UserMember.peerPort(container);
     }
 
     @Override

@@ -9,14 +9,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Reads the configuration of a member that the user has defined, from its container and its log. */
 final class UserMember {
-    private static final Pattern PLAIN_URL = Pattern.compile("http://[^,]+:(\\d{1,5})/?");
 
     /** The first form is zap's, the second that of capnslog in 3.4. */
     private static final Pattern ELECTION_TIMEOUT =
@@ -35,13 +33,6 @@ final class UserMember {
                         ? Optional.of(setting(member, "name").orElse("default") + ".etcd")
                         : Optional.empty())
                 .filter(path -> !path.contains("$"));
-    }
-
-    static OptionalInt peerPort(LaunchSpec member) {
-        Matcher url = PLAIN_URL.matcher(setting(member, "listen-peer-urls").orElse(""));
-        return url.matches() && setting(member, "config-file").isEmpty()
-                ? OptionalInt.of(Integer.parseInt(url.group(1)))
-                : OptionalInt.empty();
     }
 
     /** Returns the value of a flag, which may be part of a shell command, or of its environment variable. */

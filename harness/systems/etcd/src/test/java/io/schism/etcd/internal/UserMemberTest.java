@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,20 +14,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 class UserMemberTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            etcd --data-dir /d --listen-peer-urls=http://0.0.0.0:12380 | /d           | 12380
-            /usr/local/bin/etcd --name=a                               | a.etcd       | 2380
-            etcd --listen-peer-urls https://0.0.0.0:2380               | default.etcd |
-            sh -c etcd --data-dir=$DATA                                |              | 2380
-            /run.sh                                                    |              | 2380
-            etcd --config-file /etc/etcd.yaml                          |              |
+            etcd --data-dir /d                  | /d
+            /usr/local/bin/etcd --name=a        | a.etcd
+            etcd                                | variable.etcd
+            sh -c etcd --data-dir=$DATA         |
+            /run.sh                             |
+            etcd --config-file /etc/etcd.yaml   |
             """)
-    void readsFlagsBeforeVariables(String command, String data, Integer peerPort) {
-        LaunchSpec member =
-                new LaunchSpec(List.of(command.split(" ")), Map.of("ETCD_LISTEN_PEER_URLS", "http://0.0.0.0:2380"));
+    void readsFlagsBeforeVariables(String command, String data) {
+        LaunchSpec member = new LaunchSpec(List.of(command.split(" ")), Map.of("ETCD_NAME", "variable"));
 
         assertThat(UserMember.dataDirectory(member)).isEqualTo(Optional.ofNullable(data));
-        assertThat(UserMember.peerPort(member))
-                .isEqualTo(peerPort == null ? OptionalInt.empty() : OptionalInt.of(peerPort));
     }
 
     @ParameterizedTest

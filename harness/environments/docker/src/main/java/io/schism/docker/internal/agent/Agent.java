@@ -16,7 +16,9 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -47,7 +49,7 @@ public final class Agent implements AgentControl {
     private final Optional<Relay> relay;
     private final TraceSender trace;
     private final Listeners listeners;
-    private final Map<String, Node> nodesByAddress = new ConcurrentHashMap<>();
+    private final Map<String, Relay.Sender> senders = new ConcurrentHashMap<>();
     private final Map<Long, Handle> handles = new ConcurrentHashMap<>();
     private final AtomicLong lastHandle = new AtomicLong();
     private volatile NodeDisks disks = NodeDisks.unsupported("there are no disks in this run");
@@ -80,15 +82,17 @@ public final class Agent implements AgentControl {
     }
 
     @Override
-    public int openPeerPort(Node node, List<String> addresses, int peerPort) {
-        addresses.forEach(address -> nodesByAddress.put(address, node));
+    public int openPeerPort(Node node, String address, int tag) {
+        senders.put(address, new Relay.Sender(node, tag));
         return relay.orElseThrow()
                 .openPeerPort(
                         node,
-                        new InetSocketAddress("0.0.0.0", 0).getAddress(),
-                        new InetSocketAddress(addresses.get(0), peerPort),
-                        sender -> Optional.ofNullable(nodesByAddress.get(sender.getHostAddress())))
-                .getPort();
+                        local -> new InetSocketAddress(address, originalPort(local)),
+                        remote -> Optional.ofNullable(senders.get(remote.getHostAddress())));
+    }
+
+    private static int originalPort(InetAddress local) {
+        return ByteBuffer.wrap(local.getAddress()).getChar(2);
     }
 
     @Override

@@ -28,8 +28,13 @@ public interface AgentControl {
     /** The directory in which each node's disk is mounted, under the node's name. */
     String MOUNTS = DIRECTORY + "/disks";
 
-    /** Opens the port through which the other nodes reach a node at the first of its addresses, and returns it. */
-    int openPeerPort(Node node, List<String> addresses, int peerPort);
+    /**
+     * Opens the port through which the other nodes reach an address of a node, and returns it. A connection goes on to
+     * the port that the last two bytes of its local address spell.
+     *
+     * @param tag the DSCP value with which the proxy passes on the connections that come from this address
+     */
+    int openPeerPort(Node node, String address, int tag);
 
     /** Impairs links between nodes, and returns a handle. */
     long impairLinks(LinkImpairment impairment, List<Link> links);

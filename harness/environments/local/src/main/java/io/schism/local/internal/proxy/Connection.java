@@ -22,6 +22,7 @@ final class Connection {
     private final EventLoop loop;
     private final Route route;
     private final ProxySocket near;
+    private final int typeOfService;
     private final Pipe outbound;
     private final Tappable.Flow observer;
     private @Nullable ProxySocket far;
@@ -30,6 +31,12 @@ final class Connection {
     private boolean closed;
 
     Connection(EventLoop loop, ProxySocket near, Route route) {
+        this(loop, near, route, 0);
+    }
+
+    /** Creates a connection whose packets to the target have the given DSCP value. */
+    Connection(EventLoop loop, ProxySocket near, Route route, int dscp) {
+        this.typeOfService = dscp << 2;
         this.loop = loop;
         this.route = route;
         this.near = near;
@@ -70,7 +77,7 @@ final class Connection {
     void mark() {
         near.mark(route.backward().marks());
         if (far != null) {
-            far.mark(route.forward().marks());
+            far.mark(route.forward().marks() | typeOfService);
         }
     }
 

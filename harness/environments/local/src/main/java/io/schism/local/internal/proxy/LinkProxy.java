@@ -209,18 +209,28 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
     /**
      * Opens a plain TCP port through which nodes that have addresses of their own reach a node.
      *
-     * @param senders returns the node that has an address; connections from any other are reset
+     * @see Tappable.Relay#openPeerPort
      * @throws UncheckedIOException if the port cannot be bound
      */
     public void openPeerPort(
-            Node node, InetSocketAddress at, InetSocketAddress target, Function<InetAddress, Optional<Node>> senders) {
-        Peer peer = new Peer(node, target);
-        open(listeningPort(
-                at,
-                near -> near.remoteAddress()
-                        .flatMap(senders)
-                        .ifPresentOrElse(
-                                sender -> new Connection(loop, near, route(sender, peer)).start(), near::reset)));
+            Node node,
+            InetSocketAddress at,
+            Function<InetAddress, InetSocketAddress> targets,
+            Function<InetAddress, Optional<Tappable.Relay.Sender>> senders) {
+        open(listeningPort(at, near -> {
+            Optional<Tappable.Relay.Sender> sender = near.remoteAddress().flatMap(senders);
+            if (sender.isEmpty()) {
+                near.reset();
+                return;
+            }
+            Peer peer = new Peer(node, targets.apply(near.channel().socket().getLocalAddress()));
+            new Connection(
+                            loop,
+                            near,
+                            route(sender.get().node(), peer),
+                            sender.get().dscp())
+                    .start();
+        }));
     }
 
     /** A proxied peer port. {@code targetPort} is the port on which the node itself listens. */
