@@ -16,7 +16,8 @@ import java.util.OptionalInt;
  * @param logDirectory the directory for logs
  * @param forwardProxyPort the loopback port of the HTTP proxy (absolute-form requests and CONNECT) through which this
  *     node must reach its peers; empty if it connects directly
- * @param peerPorts the proxied ports of a local node whose peers use plain TCP; see {@link #tcpPeerPort}
+ * @param peerPorts the proxied ports of a local node whose peers use plain TCP; see {@link #tcpPeerPort} and
+ *     {@link #advertisedClientPort}
  */
 public record NodeConfig(
         Node node,
@@ -43,6 +44,15 @@ public record NodeConfig(
      */
     public PeerPort tcpPeerPort(int index) {
         return isProxied() ? peerPorts.get(index) : new PeerPort(peerPort + index, peerPort + index);
+    }
+
+    /** Returns the port on {@link #tcpPeerHost} at which peers that use plain TCP reach the {@link #clientPort}. */
+    public int advertisedClientPort() {
+        return peerPorts.stream()
+                .filter(port -> port.listenPort() == clientPort)
+                .mapToInt(PeerPort::advertisedPort)
+                .findFirst()
+                .orElse(clientPort);
     }
 
     /** Returns the host on which peers reach the {@linkplain PeerPort#advertisedPort advertised TCP ports}. */

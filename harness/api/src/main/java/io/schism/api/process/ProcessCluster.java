@@ -374,7 +374,7 @@ public abstract class ProcessCluster
 
     @Override
     public final int tcpPeerPorts() {
-        return peerPorts();
+        return Math.max(1, peerPorts()); // peers may use the client port
     }
 
     @Override

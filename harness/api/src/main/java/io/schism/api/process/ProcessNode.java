@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
  * @param name {@code n1}, {@code n2}, and so on
  * @param number the node number, starting at 1
  * @param clientPort the port to listen on for clients
+ * @param advertisedClientPort the port at which peers reach the client port; see {@link #advertisedClientAddress}
  * @param peerPorts the ports to listen on for peers
  * @param advertisedPorts for each peer port, the port that peers connect to; network faults are injected there
  * @param data the absolute path of the data directory where the node runs; it starts empty and survives a kill
@@ -24,6 +25,7 @@ public record ProcessNode(
         String name,
         int number,
         int clientPort,
+        int advertisedClientPort,
         List<Integer> peerPorts,
         List<Integer> advertisedPorts,
         String data,
@@ -41,6 +43,7 @@ public record ProcessNode(
                 name,
                 Integer.parseInt(name.substring(1)),
                 config.clientPort(),
+                config.advertisedClientPort(),
                 ports.stream().map(NodeConfig.PeerPort::listenPort).toList(),
                 ports.stream().map(NodeConfig.PeerPort::advertisedPort).toList(),
                 config.isProxied()
@@ -64,5 +67,13 @@ public record ProcessNode(
     /** Returns the advertised {@code host:port}, which belongs in the peer configuration of every node. */
     public String advertisedAddress() {
         return advertisedHost + ":" + advertisedPorts.get(0);
+    }
+
+    /**
+     * Returns the {@code host:port} at which peers reach the client port, for a system that replicates or forwards
+     * requests there. A partition between nodes cuts the connections to this address, while clients stay connected.
+     */
+    public String advertisedClientAddress() {
+        return advertisedHost + ":" + advertisedClientPort;
     }
 }

@@ -64,16 +64,17 @@ final class NodeConfigAllocator {
     /** Allocates the directories, ports and proxy routes of one node. */
     synchronized NodeConfig open(Node node) {
         directories.add(node);
+        int clientPort = ports.next();
         NodeConfig site = new NodeConfig(
                 node,
                 Ports.HOST,
                 ports.next(),
-                ports.next(),
+                clientPort,
                 ADVERTISED_PREFIX + (clientAddresses.size() + 1),
                 directories.visibleData(node).toString(),
                 directories.logs(node).toString(),
                 OptionalInt.of(ports.next()),
-                Stream.generate(this::nextPeerPort).limit(peerPorts).toList());
+                tcpPorts(clientPort));
         proxy.addNode(node);
         try {
             openPorts(site);
@@ -86,9 +87,14 @@ final class NodeConfigAllocator {
         return site;
     }
 
-    private PeerPort nextPeerPort() {
-        int listenPort = ports.next();
-        return new PeerPort(listenPort, sockets.isPresent() ? ports.next() : listenPort);
+    /** Returns the ports that peers may connect to with plain TCP. The client port is the last. */
+    private List<PeerPort> tcpPorts(int clientPort) {
+        if (peerPorts == 0) {
+            return List.of();
+        }
+        return Stream.concat(Stream.generate(ports::next).limit(peerPorts), Stream.of(clientPort))
+                .map(port -> new PeerPort(port, sockets.isPresent() ? ports.next() : port))
+                .toList();
     }
 
     private void openPorts(NodeConfig site) {
