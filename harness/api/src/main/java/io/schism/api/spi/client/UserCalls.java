@@ -86,6 +86,8 @@ public final class UserCalls {
      * @param others further capabilities of the session
      */
     public static Session session(ClusterClient client, ClientContext context, List<?> others) {
+        // Client libraries, such as SLF4J and JDBC, find their services through the thread that uses them.
+        Thread.currentThread().setContextClassLoader(client.getClass().getClassLoader());
         try {
             client.open(context);
         } catch (Exception e) {

@@ -1,0 +1,28 @@
+package io.schism.api.spi.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.api.cluster.ClusterClient;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class UserCallsTest {
+    @Test
+    void aClientFindsTheServicesOfItsPluginThroughTheThread() throws InterruptedException {
+        ClassLoader plugin = new ClassLoader(getClass().getClassLoader()) {};
+        List<ClassLoader> seen = new ArrayList<>();
+        ClusterClient client = (ClusterClient)
+                Proxy.newProxyInstance(plugin, new Class<?>[] {ClusterClient.class}, (self, method, arguments) -> {
+                    seen.add(Thread.currentThread().getContextClassLoader());
+                    return null;
+                });
+
+        Thread process = new Thread(() -> UserCalls.session(client, null, List.of()));
+        process.start();
+        process.join();
+
+        assertThat(seen).containsExactly(plugin);
+    }
+}
