@@ -1,0 +1,8 @@
+ARG JAVA_IMAGE=eclipse-temurin:17-jre
+FROM ${JAVA_IMAGE}
+COPY target/dependency /app/lib
+COPY conf /app/conf
+ENV RATIS_EXAMPLE_CONF=/app/conf/conf.properties
+WORKDIR /data
+ENTRYPOINT ["java", "-Xmx128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", "/app/conf:/app/lib/*", \
+    "org.apache.ratis.examples.counter.server.CounterServer"]
