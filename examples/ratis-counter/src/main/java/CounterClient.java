@@ -51,11 +51,12 @@ class CounterClient implements ClusterClient {
     @Override
     public Object invoke(String operation, List<Object> arguments) throws IOException, NotAppliedException {
         try {
-            RaftClientReply reply = switch (operation) {
-                case "increment" -> increment();
-                case "get" -> client.io().sendReadOnly(CounterCommand.GET.getMessage(), server.getId());
-                default -> throw new IllegalArgumentException("unsupported operation: " + operation);
-            };
+            RaftClientReply reply =
+                    switch (operation) {
+                        case "increment" -> increment();
+                        case "get" -> client.io().sendReadOnly(CounterCommand.GET.getMessage(), server.getId());
+                        default -> throw new IllegalArgumentException("unsupported operation: " + operation);
+                    };
             if (!reply.isSuccess()) {
                 throw reply.getException();
             }
@@ -76,7 +77,10 @@ class CounterClient implements ClusterClient {
     private RaftClientReply increment() throws IOException, NotAppliedException {
         RaftPeerRole role;
         try {
-            role = client.getGroupManagementApi(server.getId()).info(GROUP).getRoleInfoProto().getRole();
+            role = client.getGroupManagementApi(server.getId())
+                    .info(GROUP)
+                    .getRoleInfoProto()
+                    .getRole();
         } catch (IOException | RuntimeException e) {
             throw new NotAppliedException("the server is unreachable: " + e.getMessage());
         }

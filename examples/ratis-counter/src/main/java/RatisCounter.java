@@ -10,10 +10,10 @@ import java.util.Optional;
 /** Connects Schism to the counter servers of compose.yaml. */
 public class RatisCounter extends ProcessCluster {
     /** The product has one counter. An increment returns the new value, and every server serves linearizable reads. */
-    static final ModelWorkload<ClusterClient, Integer> INCREMENTS =
-            ModelWorkload.of("increments", 0, ClusterClient.class)
-                    .update("increment", (client, key) -> client.invoke("increment", List.of()), n -> n + 1, n -> n + 1)
-                    .read("get", (client, key) -> client.invoke("get", List.of()), n -> n);
+    static final ModelWorkload<ClusterClient, Integer> INCREMENTS = ModelWorkload.of(
+                    "increments", 0, ClusterClient.class)
+            .update("increment", (client, key) -> client.invoke("increment", List.of()), n -> n + 1, n -> n + 1)
+            .read("get", (client, key) -> client.invoke("get", List.of()), n -> n);
 
     @Override
     public Optional<String> defaultWorkload(Map<String, String> settings) {

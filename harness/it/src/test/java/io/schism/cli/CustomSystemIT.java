@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Runs the example of docs/how-to/test-your-own-system.md as a reader would: three processes and a client, loaded from
@@ -130,6 +132,39 @@ class CustomSystemIT {
                         Map.of("FIXED", "true"), "--plugin", classes.toString(), "doctor", "--system", "my-store"))
                 .containsPattern("ok +restart")
                 .contains(" 0 failed");
+    }
+
+    /** The followers forward requests to the leader's client port, and the leader replicates to their peer ports. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            advertisedClientAddress | ok +peer-traffic
+            clientAddress           | n[23] connects directly to the client port of n1; give peers its advertisedClientAddress
+            """)
+    void doctorChecksPeerTrafficOnClientPort(String address, String expected) throws IOException {
+        Path source = Files.writeString(runs.resolve("Forwarding.java"), """
+                import io.schism.api.process.ProcessNode;
+                import java.util.List;
+
+                public class Forwarding extends MyStore {
+                    @Override
+                    protected List<String> command(ProcessNode node, List<ProcessNode> all) {
+                        return super.command(node, all).stream()
+                                .map(word -> word.replace(all.get(0).advertisedAddress(), all.get(0).%s()))
+                                .toList();
+                    }
+                }
+                """.formatted(address));
+        String classPath = classes + File.pathSeparator + System.getProperty("java.class.path");
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-cp", classPath, source.toString()))
+                .isZero();
+
+        String output = ForkedJvm.output(
+                Map.of("FIXED", "true"),
+                "--plugin=" + classes + File.pathSeparator + runs,
+                "doctor",
+                "--system=forwarding");
+
+        assertThat(output.replaceAll("\\s+", " ")).containsPattern(expected);
     }
 
     @Test

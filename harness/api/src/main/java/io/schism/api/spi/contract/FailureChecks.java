@@ -1,5 +1,6 @@
 package io.schism.api.spi.contract;
 
+import io.schism.api.spi.tap.Tappable;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.LinkImpairment;
 import io.schism.nemesis.control.NetworkControl;
@@ -89,6 +90,7 @@ record FailureChecks(Probe probe) {
         if (probe.nodes().size() < 2) {
             throw CheckEnded.skipped("the cluster has only one node");
         }
+        Tappable.of(probe.contract().environment()).ifPresent(this::requireNoBypass);
         Node node = probe.writableNode();
         List<Link> links = probe.nodes().stream()
                 .filter(other -> !other.equals(node))
@@ -113,6 +115,18 @@ record FailureChecks(Probe probe) {
             });
         }
         probe.awaitReady();
+    }
+
+    /** Writes to every node, because a follower may open a connection only to forward a request. */
+    private void requireNoBypass(Tappable environment) {
+        for (Node node : probe.nodes()) {
+            try (Session session = probe.connect(node)) {
+                var unused = tryWrite(Register.of(session, probe), probe.newKey());
+                environment.bypasses().stream().findFirst().ifPresent(bypass -> {
+                    throw CheckEnded.failed("a partition cannot block all traffic: " + bypass.message());
+                });
+            }
+        }
     }
 
     public void restart() {

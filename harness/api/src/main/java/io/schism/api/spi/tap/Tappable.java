@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -34,6 +35,22 @@ public interface Tappable {
     default boolean acceptsTap() {
         return tapUnsupportedReason().isEmpty();
     }
+
+    /**
+     * Looks for open connections between nodes that do not pass through the proxy, and returns all that any call has
+     * found. A connection that opens and closes between two calls is missed. Takes milliseconds. Thread-safe.
+     */
+    default List<Bypass> bypasses() {
+        return List.of();
+    }
+
+    /**
+     * A direct connection between two nodes, which no fault affects and no tap sees.
+     *
+     * @param message names the nodes and the port, with a hint
+     * @param partial whether the proxy may carry other traffic of the same protocol, so that a tap sees only a part
+     */
+    record Bypass(String message, boolean partial) {}
 
     /** Installs the tap. Call this before the first node starts. */
     void tap(Tap tap);

@@ -173,6 +173,11 @@ public final class LocalEnvironment implements Environment, Tappable {
     }
 
     @Override
+    public List<Bypass> bypasses() {
+        return siteAllocator.bypasses();
+    }
+
+    @Override
     public void tap(Tap tap) {
         proxy.tap(tap);
         processes.tap(tap);

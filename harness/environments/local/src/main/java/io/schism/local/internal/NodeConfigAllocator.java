@@ -3,6 +3,7 @@ package io.schism.local.internal;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.environment.NodeConfig.PeerPort;
+import io.schism.api.spi.tap.Tappable;
 import io.schism.local.internal.proxy.LinkProxy;
 import io.schism.nemesis.control.Node;
 import java.io.UncheckedIOException;
@@ -32,7 +33,8 @@ final class NodeConfigAllocator {
     private final Ports ports;
     private final LinkProxy proxy;
     private final int peerPorts;
-    private final Optional<LinkProxy.Sockets> sockets;
+    private final Optional<NodeSockets> sockets;
+    private final Optional<DirectConnections> direct;
     private final Map<String, LinkProxy.Peer> peers = new HashMap<>();
     private final Map<Node, InetSocketAddress> clientAddresses = new ConcurrentHashMap<>();
 
@@ -47,6 +49,7 @@ final class NodeConfigAllocator {
         this.proxy = proxy;
         this.peerPorts = peerPorts;
         this.sockets = peerPorts == 0 ? Optional.empty() : NodeSockets.ofThisMachine(running);
+        this.direct = sockets.map(DirectConnections::new);
     }
 
     /** Returns why the nodes connect to each other directly, with a hint, or empty if they use the proxy. */
@@ -55,6 +58,11 @@ final class NodeConfigAllocator {
                 ? Optional.of("the nodes connect to each other directly, because the proxy needs Linux's sock_diag to"
                         + " identify the sender of plain TCP; use --env docker")
                 : Optional.empty();
+    }
+
+    /** See {@link Tappable#bypasses}. */
+    List<Tappable.Bypass> bypasses() {
+        return direct.map(DirectConnections::scan).orElse(List.of());
     }
 
     List<NodeConfig> open(List<Node> nodes) {
@@ -76,6 +84,7 @@ final class NodeConfigAllocator {
                 OptionalInt.of(ports.next()),
                 tcpPorts(clientPort));
         proxy.addNode(node);
+        direct.ifPresent(connections -> connections.watch(site));
         try {
             openPorts(site);
         } catch (UncheckedIOException e) {

@@ -8,6 +8,8 @@ import java.net.Socket;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
@@ -19,6 +21,7 @@ final class NodeSockets implements Sockets {
     private final Supplier<Map<Node, Long>> processes;
     private final OpenSockets sockets = new OpenSockets();
     private final SocketQuery query = new SocketQuery();
+    private final Set<Integer> usedByPeers = ConcurrentHashMap.newKeySet();
 
     private NodeSockets(Supplier<Map<Node, Long>> processes) {
         this.processes = processes;
@@ -29,7 +32,7 @@ final class NodeSockets implements Sockets {
      *
      * @param processes returns the current PID of each running node
      */
-    static Optional<Sockets> ofThisMachine(Supplier<Map<Node, Long>> processes) {
+    static Optional<NodeSockets> ofThisMachine(Supplier<Map<Node, Long>> processes) {
         if (!System.getProperty("os.name", "").equals("Linux")) {
             return Optional.empty();
         }
@@ -56,12 +59,21 @@ final class NodeSockets implements Sockets {
     @Override
     public Optional<Node> connectingNode(int from, int to) {
         OptionalLong socket = query.inode(from, to);
-        if (socket.isEmpty()) {
-            return Optional.empty();
-        }
+        Optional<Node> node = socket.isEmpty() ? Optional.empty() : owner(socket.getAsLong());
+        node.ifPresent(any -> usedByPeers.add(to));
+        return node;
+    }
+
+    /** Returns whether {@link #connectingNode} has found a node that connects to the port. */
+    boolean isUsedByPeers(int port) {
+        return usedByPeers.contains(port);
+    }
+
+    /** Returns the node that has the socket with the given inode open. */
+    Optional<Node> owner(long inode) {
         Map<Node, Long> running = processes.get();
-        return holder(running, pid -> sockets.holds(pid, socket.getAsLong()))
-                .or(() -> holder(running, pid -> sockets.childHolds(pid, socket.getAsLong())));
+        return holder(running, pid -> sockets.holds(pid, inode))
+                .or(() -> holder(running, pid -> sockets.childHolds(pid, inode)));
     }
 
     private static Optional<Node> holder(Map<Node, Long> running, LongPredicate holds) {
