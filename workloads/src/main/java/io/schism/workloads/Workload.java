@@ -158,6 +158,14 @@ public interface Workload {
         return Duration.ZERO;
     }
 
+    /**
+     * Returns how long replicas may take to converge under the given guarantee. The {@link #finalPhase} starts that
+     * much later. Zero by default.
+     */
+    default Duration settleTime(CheckerOptions options) {
+        return Duration.ZERO;
+    }
+
     /** Returns the time after which the final phase is cut short; 30 s by default. */
     default Duration finalPhaseTimeout() {
         return Duration.ofSeconds(30);

@@ -47,6 +47,11 @@ public final class IsolationOptions {
         return new Builder();
     }
 
+    /** Returns whether a consistency model is, or is stronger than, another. False if either is unknown. */
+    public static boolean includes(String model, String weaker) {
+        return Lattice.models().contains(model) && Lattice.includes(List.of(model), weaker);
+    }
+
     Set<String> forbidden() {
         Set<String> forbidden = Lattice.forbiddenBy(consistencyModels);
         forbidden.addAll(Lattice.implying(anomalies));

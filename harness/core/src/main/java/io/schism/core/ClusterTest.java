@@ -61,7 +61,7 @@ import java.util.stream.Stream;
  *         .verify();
  * }</pre>
  *
- * <p>The defaults are the {@code register} workload, no faults, a time limit of 10 s, 4 processes per node, 100
+ * <p>The defaults are the system's first workload, no faults, a time limit of 10 s, 4 processes per node, 100
  * operations per second, a random seed, and run directories under {@code target/schism}. Not thread-safe.
  */
 public final class ClusterTest {
@@ -256,7 +256,7 @@ public final class ClusterTest {
         return this;
     }
 
-    /** Declares that a {@link Cluster} is already running, so the test neither starts nor stops it. */
+    /** Declares that a {@link Cluster} is already running, so the test does not start, set up or stop it. */
     public ClusterTest running() {
         if (system instanceof ClusterProvider cluster) {
             system = ClusterProvider.of(cluster.cluster(), true);

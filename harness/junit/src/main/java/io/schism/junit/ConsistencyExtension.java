@@ -10,12 +10,15 @@ import io.schism.api.workload.ModelWorkload;
 import io.schism.checkers.Verdict;
 import io.schism.core.ClusterTest;
 import io.schism.core.RunningCluster;
+import io.schism.core.spi.plugin.ClusterProvider;
 import io.schism.nemesis.spi.input.Durations;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -193,7 +196,7 @@ final class ConsistencyExtension implements InvocationInterceptor, ParameterReso
                 return test.workload(own);
             }
         }
-        return test.workload(annotation.workload());
+        return annotation.workload().isEmpty() ? test : test.workload(annotation.workload());
     }
 
     private static ClusterTest test(Object system, String[] faults, String timeLimit, String[] settings, long seed) {
@@ -231,8 +234,9 @@ final class ConsistencyExtension implements InvocationInterceptor, ParameterReso
         Store store = classContext.getStore(NAMESPACE);
         synchronized (cluster) {
             if (store.get(classContext.getRequiredTestClass()) == null) {
-                store.put(classContext.getRequiredTestClass(), new StaticCluster(cluster));
+                store.put(classContext.getRequiredTestClass(), new StaticCluster(cluster, new AtomicBoolean()));
             }
+            ((StaticCluster) Objects.requireNonNull(store.get(classContext.getRequiredTestClass()))).setUp();
         }
     }
 
@@ -252,12 +256,20 @@ final class ConsistencyExtension implements InvocationInterceptor, ParameterReso
     }
 
     /** Starts a cluster on construction and stops it on close. */
-    private record StaticCluster(Cluster cluster) implements Resource {
+    private record StaticCluster(Cluster cluster, AtomicBoolean isSetUp) implements Resource {
         private StaticCluster {
             try {
                 cluster.start();
             } catch (Exception e) {
                 throw new IllegalStateException("the cluster failed to start: " + e, e);
+            }
+        }
+
+        /** Sets the cluster up unless that is done. A failure is repeated for each test. */
+        void setUp() {
+            if (!isSetUp.get()) {
+                ClusterProvider.setUpWhenReady(cluster);
+                isSetUp.set(true);
             }
         }
 

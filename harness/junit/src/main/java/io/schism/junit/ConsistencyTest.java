@@ -46,9 +46,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 public @interface ConsistencyTest {
     /**
      * Name of the workload to run: a {@link ModelWorkload} in a field of the test class, or one that
-     * {@link ClusterTest#workload(String)} accepts.
+     * {@link ClusterTest#workload(String)} accepts. By default, the system's first workload.
      */
-    String workload() default "register";
+    String workload() default "";
 
     /** Faults to inject; see {@link ClusterTest#faults}. */
     String[] faults() default {};

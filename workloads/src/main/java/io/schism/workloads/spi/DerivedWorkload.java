@@ -6,6 +6,7 @@ import io.schism.workloads.FinalPhase;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.generate.Generator;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
@@ -27,6 +28,11 @@ public interface DerivedWorkload extends SessionWorkload {
     @Override
     default FinalPhase finalPhase(WorkloadOptions options) {
         return original().finalPhase(options);
+    }
+
+    @Override
+    default Duration settleTime(CheckerOptions options) {
+        return original().settleTime(options);
     }
 
     @Override

@@ -12,7 +12,7 @@ import java.util.Set;
  * <p>Nodes are named {@code n1}, {@code n2}, and so on. Implementations must be thread-safe. An exception either ends
  * the run or is reported with the fault that caused it.
  */
-public interface Cluster {
+public interface Cluster extends Adapter {
     /** Starts all nodes and returns once they are running. The harness then polls {@link #ready}. */
     void start() throws Exception;
 

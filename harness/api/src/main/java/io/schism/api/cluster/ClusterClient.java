@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * A client of the system under test. It performs one operation at a time and must not retry. Only one thread uses it
  * at a time, except that another thread may call {@link #close} while a call is blocked.
  *
- * <p>The operations depend on the workload:
+ * <p>The operations depend on the workload. {@link Adapter#supportedWorkloads} declares the workloads that it implements.
  *
  * <table>
  * <caption>Operations and their responses</caption>
@@ -21,10 +21,14 @@ import org.jspecify.annotations.Nullable;
  * <tr><td></td><td>{@code read} key</td><td>all numbers of the set, in any order</td></tr>
  * <tr><td>{@code counter}</td><td>{@code add} key, number</td><td>ignored</td></tr>
  * <tr><td></td><td>{@code read} key</td><td>the sum; 0 when nothing was added</td></tr>
- * <tr><td>{@code append}, {@code wr}</td><td>{@code txn} list of {@code [f, key, number]},
- *     where f is {@code r}, {@code append} or {@code w}</td>
+ * <tr><td>{@code append}, {@code wr}</td><td>{@code txn} one argument, the list of all micro-operations.
+ *     Each is {@code [f, key, number]}, where f is {@code r}, {@code append} or {@code w}</td>
  * <td>one element per micro-operation: a list of numbers for a read (for {@code wr}, a number or null);
  * elements for writes are ignored</td></tr>
+ * <tr><td>{@code bank}</td><td>{@code transfer} key, key, amount: move the amount from the first account to the
+ *     second, atomically. Accounts start at 0 and may be overdrawn</td><td>ignored</td></tr>
+ * <tr><td></td><td>{@code read} the keys of all accounts</td>
+ *     <td>their balances in one snapshot, as a list in the same order; null counts as 0</td></tr>
  * <tr><td>{@code unique-ids}</td><td>{@code generate}</td><td>the identifier</td></tr>
  * <tr><td>{@code fencing}</td><td>{@code acquire} lock name: acquire the lock, then release it</td>
  * <td>the fencing token, a number</td></tr>

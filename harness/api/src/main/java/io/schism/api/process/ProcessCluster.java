@@ -1,11 +1,13 @@
 package io.schism.api.process;
 
+import io.schism.api.cluster.Adapter;
 import io.schism.api.cluster.Cluster;
 import io.schism.api.cluster.ClusterClient;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.NodeConfig;
+import io.schism.api.spi.client.ClientSetUp;
 import io.schism.api.spi.client.ClientWorkloads;
 import io.schism.api.spi.client.UserCalls;
 import io.schism.api.spi.process.LibraryBuild;
@@ -29,12 +31,14 @@ import io.schism.api.system.SystemOptions;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
 import io.schism.checkers.UsageException;
+import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.nemesis.control.AdminControl;
 import io.schism.nemesis.control.MembershipControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.workloads.SessionWorkload;
+import io.schism.workloads.Workload;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.spi.client.Replica;
 import java.io.File;
@@ -43,6 +47,7 @@ import java.net.URI;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -73,6 +78,8 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
+ * <p>Override {@link #setUp(String)} to create tables, and {@link #supportedWorkloads} to declare the workloads.
+ *
  * <p>This class is a {@link Database} and its own {@link DatabaseProvider}, so a subclass can implement any of their
  * optional interfaces, such as {@link Packaged} for containers and SSH hosts. It can also implement these simpler ones:
  * {@link LeaderQuery}, {@link Reconfigurable}, {@link LeadershipTransfer}, {@link SnapshotTrigger} and
@@ -82,7 +89,8 @@ import org.jspecify.annotations.Nullable;
  * be thread-safe.
  */
 public abstract class ProcessCluster
-        implements Database,
+        implements Adapter,
+                Database,
                 DatabaseProvider,
                 TestDefaults,
                 SystemWorkloads,
@@ -252,11 +260,13 @@ public abstract class ProcessCluster
 
     @Override
     public List<Parameter<?>> parameters() {
-        return new TreeMap<>(settings())
-                .entrySet().stream()
-                        .<Parameter<?>>map(setting ->
-                                Parameter.text(setting.getKey(), setting.getValue(), "A setting of " + name() + "."))
-                        .toList();
+        List<Parameter<?>> parameters = new ArrayList<>();
+        new TreeMap<>(settings())
+                .forEach((name, value) -> parameters.add(Parameter.text(name, value, "A setting of " + name() + ".")));
+        if (acceptsConsistency()) {
+            parameters.add(ClientWorkloads.CONSISTENCY);
+        }
+        return List.copyOf(parameters);
     }
 
     @Override
@@ -359,12 +369,31 @@ public abstract class ProcessCluster
 
     @Override
     public List<SessionWorkload> workloads() {
-        return ClientWorkloads.of(capabilities());
+        return clientWorkloads().workloads();
     }
 
     @Override
     public List<SessionWorkload> nightlyWorkloads() {
-        return ClientWorkloads.nightly(capabilities());
+        return clientWorkloads().nightlyWorkloads();
+    }
+
+    @Override
+    public CheckerOptions checkerOptions(Workload workload, Map<String, String> settings) {
+        return clientWorkloads().checkerOptions(workload, acceptsConsistency() ? settings : Map.of());
+    }
+
+    private ClientWorkloads clientWorkloads() {
+        return new ClientWorkloads(capabilities(), supportedWorkloads());
+    }
+
+    /** A state machine's guarantees are fixed, and a product's own setting of the same name takes precedence. */
+    private boolean acceptsConsistency() {
+        return !(this instanceof StateMachineCluster) && !settings().containsKey(ClientWorkloads.CONSISTENCY.name());
+    }
+
+    @Override
+    public final void setUp(Environment environment, Node leader, Duration timeout) {
+        ClientSetUp.run(this::setUp, environment.nodes(), leader, timeout);
     }
 
     @Override

@@ -38,6 +38,16 @@ public interface Lifecycle {
     }
 
     /**
+     * Prepares a new cluster for the workload, for example by creating its tables. Called once, when the cluster is
+     * ready.
+     *
+     * @param leader the leader, or any ready node if the system does not tell
+     * @param timeout how long this may take
+     * @throws UsageException if the user's own set-up step fails
+     */
+    default void setUp(Environment environment, Node leader, Duration timeout) {}
+
+    /**
      * Prepares the clients, for example by loading a library's classes, so that the first calls of the workload do not
      * time out. Called once, when the cluster is ready and before the workload starts. Must not change any data. If the
      * {@link ElectionTimeout} differs afterwards, because the nodes have reported theirs, the faults are fitted to it.

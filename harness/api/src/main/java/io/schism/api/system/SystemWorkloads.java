@@ -5,6 +5,7 @@ import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.nemesis.spi.input.Spelling;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.TransactionShape;
+import io.schism.workloads.Workload;
 import io.schism.workloads.spi.catalog.Workloads;
 import java.util.List;
 import java.util.Map;
@@ -35,9 +36,19 @@ public interface SystemWorkloads {
         return TransactionShape.DEFAULT;
     }
 
-    /** Returns the consistency model to check under the given {@code --set} values. Defaults to the strictest. */
-    default CheckerOptions guarantees(Map<String, String> settings) {
+    /**
+     * Returns the consistency model to check for a workload under the given {@code --set} values. Defaults to the
+     * strictest.
+     *
+     * @throws UsageException if the settings name a model that does not apply to the workload
+     */
+    default CheckerOptions checkerOptions(Workload workload, Map<String, String> settings) {
         return CheckerOptions.ofDefaults();
+    }
+
+    /** Returns the workloads under the given {@code --set} values, if they depend on them; this object by default. */
+    default SystemWorkloads withSettings(Map<String, String> settings) {
+        return this;
     }
 
     /** Returns the provider's implementation, or the defaults. */

@@ -2,6 +2,7 @@ package io.schism.api.workload;
 
 import io.schism.api.application.Choices;
 import io.schism.api.cluster.ClusterClient;
+import io.schism.api.cluster.Guarantees;
 import io.schism.api.cluster.NotAppliedException;
 import io.schism.api.spi.client.ClientWorkloads;
 import io.schism.api.system.ClientContext;
@@ -116,8 +117,8 @@ public final class ModelWorkload<C, S> {
         }
         // A stored run finds its checkers by this name.
         if (name.equals("none")
-                || ClientWorkloads.of(Set.of(ClusterClient.class)).stream()
-                        .anyMatch(other -> other.name().equals(name))) {
+                || new ClientWorkloads(Set.of(ClusterClient.class), Guarantees.UNDECLARED)
+                        .workloads().stream().anyMatch(other -> other.name().equals(name))) {
             throw new UsageException("workload name (" + name + ") is built in; choose another, such as my-" + name);
         }
         if (initial == null) {

@@ -201,6 +201,7 @@ public final class ConsoleSummary {
     }
 
     private void events(RunRecord run, String status) {
+        RunDescription.guarantee(run).ifPresent(sentence -> paragraph("model", sentence, ""));
         load(run);
         errors(Aggregates.of(run).unexpected(), run.isExcerpt() ? "history/" : "history.jsonl");
         for (CheckResult checker : Headline.checkers(run.result())) {

@@ -5,6 +5,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.availability.Availability;
+import io.schism.checkers.spi.consistency.HeldGuarantee;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.progress.Liveness;
 import io.schism.checkers.spi.stats.UnexpectedErrors;
@@ -34,6 +35,7 @@ final class RunDescription {
 
     static List<String> of(RunRecord run, RunMetrics metrics) {
         List<String> sentences = new ArrayList<>();
+        guarantee(run).ifPresent(sentences::add);
         sentences.add(load(run.info(), metrics));
         sentences.add(faults(run.faults()));
         int inApplication = ApplicationEvents.of(run).faults().size();
@@ -48,6 +50,11 @@ final class RunDescription {
         CoverageSummary.in(run.result()).ifPresent(coverage -> sentences.add("Coverage: " + coverage + "."));
         sentences.addAll(caveats(run));
         return sentences;
+    }
+
+    /** Names the strongest guarantee that held, if the workload has a choice of them. */
+    static Optional<String> guarantee(RunRecord run) {
+        return Optional.ofNullable(run.result()).flatMap(HeldGuarantee::in).map(HeldGuarantee::describe);
     }
 
     /** Returns the caveats to the verdict: unverified faults, an unfinished run, and notes. */

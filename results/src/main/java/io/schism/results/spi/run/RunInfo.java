@@ -57,6 +57,9 @@ public record RunInfo(
     /** The key of the {@link #testName} in the {@link #configuration}. */
     public static final String TEST_NAME = "test-name";
 
+    /** The key in {@link #configuration} of the consistency models that the run checked, if not the default one. */
+    public static final String CONSISTENCY = "consistency";
+
     /** The key of the {@link #plugin} in the {@link #configuration}. */
     public static final String PLUGIN = "plugin";
 

@@ -25,7 +25,6 @@ import java.util.stream.IntStream;
  * @param guarded whether a transfer fails if either account was modified after it was read
  */
 record BankClient(Transactions transactions, boolean guarded) implements Client {
-    static final int ACCOUNTS = 8;
     private static final long INITIAL_BALANCE = 20;
 
     @Override
@@ -38,10 +37,11 @@ record BankClient(Transactions transactions, boolean guarded) implements Client 
     }
 
     private Map<String, Object> balances() {
-        List<Optional<Versioned>> read = transactions.get(
-                IntStream.range(0, ACCOUNTS).mapToObj(BankClient::key).toList());
+        List<Optional<Versioned>> read = transactions.get(IntStream.range(0, BankWorkload.ACCOUNTS)
+                .mapToObj(BankClient::key)
+                .toList());
         Map<String, Object> balances = new TreeMap<>();
-        for (int account = 0; account < ACCOUNTS; account++) {
+        for (int account = 0; account < BankWorkload.ACCOUNTS; account++) {
             // Pass non-numeric values through, so that the checker reports them.
             balances.put(
                     String.valueOf(account),

@@ -20,6 +20,8 @@ import java.util.TreeMap;
 
 /** Transfers money between accounts and checks that the total is preserved. */
 public final class BankWorkload implements SessionWorkload {
+    public static final int ACCOUNTS = 8;
+
     static final String TRANSFER = "transfer";
     static final String READ = "read";
 
@@ -89,8 +91,8 @@ public final class BankWorkload implements SessionWorkload {
             if (random.nextBoolean()) {
                 return READ_ALL;
             }
-            long from = random.nextInt(BankClient.ACCOUNTS);
-            long to = (from + 1 + random.nextInt(BankClient.ACCOUNTS - 1)) % BankClient.ACCOUNTS;
+            long from = random.nextInt(ACCOUNTS);
+            long to = (from + 1 + random.nextInt(ACCOUNTS - 1)) % ACCOUNTS;
             long amount = 1L + random.nextInt(MAX_AMOUNT);
             return Task.of(TRANSFER, new TreeMap<>(Map.of("from", from, "to", to, "amount", amount)));
         });

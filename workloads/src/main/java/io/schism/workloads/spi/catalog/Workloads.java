@@ -23,6 +23,9 @@ import java.util.stream.Collectors;
 
 /** The catalog of built-in workloads. */
 public final class Workloads {
+    /** The number of accounts in {@code bank}, which are numbered from 0. */
+    public static final int BANK_ACCOUNTS = BankWorkload.ACCOUNTS;
+
     private static final List<SessionWorkload> ALL = List.of(
             new RegisterWorkload(),
             new StoreWorkload(),

@@ -11,15 +11,21 @@ import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.spi.DerivedWorkload;
+import io.schism.workloads.spi.catalog.Workloads;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a built-in workload, with its generator and checkers, through a user-defined client. */
 record NamedWorkload(SessionWorkload original, String prefix) implements DerivedWorkload {
+    static final String BANK = "bank";
+
     private static final String TRANSACTION = "txn";
     private static final String COMPARE_AND_SET = "cas";
     private static final Set<String> RETURNS_VALUE = Set.of("read", "generate");
@@ -37,9 +43,11 @@ record NamedWorkload(SessionWorkload original, String prefix) implements Derived
     @Override
     public List<Checker> checkers(CheckerOptions options) {
         // Built-in clients generate increasing IDs, but user-defined systems only have to make them unique.
-        return name().equals("unique-ids")
-                ? List.of(CheckerCatalog.incremental("unique-ids"))
-                : original.checkers(options);
+        if (name().equals("unique-ids")) {
+            return List.of(CheckerCatalog.incremental("unique-ids"));
+        }
+        // Accounts start at 0, so that they need no set-up.
+        return original.checkers(name().equals(BANK) ? options.withNegativeBalances(true) : options);
     }
 
     @Override
@@ -53,6 +61,13 @@ record NamedWorkload(SessionWorkload original, String prefix) implements Derived
         List<Object> arguments = new ArrayList<>();
         if (invocation.f().equals("generate")) {
             return arguments;
+        }
+        if (name().equals(BANK)) {
+            return invocation.value() instanceof Map<?, ?> transfer
+                    ? Arrays.asList(prefix + transfer.get("from"), prefix + transfer.get("to"), transfer.get("amount"))
+                    : IntStream.range(0, Workloads.BANK_ACCOUNTS)
+                            .<Object>mapToObj(account -> prefix + account)
+                            .toList();
         }
         if (invocation.f().equals(TRANSACTION)) {
             List<Object> microOperations = new ArrayList<>();
@@ -78,7 +93,10 @@ record NamedWorkload(SessionWorkload original, String prefix) implements Derived
         return microOperations;
     }
 
-    private static Outcome outcome(Operation invocation, @Nullable Object response) {
+    private Outcome outcome(Operation invocation, @Nullable Object response) {
+        if (name().equals(BANK) && invocation.f().equals("read")) {
+            return Outcome.ok(balances(response));
+        }
         if (invocation.f().equals(TRANSACTION)) {
             return Outcome.ok(withReadResults(microOperations(invocation), response));
         }
@@ -89,6 +107,18 @@ record NamedWorkload(SessionWorkload original, String prefix) implements Derived
             return replaced ? Outcome.ok(invocation.value()) : Outcome.fail("value did not match");
         }
         return Outcome.ok(RETURNS_VALUE.contains(invocation.f()) ? response : invocation.value());
+    }
+
+    private static Map<String, Object> balances(@Nullable Object response) {
+        if (!(response instanceof List<?> list) || list.size() != Workloads.BANK_ACCOUNTS) {
+            throw new IllegalArgumentException("read must return a list of " + Workloads.BANK_ACCOUNTS
+                    + " balances, one per argument, but returned " + response);
+        }
+        Map<String, Object> balances = new TreeMap<>();
+        for (Object balance : list) {
+            balances.put(String.valueOf(balances.size()), balance == null ? 0L : balance);
+        }
+        return balances;
     }
 
     /** Returns the transaction with the results of its reads filled in. */

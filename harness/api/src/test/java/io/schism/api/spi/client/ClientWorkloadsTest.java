@@ -3,6 +3,7 @@ package io.schism.api.spi.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.cluster.ClusterClient;
+import io.schism.api.cluster.Guarantees;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.RevisionedStore;
@@ -14,7 +15,8 @@ import org.junit.jupiter.api.Test;
 class ClientWorkloadsTest {
     @Test
     void sendsOperationsToAClientWithoutTypedCapabilities() {
-        List<SessionWorkload> workloads = ClientWorkloads.of(Set.of(ClusterClient.class));
+        List<SessionWorkload> workloads =
+                new ClientWorkloads(Set.of(ClusterClient.class), Guarantees.UNDECLARED).workloads();
 
         assertThat(workloads.get(0).name()).isEqualTo("register");
         assertThat(workloads.get(0).requiredCapabilities()).containsExactly(ClusterClient.class);
@@ -26,7 +28,7 @@ class ClientWorkloadsTest {
 
     @Test
     void prefersTypedCapabilities() {
-        assertThat(ClientWorkloads.of(Set.of(ClusterClient.class, KeyValue.class)))
+        assertThat(new ClientWorkloads(Set.of(ClusterClient.class, KeyValue.class), Guarantees.UNDECLARED).workloads())
                 .filteredOn(workload -> workload.name().equals("register"))
                 .singleElement()
                 .matches(workload -> !ClientWorkloads.usesOperations(workload));
@@ -34,13 +36,17 @@ class ClientWorkloadsTest {
 
     @Test
     void campaignRunsOnlyWorkloadsThatTheClientIsKnownToSupport() {
-        assertThat(ClientWorkloads.nightly(Set.of(ClusterClient.class)))
+        assertThat(new ClientWorkloads(Set.of(ClusterClient.class), Guarantees.UNDECLARED).nightlyWorkloads())
                 .extracting(SessionWorkload::name)
                 .containsExactly("register");
-        assertThat(ClientWorkloads.nightly(Set.of(ClusterClient.class, RevisionedStore.class)))
+        assertThat(new ClientWorkloads(Set.of(ClusterClient.class, RevisionedStore.class), Guarantees.UNDECLARED)
+                        .nightlyWorkloads())
                 .extracting(SessionWorkload::name)
                 .doesNotContain("store");
-        assertThat(ClientWorkloads.nightly(Set.of(ClusterClient.class, RevisionedStore.class, WatchableStore.class)))
+        assertThat(new ClientWorkloads(
+                                Set.of(ClusterClient.class, RevisionedStore.class, WatchableStore.class),
+                                Guarantees.UNDECLARED)
+                        .nightlyWorkloads())
                 .extracting(SessionWorkload::name)
                 .contains("register", "store")
                 .doesNotContain("counter");

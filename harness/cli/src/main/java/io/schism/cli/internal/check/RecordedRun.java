@@ -237,10 +237,10 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
     }
 
     /** Returns the guarantees that the original run was checked against. */
-    private CheckerOptions guarantees(RunInfo info) {
-        return plugins.findSystem(info.system())
-                .map(system -> SystemWorkloads.of(system).guarantees(info.settings()))
-                .orElseGet(CheckerOptions::ofDefaults);
+    private static CheckerOptions guarantees(RunInfo info) {
+        List<?> models = info.configuration().get(RunInfo.CONSISTENCY) instanceof List<?> list ? list : List.of();
+        return CheckerOptions.ofDefaults()
+                .withConsistency(models.stream().map(String::valueOf).toList());
     }
 
     /** Returns the run's settings that its checkers need. */

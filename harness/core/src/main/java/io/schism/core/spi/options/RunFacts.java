@@ -11,6 +11,7 @@ import io.schism.api.system.Packaged;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
 import io.schism.checkers.UsageException;
+import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.internal.load.Preload;
 import io.schism.nemesis.control.Node;
@@ -54,6 +55,17 @@ public final class RunFacts {
         return configuration.operationsPerKey() > 0
                 ? builder.operationsPerKey(configuration.operationsPerKey()).build()
                 : builder.build();
+    }
+
+    /**
+     * Returns the consistency model to check. Call this after the system was created, so that it can use its settings.
+     *
+     * @throws UsageException if the model does not apply to the workload
+     */
+    public static CheckerOptions guarantee(RunConfiguration configuration) {
+        return SystemWorkloads.of(configuration.system())
+                .withSettings(configuration.settings())
+                .checkerOptions(configuration.selectedWorkload(), configuration.settings());
     }
 
     /** Leaves out ranges without an end if they would cover the keys of a {@link Preload}. */
@@ -180,6 +192,10 @@ public final class RunFacts {
         Map<String, @Nullable Object> settings = RunInfo.configurationOf(configuration.effective(), implied);
         configuration.plugins().path().ifPresent(path -> settings.put(RunInfo.PLUGIN, path));
         configuration.testName().ifPresent(name -> settings.put(RunInfo.TEST_NAME, name));
+        List<String> consistency = guarantee(configuration).consistency();
+        if (!consistency.isEmpty()) {
+            settings.put(RunInfo.CONSISTENCY, consistency);
+        }
         Map<String, Integer> randomizedOptions =
                 configuration.selectedWorkload().seededParameters(workload(configuration, system));
         if (!randomizedOptions.isEmpty()) {

@@ -2,6 +2,7 @@ package io.schism.core.spi.plugin;
 
 import io.schism.api.cluster.Cluster;
 import io.schism.api.cluster.Killable;
+import io.schism.api.cluster.NotAppliedException;
 import io.schism.api.cluster.Partitionable;
 import io.schism.api.cluster.Pausable;
 import io.schism.api.environment.Environment;
@@ -10,6 +11,7 @@ import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.environment.provider.EnvironmentRequest;
 import io.schism.api.environment.provider.OwnEnvironment;
+import io.schism.api.spi.client.ClientSetUp;
 import io.schism.api.spi.client.ClientWorkloads;
 import io.schism.api.spi.client.UserCalls;
 import io.schism.api.spi.system.Settings;
@@ -18,14 +20,20 @@ import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.ElectionTimeout;
 import io.schism.api.system.Leadership;
+import io.schism.api.system.Lifecycle;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
 import io.schism.checkers.UsageException;
+import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.plan.FaultLabel;
+import io.schism.nemesis.plan.Parameter;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
+import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
 import io.schism.workloads.SessionWorkload;
+import io.schism.workloads.Workload;
 import io.schism.workloads.client.Session;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,12 +43,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * Provides a {@link Cluster}: its nodes are the environment, and its client is all that remains of the database.
  *
- * @param alreadyRunning whether the cluster is already running and must be neither started nor stopped
+ * @param alreadyRunning whether the cluster is already running and must be neither started, set up nor stopped
  */
 public record ClusterProvider(String name, Cluster cluster, boolean alreadyRunning)
         implements DatabaseProvider, OwnEnvironment, TestDefaults, SystemWorkloads {
@@ -54,6 +63,36 @@ public record ClusterProvider(String name, Cluster cluster, boolean alreadyRunni
     public static ClusterProvider of(Cluster cluster, boolean alreadyRunning) {
         String name = cluster.getClass().getSimpleName();
         return new ClusterProvider(name.isEmpty() ? "your cluster" : name, cluster, alreadyRunning);
+    }
+
+    /**
+     * Runs the set-up step, if there is one, of a cluster that was started for several runs.
+     *
+     * @throws UsageException if the step fails
+     */
+    public static void setUpWhenReady(Cluster cluster) {
+        if (!overrides(cluster, "setUp")) {
+            return;
+        }
+        List<Node> nodes = IntStream.rangeClosed(1, cluster.nodes())
+                .mapToObj(number -> new Node("n" + number))
+                .toList();
+        ClientSetUp.Step whenReady = node -> {
+            for (Node other : nodes) {
+                if (!UserCalls.tryCall(() -> cluster.ready(other.name()), LEADER_TIMEOUT)
+                        .orElse(false)) {
+                    throw new NotAppliedException(other + " is not ready");
+                }
+            }
+            cluster.setUp(cluster.leader().orElse(node));
+        };
+        ClientSetUp.run(whenReady, nodes, nodes.get(0), TestSpec.EMPTY.get(TestKey.READY_TIMEOUT));
+    }
+
+    private static boolean overrides(Cluster cluster, String name) {
+        return Stream.of(cluster.getClass().getMethods())
+                .anyMatch(method -> method.getName().equals(name)
+                        && !method.getDeclaringClass().isAssignableFrom(Cluster.class));
     }
 
     /** Describes a missing optional interface, as in {@code requires MyStore to implement Killable}. */
@@ -73,18 +112,32 @@ public record ClusterProvider(String name, Cluster cluster, boolean alreadyRunni
         cluster.unsupportedReason().ifPresent(reason -> {
             throw new EnvironmentException(name + " cannot run here: " + reason);
         });
-        var unused = Settings.of(parameters(), options.settings()); // rejects every --set
+        var unused = Settings.of(parameters(), options.settings()); // rejects an unknown --set
         return cluster instanceof ElectionTimeout stated ? new TimedClients(stated) : new Clients();
     }
 
     @Override
     public List<SessionWorkload> workloads() {
-        return ClientWorkloads.of(cluster.capabilities());
+        return clientWorkloads().workloads();
     }
 
     @Override
     public List<SessionWorkload> nightlyWorkloads() {
-        return ClientWorkloads.nightly(cluster.capabilities());
+        return clientWorkloads().nightlyWorkloads();
+    }
+
+    @Override
+    public CheckerOptions checkerOptions(Workload workload, Map<String, String> settings) {
+        return clientWorkloads().checkerOptions(workload, settings);
+    }
+
+    private ClientWorkloads clientWorkloads() {
+        return new ClientWorkloads(cluster.capabilities(), cluster.supportedWorkloads());
+    }
+
+    @Override
+    public List<Parameter<?>> parameters() {
+        return List.of(ClientWorkloads.CONSISTENCY);
     }
 
     @Override
@@ -149,7 +202,7 @@ public record ClusterProvider(String name, Cluster cluster, boolean alreadyRunni
         }
     }
 
-    private class Clients implements Database, Leadership {
+    private class Clients implements Database, Leadership, Lifecycle {
         private volatile boolean asked;
         private volatile boolean reported;
 
@@ -183,6 +236,13 @@ public record ClusterProvider(String name, Cluster cluster, boolean alreadyRunni
         }
 
         @Override
+        public void setUp(Environment environment, Node leader, Duration timeout) {
+            if (!alreadyRunning) {
+                ClientSetUp.run(cluster::setUp, environment.nodes(), leader, timeout);
+            }
+        }
+
+        @Override
         public Session connect(ClientContext context) {
             return UserCalls.session(cluster.client(), context, List.of());
         }
@@ -205,11 +265,7 @@ public record ClusterProvider(String name, Cluster cluster, boolean alreadyRunni
         /** Until the nodes run, only its class shows whether a cluster can name its leader. */
         @Override
         public boolean findsLeader() {
-            return asked
-                    ? reported
-                    : Stream.of(cluster.getClass().getMethods())
-                            .anyMatch(method ->
-                                    method.getName().equals("leader") && method.getDeclaringClass() != Cluster.class);
+            return asked ? reported : overrides(cluster, "leader");
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.schism.core.spi.plugin;
 
+import io.schism.api.cluster.Guarantees;
 import io.schism.api.spi.client.ClientWorkloads;
 import io.schism.api.spi.system.Settings;
 import io.schism.api.system.Database;
@@ -31,11 +32,11 @@ public record PlainProvider(String name, Set<Class<?>> capabilities, Supplier<? 
 
     @Override
     public List<SessionWorkload> workloads() {
-        return ClientWorkloads.of(capabilities);
+        return new ClientWorkloads(capabilities, Guarantees.UNDECLARED).workloads();
     }
 
     @Override
     public List<SessionWorkload> nightlyWorkloads() {
-        return ClientWorkloads.nightly(capabilities);
+        return new ClientWorkloads(capabilities, Guarantees.UNDECLARED).nightlyWorkloads();
     }
 }

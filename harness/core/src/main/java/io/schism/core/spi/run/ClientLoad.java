@@ -4,9 +4,9 @@ import io.schism.api.environment.Environment;
 import io.schism.api.spi.event.RunEvent.OperationRecorded;
 import io.schism.api.spi.system.CapabilityProbe;
 import io.schism.api.system.ClientContext;
-import io.schism.api.system.SystemWorkloads;
 import io.schism.checkers.Budget;
 import io.schism.checkers.UsageException;
+import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.internal.load.FinalPhaseFeed;
 import io.schism.core.internal.load.Preload;
@@ -46,6 +46,7 @@ final class ClientLoad {
     private final RunContext run;
     private final RunConfiguration configuration;
     private final Workload workload;
+    private final CheckerOptions guarantee;
     private WorkloadOptions options;
     private FinalPhaseFeed finalPhase;
     private Preload preload = Preload.NONE;
@@ -57,6 +58,7 @@ final class ClientLoad {
         this.configuration = run.configuration();
         Workload selected = configuration.selectedWorkload();
         this.workload = selected instanceof StatefulWorkload stateful ? stateful.newRun() : selected;
+        this.guarantee = RunFacts.guarantee(configuration);
         this.options = RunFacts.workload(configuration, run.system());
         this.finalPhase = new FinalPhaseFeed(workload.finalPhase(options));
         // Fail early if the workload rejects these options.
@@ -91,8 +93,7 @@ final class ClientLoad {
     /** Returns how the prepared workload is checked. */
     OnlineChecking.Options checking() {
         return new OnlineChecking.Options(
-                workload.runCheckers(
-                        options, SystemWorkloads.of(configuration.system()).guarantees(configuration.settings())),
+                workload.runCheckers(options, guarantee),
                 Budget.ofDefaults().withTime(configuration.checkBudget()),
                 configuration.timeLimit(),
                 configuration.get(TestKey.DISK_BUDGET));
@@ -128,6 +129,11 @@ final class ClientLoad {
     void runFinalReads(Engine clients, boolean failedFast) {
         run.progress().enter(Phase.FINAL_READS);
         run.events().catchUp();
+        Duration settleTime = workload.settleTime(guarantee);
+        if (!settleTime.isZero()) {
+            run.progressLog().accept("waiting " + settleTime.toSeconds() + " s for the replicas to converge");
+            ended(clients.run(Generators.sleep(settleTime)));
+        }
         FinalPhase phase = finalPhase.end();
         Generator finalReads = failedFast ? phase.finalReads() : phase.generator();
         Duration timeout = workload.finalPhaseTimeout();

@@ -142,6 +142,7 @@ final class Deployment implements AutoCloseable {
         environment.start(system);
         Node leader = Readiness.await(environment, system, configuration.readyTimeout());
         progressLog.accept(Leadership.of(system).knowsLeader() ? "ready, leader is " + leader : "ready");
+        Lifecycle.of(system).setUp(environment, leader, configuration.readyTimeout());
         Lifecycle.of(system).warmUp(environment);
         Optional<Duration> timeout = ElectionTimeout.of(system);
         boolean otherTimeout = !timeout.equals(assumedTimeout);

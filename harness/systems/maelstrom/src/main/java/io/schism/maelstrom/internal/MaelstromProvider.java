@@ -139,7 +139,11 @@ public final class MaelstromProvider implements DatabaseProvider, Documented, Te
     }
 
     @Override
-    public CheckerOptions guarantees(Map<String, String> settings) {
+    public CheckerOptions checkerOptions(Workload workload, Map<String, String> settings) {
+        return models(settings);
+    }
+
+    private CheckerOptions models(Map<String, String> settings) {
         List<String> models = List.of(
                 Settings.of(parameters(), settings).get(CONSISTENCY).strip().split("\\s*,\\s*"));
         return models.equals(List.of("strict-serializable"))
@@ -159,7 +163,7 @@ public final class MaelstromProvider implements DatabaseProvider, Documented, Te
                     "--system maelstrom communicates with its nodes over standard input and output; use --env local");
         }
         // Fail fast on an unknown consistency model.
-        var unused = guarantees(options.settings()).isolation();
+        var unused = models(options.settings()).isolation();
         return new MaelstromSystem(Settings.of(parameters(), options.settings()), options);
     }
 

@@ -16,6 +16,7 @@ import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.maelstrom.internal.Scripts;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.workloads.SessionWorkload;
+import io.schism.workloads.Workload;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,7 +67,7 @@ public final class CustomProvider
     }
 
     @Override
-    public CheckerOptions guarantees(Map<String, String> settings) {
+    public CheckerOptions checkerOptions(Workload workload, Map<String, String> settings) {
         String model = Settings.of(parameters(), settings).get(CONSISTENCY);
         return model.isEmpty()
                 ? CheckerOptions.ofDefaults()
@@ -91,7 +92,6 @@ public final class CustomProvider
     @Override
     public Database createForCompose(SystemOptions options) {
         Settings settings = Settings.of(parameters(), options.settings());
-        var unused = guarantees(options.settings()).isolation(); // rejects an unknown model
         return new CustomSystem(
                 new ClientProgram(command(settings.get(PROGRAM)), options, HANG_GRACE),
                 options.image().orElse("your own system"));

@@ -1,0 +1,63 @@
+package io.schism.api.spi.client;
+
+import io.schism.api.cluster.Adapter;
+import io.schism.api.cluster.NotAppliedException;
+import io.schism.api.environment.EnvironmentException;
+import io.schism.checkers.UsageException;
+import io.schism.checkers.spi.linkage.Linkage;
+import io.schism.nemesis.control.Node;
+import io.schism.workloads.client.StoreException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+
+/** Runs the {@linkplain Adapter#setUp set-up step} of a Java adapter or a client program. */
+public final class ClientSetUp {
+    private static final Duration RETRY_DELAY = Duration.ofMillis(250);
+
+    private ClientSetUp() {}
+
+    /** One attempt at a node, with the contract of {@link Adapter#setUp}. */
+    public interface Step {
+        void run(String node) throws Exception;
+    }
+
+    /**
+     * Sets up a cluster at its leader, and then at each node in turn for as long as they refuse.
+     *
+     * @throws UsageException if the step throws, or does not succeed in time
+     */
+    public static void run(Step step, List<Node> nodes, Node leader, Duration timeout) {
+        try {
+            var unused = UserCalls.call(
+                    () -> untilAccepted(step, nodes, leader, timeout), timeout.plus(timeout.dividedBy(10)));
+        } catch (StoreException e) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw new EnvironmentException("interrupted while setting up the cluster", e);
+            }
+            Throwable cause =
+                    e.getCause() instanceof ExecutionException thrown ? Objects.requireNonNull(thrown.getCause()) : e;
+            throw new UsageException(
+                    "the adapter's set-up failed (" + Linkage.describe(cause)
+                            + "); fix it, or raise --ready-timeout if it needs longer",
+                    cause);
+        }
+    }
+
+    private static Node untilAccepted(Step step, List<Node> nodes, Node leader, Duration timeout) throws Exception {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        for (int turn = Math.max(0, nodes.indexOf(leader)); ; turn++) {
+            Node node = nodes.get(turn % nodes.size());
+            try {
+                step.run(node.name());
+                return node;
+            } catch (NotAppliedException e) {
+                if (System.nanoTime() - deadline > 0) {
+                    throw e;
+                }
+                Thread.sleep(RETRY_DELAY.toMillis());
+            }
+        }
+    }
+}
