@@ -239,6 +239,11 @@
       </dependency>
       <dependency>
         <groupId>io.schism</groupId>
+        <artifactId>schism-wire</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.schism</groupId>
         <artifactId>schism-maven</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -15,6 +15,7 @@
     <module>api</module>
     <module>libraries/grpc</module>
     <module>libraries/maven</module>
+    <module>libraries/wire</module>
     <module>state-machine</module>
     <module>environments/linux</module>
     <module>environments/local</module>

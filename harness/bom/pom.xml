@@ -80,6 +80,11 @@
       </dependency>
       <dependency>
         <groupId>io.schism</groupId>
+        <artifactId>schism-wire</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.schism</groupId>
         <artifactId>schism-junit</artifactId>
         <version>${project.version}</version>
       </dependency>

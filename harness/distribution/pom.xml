@@ -37,6 +37,10 @@
     </dependency>
     <dependency>
       <groupId>io.schism</groupId>
+      <artifactId>schism-wire</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.schism</groupId>
       <artifactId>schism-ratis</artifactId>
     </dependency>
     <dependency>

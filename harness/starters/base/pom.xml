@@ -29,6 +29,10 @@
     </dependency>
     <dependency>
       <groupId>io.schism</groupId>
+      <artifactId>schism-wire</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.schism</groupId>
       <artifactId>schism-explore</artifactId>
     </dependency>
   </dependencies>

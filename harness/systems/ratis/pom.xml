@@ -46,6 +46,10 @@
       <artifactId>schism-grpc</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-wire</artifactId>
+    </dependency>
+    <dependency>
       <!-- Only downloads need it, so it stays off the class path of a user's tests. -->
       <groupId>io.schism</groupId>
       <artifactId>schism-maven</artifactId>

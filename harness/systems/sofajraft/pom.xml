@@ -34,6 +34,10 @@
       <artifactId>schism-state-machine</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-wire</artifactId>
+    </dependency>
+    <dependency>
       <!-- SOFAJRaft is the user's own. -->
       <groupId>com.alipay.sofa</groupId>
       <artifactId>jraft-core</artifactId>

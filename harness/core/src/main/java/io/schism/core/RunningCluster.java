@@ -93,9 +93,11 @@ public final class RunningCluster implements AutoCloseable {
         Leadership leadership = Leadership.of(cluster.system());
         return Polling.until(
                         Optional::isPresent,
-                        () -> leadership
-                                .leader(cluster.environment(), PROBE_TIMEOUT)
-                                .filter(leader -> leadership.knowsLeader()),
+                        () -> leadership.findsLeader()
+                                ? leadership
+                                        .leader(cluster.environment(), PROBE_TIMEOUT)
+                                        .filter(leader -> leadership.knowsLeader())
+                                : cluster.leader(),
                         POLL_INTERVAL,
                         TIMEOUT)
                 .orElseThrow(() -> new IllegalStateException("no node reported a leader within " + TIMEOUT.toSeconds()

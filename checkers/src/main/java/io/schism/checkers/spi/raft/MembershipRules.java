@@ -22,8 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The rules about membership changes, and about the configuration that each member uses. */
 final class MembershipRules {
-    static final String SINGLE_VOTER = "a single voter elects itself and commits without messages";
-
     private static final int MAX_REPORTS = 256;
     private static final String OUTDATED = "outdatedConfiguration";
 
@@ -56,7 +54,7 @@ final class MembershipRules {
                     checkChange(author, sent, previous, previous.after(entry.index(), entry.change()));
                 }
                 if (logs.hasSingleVoter(term)) {
-                    tally.suspend(sent.event().time(), SINGLE_VOTER);
+                    tally.suspend(sent.event().time(), ProtocolReport.SINGLE_VOTER);
                 }
             }
         }
@@ -74,7 +72,7 @@ final class MembershipRules {
                 && commit > lastSent
                 && logs.configuration(term, lastSent).incoming().size() == 2
                 && !logs.committed(commit, term.number)) {
-            tally.suspend(sent.event().time(), SINGLE_VOTER);
+            tally.suspend(sent.event().time(), ProtocolReport.SINGLE_VOTER);
         }
     }
 

@@ -8,6 +8,7 @@ import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.Records;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,6 +44,9 @@ public record ProtocolReport(
     /** The name of the result. */
     public static final String NAME = "protocol";
 
+    /** Why the rules are not checked while a cluster has one voter. */
+    public static final String SINGLE_VOTER = "a single voter elects itself and commits without messages";
+
     private static final int MAX_OCCURRENCES = 32;
 
     /**
@@ -71,6 +75,11 @@ public record ProtocolReport(
                     : Stream.concat(occurrences.stream(), Stream.of(new Occurrence(last.from(), last.time())))
                             .toList();
             return new Finding(rule, statement, facts, knownBug, count + 1, message, steps, all);
+        }
+
+        private Finding in(String group) {
+            String located = "in group " + group + ", " + message;
+            return new Finding(rule, statement, facts, knownBug, count, located, steps, occurrences);
         }
 
         private Finding excusedBy(Optional<String> bug) {
@@ -139,6 +148,43 @@ public record ProtocolReport(
     /** Returns the report of a run whose protocol cannot be observed. */
     public static ProtocolReport notChecked(String reason) {
         return new ProtocolReport(0, 0, 0, 0, Map.of(), 0, List.of(), List.of(), List.of(reason));
+    }
+
+    /** Combines the reports of a run's Raft groups. If there are several, each finding and gap names its group. */
+    public static ProtocolReport ofGroups(Map<String, ProtocolReport> groups) {
+        if (groups.size() == 1) {
+            return groups.values().iterator().next();
+        }
+        Map<String, Long> cases = new LinkedHashMap<>();
+        List<Finding> findings = new ArrayList<>();
+        List<String> gaps = new ArrayList<>();
+        groups.forEach((group, report) -> {
+            report.cases.forEach((rule, count) -> cases.merge(rule, count, Long::sum));
+            report.findings.forEach(finding -> findings.add(finding.in(group)));
+            report.notChecked.forEach(gap -> gaps.add("in group " + group + ", " + gap));
+        });
+        findings.sort(Comparator.comparingLong(Finding::time));
+        Collection<ProtocolReport> all = groups.values();
+        return new ProtocolReport(
+                all.stream().mapToLong(ProtocolReport::messages).sum(),
+                all.stream().mapToLong(ProtocolReport::syncs).sum(),
+                all.stream().mapToLong(ProtocolReport::elections).sum(),
+                all.stream().mapToLong(ProtocolReport::restarts).max().orElse(0),
+                cases,
+                all.stream().mapToLong(ProtocolReport::excused).sum(),
+                findings,
+                all.stream()
+                        .flatMap(report -> report.syncsNotSeen.stream())
+                        .distinct()
+                        .sorted()
+                        .toList(),
+                gaps);
+    }
+
+    /** Returns a copy that names one more thing that was not checked. */
+    public ProtocolReport withGap(String gap) {
+        List<String> gaps = Stream.concat(notChecked.stream(), Stream.of(gap)).toList();
+        return new ProtocolReport(messages, syncs, elections, restarts, cases, excused, findings, syncsNotSeen, gaps);
     }
 
     /** Returns a copy in which a finding fails only {@link ProtocolMode#STRICT} if the function names a bug for it. */

@@ -59,7 +59,7 @@ final class RaftEpoch {
             tally.optional(RaftRule.JOINT_CONSENSUS, RaftRule.CHANGE_FROM_LATEST);
         }
         if (cluster.voters().size() < 2) {
-            tally.suspend(cluster.time(), MembershipRules.SINGLE_VOTER);
+            tally.suspend(cluster.time(), ProtocolReport.SINGLE_VOTER);
         }
     }
 

@@ -20,15 +20,19 @@ import io.schism.checkers.raft.RaftMessage.LogEntry;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
@@ -43,7 +47,40 @@ public final class RaftTraceReader {
     /** The name of a trace that the harness has decoded. */
     public static final String COMPRESSED_FILE = FILE + ".gz";
 
+    private static final Pattern GROUP_FILE = Pattern.compile("group-\\d+-(.*)\\." + Pattern.quote(COMPRESSED_FILE));
+    private static final int MAX_GROUP_NAME = 100;
+
     private RaftTraceReader() {}
+
+    /** Returns the name of the file with the trace of one Raft group. {@code number} makes it unique. */
+    public static String groupFile(int number, String group) {
+        String name = group.replaceAll("[^\\w.-]", "_");
+        return "group-" + number + "-" + name.substring(0, Math.min(name.length(), MAX_GROUP_NAME)) + "."
+                + COMPRESSED_FILE;
+    }
+
+    /** Checks the traces of all groups in a run directory. Returns empty if it has none. */
+    public static Optional<ProtocolReport> checkRun(Path directory) {
+        Map<String, ProtocolReport> groups = new LinkedHashMap<>();
+        try (Stream<Path> files = Files.list(directory)) {
+            for (Path file : files.sorted().toList()) {
+                Matcher name = GROUP_FILE.matcher(file.getFileName().toString());
+                if (name.matches()) {
+                    groups.put(groups.containsKey(name.group(1)) ? name.group() : name.group(1), check(file));
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        if (!groups.isEmpty()) {
+            return Optional.of(ProtocolReport.ofGroups(groups));
+        }
+        return Stream.of(COMPRESSED_FILE, FILE)
+                .map(directory::resolve)
+                .filter(Files::exists)
+                .findFirst()
+                .map(RaftTraceReader::check);
+    }
 
     /** Checks a stored trace. */
     public static ProtocolReport check(Path file) {

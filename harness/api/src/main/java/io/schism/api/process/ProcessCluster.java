@@ -34,6 +34,7 @@ import io.schism.checkers.UsageException;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.nemesis.control.AdminControl;
+import io.schism.nemesis.control.ClusterView;
 import io.schism.nemesis.control.MembershipControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.plan.Parameter;
@@ -161,7 +162,8 @@ public abstract class ProcessCluster
     /**
      * Returns regular expressions that find role changes in a node's log lines, keyed by {@code leader},
      * {@code follower} or {@code candidate}. Each must capture the group {@code term}, as in {@code "became leader at
-     * term (?<term>\\d+)"}. They let faults target the leader and reports show leader changes. Empty by default.
+     * term (?<term>\\d+)"}. They let faults target the leader and reports show leader changes. Empty by default, which
+     * suffices if Schism recognizes the Raft library: the roles then come from its messages.
      */
     protected Map<String, String> roles() {
         return Map.of();
@@ -414,6 +416,16 @@ public abstract class ProcessCluster
     @Override
     public Optional<RoleChange> parseRoleChange(String logLine) {
         return run().roles().parse(logLine);
+    }
+
+    @Override
+    public final boolean logsRoles() {
+        return !roles().isEmpty();
+    }
+
+    @Override
+    public final void observe(ClusterView cluster) {
+        run().observe(cluster);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.schism.api.spi.admin.OperatorClient;
 import io.schism.api.spi.client.UserCalls;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.AdminControl;
+import io.schism.nemesis.control.ClusterView;
 import io.schism.nemesis.control.MembershipControl;
 import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.StoreException;
@@ -57,10 +58,9 @@ final class ProcessOperator
 
     @Override
     public Optional<Node> find(OperatorClient<NodeConnection> client, Node avoided) {
-        return run.leader(
-                client.environment(),
-                client.sites().stream().map(NodeConfig::node).toList(),
-                LEADER_TIMEOUT);
+        List<Node> nodes = client.sites().stream().map(NodeConfig::node).toList();
+        return run.leader(client.environment(), nodes, LEADER_TIMEOUT)
+                .or(() -> run.viewOfLeader().flatMap(ClusterView::leader));
     }
 
     @Override
@@ -101,7 +101,7 @@ final class ProcessOperator
         if (!capability.isInstance(cluster)) {
             missing.add(capability.getSimpleName());
         }
-        if (leader && !cluster.knowsLeader()) {
+        if (leader && !cluster.knowsLeader() && run.viewOfLeader().isEmpty()) {
             missing.add("roles()");
         }
         return missing.isEmpty()

@@ -3,6 +3,7 @@ package io.schism.api.process;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.client.UserCalls;
+import io.schism.nemesis.control.ClusterView;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -30,6 +31,7 @@ final class ProcessRun {
     private final Set<Node> joining = ConcurrentHashMap.newKeySet();
 
     private volatile @Nullable Environment environment;
+    private volatile Optional<ClusterView> view = Optional.empty();
 
     ProcessRun(ProcessCluster cluster) {
         this.cluster = cluster;
@@ -46,6 +48,16 @@ final class ProcessRun {
             throw new IllegalStateException("node addresses are available only during a run");
         }
         return current;
+    }
+
+    void observe(ClusterView runView) {
+        view = Optional.of(runView);
+    }
+
+    /** Returns the run's view if only that knows the leader, from the Raft messages. */
+    Optional<ClusterView> viewOfLeader() {
+        return view.filter(
+                run -> !cluster.knowsLeader() && run.rolesUnsupportedReason().isEmpty());
     }
 
     LoggedRoles roles() {

@@ -1,6 +1,7 @@
 package io.schism.api.system;
 
 import io.schism.api.environment.Environment;
+import io.schism.nemesis.control.ClusterView;
 import io.schism.nemesis.control.Node;
 import java.time.Duration;
 import java.util.Optional;
@@ -32,6 +33,12 @@ public interface Leadership {
     default boolean findsLeader() {
         return knowsLeader();
     }
+
+    /**
+     * Receives the view from which the faults of a run choose their targets, before the nodes start. It may know the
+     * leader from Raft messages even if this database does not. Does nothing by default.
+     */
+    default void observe(ClusterView cluster) {}
 
     /** Returns the database's implementation, or one that substitutes the first ready node for the leader. */
     static Leadership of(Database database) {

@@ -12,6 +12,11 @@ public interface LogPatterns {
     /** Returns the role change that a log line reports, if any. Called for every line, so it must be fast. */
     Optional<RoleChange> parseRoleChange(String logLine);
 
+    /** Returns whether {@link #parseRoleChange} can match a line; true by default. */
+    default boolean logsRoles() {
+        return true;
+    }
+
     /** Returns the text that a node logs after installing a snapshot from the leader. Empty by default. */
     default Optional<String> snapshotInstalledMarker() {
         return Optional.empty();

@@ -1,14 +1,12 @@
 package io.schism.lockstep;
 
 import io.schism.api.spi.process.LibraryBuild;
+import io.schism.api.spi.tap.RaftDecoder;
 import io.schism.api.system.DatabaseProvider;
-import io.schism.api.system.RaftProtocol;
 import io.schism.api.system.SystemOptions;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.raft.Quorums;
-import io.schism.checkers.raft.RaftMessage;
 import io.schism.lockstep.LockStep.Request;
-import io.schism.nemesis.control.Node;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -16,15 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.regex.Pattern;
 
 /**
  * An {@link EmbeddedLibrary} with one combination of settings. Its nodes describe their messages, so it decodes
  * nothing.
  */
-final class LibraryServers implements EmbeddedServers, RaftProtocol.Decoder {
-    private static final Pattern NO_FILE = Pattern.compile("(?!)");
+final class LibraryServers implements EmbeddedServers, RaftDecoder {
 
     private final EmbeddedLibrary library;
     private final Map<String, String> description;
@@ -103,28 +98,13 @@ final class LibraryServers implements EmbeddedServers, RaftProtocol.Decoder {
     }
 
     @Override
-    public Decoder raftDecoder() {
+    public RaftDecoder raftDecoder() {
         return this;
     }
 
     @Override
     public Quorums quorums() {
         return quorums;
-    }
-
-    @Override
-    public Pattern files() {
-        return NO_FILE;
-    }
-
-    @Override
-    public ConnectionDecoder connection(Node client, Node server, Consumer<RaftMessage> messages) {
-        throw new UnsupportedOperationException("embedded nodes have no connections");
-    }
-
-    @Override
-    public FileDecoder file(Node node, String path, FileContent content) {
-        throw new UnsupportedOperationException("no file matches");
     }
 
     @Override

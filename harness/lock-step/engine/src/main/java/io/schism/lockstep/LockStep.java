@@ -3,6 +3,7 @@ package io.schism.lockstep;
 import io.schism.api.application.Application;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.spi.application.ApplicationProvider;
+import io.schism.api.spi.tap.RaftDecoder;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.ElectionTimeout;
@@ -100,6 +101,9 @@ public interface LockStep {
     interface Servers extends RaftProtocol, ElectionTimeout {
         /** See {@link Database#description}. */
         Map<String, String> description();
+
+        /** Returns a decoder for the files of a new cluster. */
+        RaftDecoder raftDecoder();
 
         /** Returns the period of the servers' shortest Raft timer, by which a tick advances a clock. */
         Duration tick();
@@ -231,7 +235,7 @@ public interface LockStep {
     /** Connects Schism to the nodes of one cluster. Called on one thread. Only {@link Host#settle} may block. */
     interface Driver extends AutoCloseable {
         /** Returns the decoder of the cluster's files, which must name members as the messages do. */
-        RaftProtocol.Decoder decoder();
+        RaftDecoder decoder();
 
         /**
          * Starts or restarts a node with {@link Host#launch}. Returns false if the node cannot start, because it is no

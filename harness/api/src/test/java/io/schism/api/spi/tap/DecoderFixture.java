@@ -2,7 +2,6 @@ package io.schism.api.spi.tap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.system.RaftProtocol;
 import io.schism.checkers.raft.RaftEvent.HardState;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
 import java.io.ByteArrayOutputStream;
@@ -15,7 +14,7 @@ import java.util.List;
 import java.util.Random;
 
 /** Feeds bytes to a decoder, and records the content of files. */
-public final class DecoderFixture implements RaftProtocol.FileContent {
+public final class DecoderFixture implements RaftDecoder.FileContent {
     public final List<Object> records = new ArrayList<>();
 
     /** Decodes the piece of a stream that starts at an offset. */

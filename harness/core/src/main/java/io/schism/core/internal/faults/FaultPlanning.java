@@ -147,7 +147,7 @@ public final class FaultPlanning {
 
     /** Returns the controls that an environment and a system offer to faults, outside of a run. */
     public static Controls controls(RunConfiguration configuration, Environment environment, Database system) {
-        MessageControl messages = ProtocolExtension.gate(configuration.protocol(), environment, system);
+        MessageControl messages = ProtocolExtension.gate(configuration, environment, system);
         return offeredControls(environment, system, messages, new ReportedLeader())
                 .add(IdleControl.class, offered(new IdleControl(), configuration, system))
                 .build();
@@ -161,7 +161,7 @@ public final class FaultPlanning {
         }
         reportedLeader.follow(events);
         Controls.Builder controls = offeredControls(environment, system, messages, reportedLeader)
-                .add(NodeReports.class, new StreamedReports(environment, system, events))
+                .add(NodeReports.class, new StreamedReports(environment, system, messages, events))
                 .add(IdleControl.class, offered(idle, configuration, system));
         if (configuration.selectedWorkload().compactsOnRequest(RunFacts.workload(configuration, system))) {
             controls.add(CompactionEvents.Clients.class, compactions.control(environment.nodes(), events));
@@ -186,7 +186,9 @@ public final class FaultPlanning {
     private static Controls.Builder offeredControls(
             Environment environment, Database system, MessageControl messages, ReportedLeader reported) {
         Controls.Builder controls = Controls.builder(
-                        new View(environment, system, reported), environment.processes(), environment.network())
+                        new View(environment, system, messages, reported),
+                        environment.processes(),
+                        environment.network())
                 .add(ClusterView.Services.class, new ClusterView.Services(environment.services()))
                 .add(MessageControl.class, messages)
                 .add(ClockControl.class, environment.clocks())
@@ -286,7 +288,8 @@ public final class FaultPlanning {
         return new Nemesis(catalog, controls, events::nanos, fault -> events.publish(new FaultChanged(fault)));
     }
 
-    private record View(Environment environment, Database system, ReportedLeader reported) implements ClusterView {
+    private record View(Environment environment, Database system, MessageControl messages, ReportedLeader reported)
+            implements ClusterView {
         @Override
         public List<Node> nodes() {
             return environment.nodes();
@@ -294,16 +297,24 @@ public final class FaultPlanning {
 
         @Override
         public Optional<Node> leader() {
-            return reported.get().or(() -> Leadership.of(system).leader(environment, PROBE_TIMEOUT));
+            return reported.get()
+                    .or(() -> onlyMessagesShowRoles()
+                            ? Optional.empty()
+                            : Leadership.of(system).leader(environment, PROBE_TIMEOUT));
+        }
+
+        private boolean onlyMessagesShowRoles() {
+            return !Leadership.of(system).findsLeader()
+                    && messages.unsupportedReason().isEmpty();
         }
 
         @Override
         public Optional<String> rolesUnsupportedReason() {
             return nodes().size() == 1 || Leadership.of(system).findsLeader()
                     ? Optional.empty()
-                    : Optional.of(
-                            "it is aimed at a role, but the system does not report its leader; aim at @one instead,"
-                                    + " or implement Leadership");
+                    : messages.unsupportedReason()
+                            .map(reason -> "it is aimed at a role, but the system does not report its leader, and "
+                                    + reason + "; aim at @one instead, or implement Leadership");
         }
 
         @Override

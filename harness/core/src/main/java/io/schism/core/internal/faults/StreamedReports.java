@@ -4,16 +4,17 @@ import io.schism.api.environment.Environment;
 import io.schism.api.spi.event.EventStream;
 import io.schism.api.spi.event.RunEvent.LineLogged;
 import io.schism.api.spi.event.RunEvent.RoleChanged;
-import io.schism.api.spi.system.RoleQuery;
 import io.schism.api.system.Database;
-import io.schism.api.system.LogPatterns;
+import io.schism.core.internal.replica.RoleWatch;
+import io.schism.nemesis.control.MessageControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.EventSource.Subscription;
 import io.schism.nemesis.spi.event.NodeReports;
 import java.util.function.BiConsumer;
 
 /** Passes log lines and role changes from the run's events to the triggers of faults. Thread-safe. */
-record StreamedReports(Environment environment, Database system, EventStream events) implements NodeReports {
+record StreamedReports(Environment environment, Database system, MessageControl messages, EventStream events)
+        implements NodeReports {
     @Override
     public boolean hasLogs() {
         return environment.nodes().stream()
@@ -22,7 +23,8 @@ record StreamedReports(Environment environment, Database system, EventStream eve
 
     @Override
     public boolean hasRoles() {
-        return system instanceof RoleQuery || (system instanceof LogPatterns && hasLogs());
+        return RoleWatch.seesRoles(system, environment)
+                || messages.unsupportedReason().isEmpty();
     }
 
     @Override

@@ -87,6 +87,15 @@ public final class RoleWatch implements AutoCloseable {
         return watch;
     }
 
+    /** Returns whether the nodes report their roles, in their logs or on request. */
+    public static boolean seesRoles(Database system, Environment environment) {
+        return system instanceof RoleQuery
+                || (system instanceof LogPatterns patterns
+                        && patterns.logsRoles()
+                        && environment.nodes().stream()
+                                .anyMatch(node -> environment.liveLog(node).isPresent()));
+    }
+
     /** Polls one node until this watch is closed. A node that does not respond has no role. */
     private void query(RoleQuery query, ClientContext context) {
         Optional<RoleChange> last = Optional.empty();

@@ -1,11 +1,7 @@
 package io.schism.core.spi.protocol;
 
 import io.schism.api.spi.tap.Tappable;
-import io.schism.api.system.RaftProtocol;
-import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftEvent.Configured;
-import io.schism.checkers.raft.RaftEvent.Gap;
-import io.schism.checkers.raft.RaftEvent.Sent;
 import io.schism.core.spi.protocol.TraceAssembler.DecodedPiece;
 import io.schism.core.spi.protocol.TraceAssembler.Direction;
 import io.schism.nemesis.control.DiskControl.FileOperation;
@@ -15,6 +11,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -51,8 +48,8 @@ final class DecodingTap implements Tappable.Tap {
     private final AtomicLong changes = new AtomicLong();
     private final AtomicLong lastBackdated = new AtomicLong();
     private final LongSupplier clock;
-    private final Consumer<RaftEvent> events;
     private final TraceAssembler assembler;
+    private final Tappable.Tap other;
     private final Tappable.Journal journal;
     private final MessageGate gate;
 
@@ -69,26 +66,35 @@ final class DecodingTap implements Tappable.Tap {
 
     private record Observed(long time, long journalPosition, int size, Step step) {}
 
-    /** Creates a tap that queues at most {@code capacity} bytes. */
+    /**
+     * Creates a tap that queues at most {@code capacity} bytes.
+     *
+     * @param other supplies the nodes' variables, and is told of their changes too
+     */
     DecodingTap(
-            RaftProtocol protocol,
-            List<Node> voters,
+            TraceAssembler assembler,
+            Tappable.Tap other,
             Tappable.Journal journal,
             MessageGate gate,
             LongSupplier clock,
-            long capacity,
-            Consumer<RaftEvent> events) {
-        this.clock = clock;
-        this.events = events;
-        this.capacity = capacity;
-        free = new AtomicLong(capacity);
-        assembler = new TraceAssembler(protocol, voters, events);
+            long capacity) {
+        this.assembler = assembler;
+        this.other = other;
         this.journal = journal;
         this.gate = gate;
+        this.clock = clock;
+        this.capacity = capacity;
+        free = new AtomicLong(capacity);
+    }
+
+    @Override
+    public Map<String, String> variables() {
+        return other.variables();
     }
 
     @Override
     public void changed(Node node, Tappable.NodeChange change) {
+        other.changed(node, change);
         changes.incrementAndGet();
         add(0, time -> assembler.changed(time, node, change));
     }
@@ -100,7 +106,7 @@ final class DecodingTap implements Tappable.Tap {
         journal.catchUp(); // the reports must follow their causes
         add(0, time -> {
             if (changes.get() == before) {
-                reports.forEach(events);
+                reports.forEach(assembler::broadcast);
             }
         });
     }
@@ -138,7 +144,7 @@ final class DecodingTap implements Tappable.Tap {
 
             @Override
             public void sent(ByteBuffer bytes) {
-                if (accepting) {
+                if (accepting && !direction.isOpaque()) {
                     byte[] copy = copy(bytes);
                     add(copy.length, time -> assembler.forwarded(direction, assembler.sent(time, direction, copy)));
                 }
@@ -146,7 +152,7 @@ final class DecodingTap implements Tappable.Tap {
 
             @Override
             public boolean intercepts() {
-                return accepting && gate.hasInterceptors();
+                return accepting && gate.hasInterceptors() && !direction.isOpaque();
             }
 
             @Override
@@ -157,7 +163,9 @@ final class DecodingTap implements Tappable.Tap {
 
             @Override
             public void delivering(long total) {
-                add(0, time -> assembler.delivering(time, direction, total));
+                if (!direction.isOpaque()) {
+                    add(0, time -> assembler.delivering(time, direction, total));
+                }
             }
         };
     }
@@ -179,9 +187,10 @@ final class DecodingTap implements Tappable.Tap {
             DecodedPiece piece = assembler.sent(time, direction, bytes);
             pending.decoded(piece.separable(), () -> add(0, later -> assembler.forwarded(direction, piece)));
             CompletableFuture<Fate> fate = CompletableFuture.completedFuture(Fate.DELIVER);
-            for (Sent sent : piece.messages()) {
+            for (TraceAssembler.SentInGroup message : piece.messages()) {
                 fate = fate.thenCombine(
-                        gate.decide(direction.link(), sent), (one, other) -> one == Fate.DROP ? one : other);
+                        gate.decide(direction.link(), message.sent()),
+                        (first, next) -> first == Fate.DROP ? first : next);
             }
             var unused = fate.exceptionally(failure -> Fate.DELIVER).thenAccept(pending::settle);
         }
@@ -259,6 +268,6 @@ final class DecodingTap implements Tappable.Tap {
     private void end(long time, String reason) {
         accepting = false;
         ended = true;
-        events.accept(new Gap(time, reason));
+        assembler.end(time, reason);
     }
 }

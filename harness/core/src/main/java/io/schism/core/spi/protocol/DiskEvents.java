@@ -1,8 +1,8 @@
 package io.schism.core.spi.protocol;
 
-import io.schism.api.system.RaftProtocol.Decoder;
-import io.schism.api.system.RaftProtocol.FileContent;
-import io.schism.api.system.RaftProtocol.FileDecoder;
+import io.schism.api.spi.tap.RaftDecoder;
+import io.schism.api.spi.tap.RaftDecoder.FileContent;
+import io.schism.api.spi.tap.RaftDecoder.FileDecoder;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftEvent.HardState;
 import io.schism.checkers.raft.RaftEvent.Synced;
@@ -36,7 +36,7 @@ public final class DiskEvents {
      *
      * @throws IOException if the bytes cannot be decoded
      */
-    public Optional<RaftEvent> decode(long time, Decoder decoder, FileOperation operation) throws IOException {
+    public Optional<RaftEvent> decode(long time, RaftDecoder decoder, FileOperation operation) throws IOException {
         Node node = operation.node();
         if (operation.kind() == FileOperation.Kind.SYNC) {
             return Optional.of(new Synced(time, decoder.member(node), operation.file()));

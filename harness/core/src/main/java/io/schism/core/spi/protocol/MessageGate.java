@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 
 /** Passes each decoded message through the interceptors of the nemesis, and tracks those that are held. Thread-safe. */
 public final class MessageGate implements MessageControl {
-    private final Optional<String> unsupportedReason;
+    private volatile Optional<String> unsupportedReason;
     /** Numbers interceptors and holds. Those that go first have negative numbers. */
     private final AtomicLong ids = new AtomicLong();
 
@@ -40,6 +40,11 @@ public final class MessageGate implements MessageControl {
     @Override
     public Optional<String> unsupportedReason() {
         return unsupportedReason;
+    }
+
+    /** Records that the started nodes have turned out to send no messages that can be decoded. */
+    void withdraw(String reason) {
+        unsupportedReason = Optional.of(reason);
     }
 
     @Override

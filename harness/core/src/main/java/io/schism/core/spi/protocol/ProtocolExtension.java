@@ -2,106 +2,137 @@ package io.schism.core.spi.protocol;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.spi.event.EventChecker;
+import io.schism.api.spi.event.EventStream;
 import io.schism.api.spi.event.RunEvent;
 import io.schism.api.spi.event.RunExtension;
 import io.schism.api.spi.tap.RaftEventSource;
 import io.schism.api.spi.tap.Tappable;
+import io.schism.api.spi.tap.WireProtocol;
 import io.schism.api.system.Database;
+import io.schism.api.system.ElectionTimeout;
+import io.schism.api.system.NodeRequirements;
 import io.schism.api.system.RaftProtocol;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.checkers.spi.raft.ProtocolReport;
-import io.schism.checkers.spi.raft.RaftChecker;
-import io.schism.checkers.spi.raft.RaftTraceReader;
+import io.schism.core.internal.recognition.ApplicableBugs;
+import io.schism.core.internal.replica.RoleWatch;
+import io.schism.core.spi.options.RunConfiguration;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.DiskControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.spi.thread.DaemonThread;
+import io.schism.results.spi.spec.TestKey;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
- * Adds the result {@code protocol} to a run. Decodes and checks on a thread of its own, because its events are
- * too many for the event stream.
+ * Recognizes the Raft library from the traffic between the nodes, and adds the result {@code protocol} to a run. Decodes
+ * and checks on a thread of its own, because its events are too many for the event stream.
  */
 public final class ProtocolExtension implements RunExtension {
     private static final long MAX_QUEUE_BYTES = 128 << 20;
     private static final long MAX_TRACE_BYTES = 64 << 20;
     private static final Duration INTERVAL = Duration.ofMillis(100);
-
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
+    /** How long ready nodes may take to send their first Raft message, unless their election timeout is longer. */
+    private static final Duration RECOGNITION_TIMEOUT = Duration.ofSeconds(5);
+
+    private final RunConfiguration configuration;
+    private final Database system;
     private final ProtocolMode mode;
-    private final long diskBudget;
+    private final List<WireProtocol> protocols;
     private final MessageGate gate;
     private final Consumer<RaftEvent> observer;
-    private final UnaryOperator<ProtocolReport> excuse;
+    private final WireRoles roles = new WireRoles();
+    private final PeerTraffic traffic;
     private Runnable onDetach = () -> {};
     private volatile BooleanSupplier behind = () -> false;
     private volatile ProtocolReport report = ProtocolReport.notChecked("the system supplies no Raft events");
+    private volatile int groupCount;
     private volatile boolean detached;
+
+    /** The details of a result whose events were decoded. */
+    record Recognized(String library, int groups) {}
 
     /**
      * Creates the extension for one run.
      *
-     * @param diskBudget limits the stored trace, in bytes
-     * @param gate the run's {@link #gate}
-     * @param observer receives each decoded event after the checker
-     * @param excuse marks the broken rules that known bugs excuse
+     * @param observer receives each decoded event of the first group, after the checker
      */
     public ProtocolExtension(
-            ProtocolMode mode,
-            long diskBudget,
-            MessageGate gate,
-            Consumer<RaftEvent> observer,
-            UnaryOperator<ProtocolReport> excuse) {
+            RunConfiguration configuration, Environment environment, Database system, Consumer<RaftEvent> observer) {
+        this.configuration = configuration;
+        this.system = system;
         this.observer = observer;
-        this.excuse = excuse;
-        this.mode = mode;
-        this.diskBudget = diskBudget;
-        this.gate = gate;
+        mode = configuration.protocol();
+        protocols = configuration.plugins().services(WireProtocol.class);
+        traffic = new PeerTraffic(protocols, roles);
+        gate = new MessageGate(undecodedReason(configuration, system).or(() -> tapUnsupportedReason(environment)));
     }
 
-    /** Returns a gate for the messages of a run, which is unsupported if they will not be decoded. */
-    public static MessageGate gate(ProtocolMode mode, Environment environment, Database system) {
-        if (!(system instanceof RaftProtocol protocol)) {
-            return new MessageGate(Optional.of("the system does not decode its Raft messages; implement RaftProtocol"));
+    /** Returns the gate for the messages of a system whose nodes have not run, so that no library is recognized. */
+    public static MessageGate gate(RunConfiguration configuration, Environment environment, Database system) {
+        return new MessageGate(undecodedReason(configuration, system)
+                .or(() -> tapUnsupportedReason(environment))
+                .or(() -> Optional.of("it depends on the Raft library, which only a run can recognize")
+                        .filter(reason -> !(system instanceof RaftProtocol))));
+    }
 
-        } else if (mode == ProtocolMode.OFF) {
-            return new MessageGate(Optional.of("Raft messages are not decoded; remove --protocol off"));
+    /**
+     * Returns the gate for the run's messages. It assumes that they can be decoded until {@link #awaitRecognition}
+     * shows otherwise.
+     */
+    public MessageGate gate() {
+        return gate;
+    }
+
+    private static Optional<String> undecodedReason(RunConfiguration configuration, Database system) {
+        if (configuration.protocol() == ProtocolMode.OFF) {
+            return Optional.of("Raft messages are not decoded; remove --protocol off");
+        } else if (system instanceof RaftProtocol protocol) {
+            return protocol.raftUnsupportedReason();
+        } else if (NodeRequirements.of(system).peersUseUdp()) {
+            return Optional.of("the nodes use UDP, which Schism does not decode");
         }
-        return new MessageGate(protocol.raftUnsupportedReason().or(() -> tapUnsupportedReason(environment)));
+        return hasPeers(configuration, system)
+                ? Optional.empty()
+                : Optional.of("the nodes have no connections to each other that Schism can decode");
+    }
+
+    private static boolean hasPeers(RunConfiguration configuration, Database system) {
+        return configuration.nodes() > 1
+                && (NodeRequirements.of(system).tcpPeerPorts() > 0
+                        || configuration.compose().isPresent());
     }
 
     private static Optional<String> tapUnsupportedReason(Environment environment) {
         return environment instanceof Tappable tappable
                 ? tappable.tapUnsupportedReason()
-                : Optional.of("this environment does not show Raft messages; use --env local");
+                : Optional.of("peer traffic is visible only with --env local or in containers");
     }
 
     /** Returns whether the run decodes the messages of its nodes if it can see them. */
-    public static boolean decodes(ProtocolMode mode, Database system) {
-        return mode != ProtocolMode.OFF
-                && system instanceof RaftProtocol protocol
-                && protocol.raftUnsupportedReason().isEmpty();
+    public static boolean decodes(RunConfiguration configuration, Database system) {
+        return undecodedReason(configuration, system).isEmpty();
     }
 
     /**
      * Returns whether the nodes get disks even without disk faults, so that their syncs are observed wherever FUSE
      * works.
      */
-    public static boolean needsDisks(ProtocolMode mode, Database system) {
-        return mode != ProtocolMode.OFF
-                && mode != ProtocolMode.ADVISORY
-                && system instanceof RaftProtocol protocol
-                && protocol.raftUnsupportedReason().isEmpty();
+    public static boolean needsDisks(RunConfiguration configuration, Database system) {
+        return configuration.protocol() != ProtocolMode.ADVISORY && decodes(configuration, system);
     }
 
     /** Returns whether decoding is so far behind that no operation should be invoked now. Thread-safe. */
@@ -109,47 +140,55 @@ public final class ProtocolExtension implements RunExtension {
         return behind.getAsBoolean();
     }
 
+    /** Returns the name of the Raft library, once one of its messages has been decoded. Thread-safe. */
+    public Optional<WireProtocol> library() {
+        return traffic.library();
+    }
+
     @Override
     public void attach(Run run) {
         if (mode == ProtocolMode.OFF) {
             return;
         }
-        boolean expected = run.system() instanceof RaftProtocol || mode.requiresCheck();
+        boolean expected = system instanceof RaftProtocol || mode.requiresCheck() || hasPeers(configuration, system);
         if (expected) {
             addResult(run);
+            gate.unsupportedReason().ifPresent(reason -> report = ProtocolReport.notChecked(reason));
         }
         if (!(run.environment() instanceof Tappable environment)) {
-            report = ProtocolReport.notChecked("peer traffic is visible only with --env local or in containers");
-        } else if (run.system() instanceof RaftProtocol protocol) {
-            protocol.raftUnsupportedReason()
-                    .or(() -> tapUnsupportedReason(run.environment()))
-                    .ifPresentOrElse(
-                            reason -> report = ProtocolReport.notChecked(reason),
-                            () -> decode(run, environment, protocol));
-        } else if (environment.acceptsTap()) {
-            SuppliedTrace trace = new SuppliedTrace(run.directory());
-            environment.tap(trace);
-            if (run.system() instanceof RaftEventSource source) {
-                source.observeRaft(observer);
-            }
-            onDetach = () -> {
-                if (trace.exists()) {
-                    report = excuse.apply(trace.check());
-                    if (!expected) {
-                        addResult(run);
-                    }
-                }
-            };
+            return;
         }
+        SuppliedTrace supplied = new SuppliedTrace(run.directory());
+        Optional<Runnable> awaitDecoder = Optional.empty();
+        if (gate.unsupportedReason().isEmpty()) {
+            awaitDecoder = decode(run, environment, supplied);
+        } else if (environment.acceptsTap() && !(system instanceof RaftProtocol)) {
+            environment.tap(supplied);
+        }
+        if (system instanceof RaftEventSource source) {
+            source.observeRaft(observer);
+        }
+        Runnable stopDecoding = awaitDecoder.orElse(() -> {});
+        onDetach = () -> {
+            stopDecoding.run();
+            if (supplied.exists() && traffic.library().isEmpty()) {
+                report = excuse(supplied.check());
+                if (!expected) {
+                    addResult(run);
+                }
+            }
+        };
     }
 
-    private void decode(Run run, Tappable environment, RaftProtocol protocol) {
+    /** Starts decoding. Returns a task that waits for its end, or empty if it cannot start. */
+    private Optional<Runnable> decode(Run run, Tappable environment, SuppliedTrace supplied) {
         Tappable.Journal journal;
         try {
-            journal = environment.journal(protocol.raftDecoder().files());
+            journal = environment.journal(logFiles());
         } catch (IOException e) {
             report = ProtocolReport.notChecked("the disks cannot be observed: " + e.getMessage());
-            return;
+            gate.withdraw(report.notChecked().get(0));
+            return Optional.empty();
         }
         if (mode.requiresCheck()) {
             run.environment()
@@ -157,56 +196,113 @@ public final class ProtocolExtension implements RunExtension {
                     .flatMap(DiskControl::lossUnsupportedReason)
                     .ifPresent(reason -> run.events().note("syncs cannot be observed: " + reason));
         }
-        List<Node> nodes = run.environment().nodes();
-        RaftChecker checker = new RaftChecker();
-        StoredTrace trace = new StoredTrace(
-                run.directory().resolve(RaftTraceReader.COMPRESSED_FILE),
-                Math.min(MAX_TRACE_BYTES, diskBudget),
-                run.events()::note);
+        RaftProtocol hints = system instanceof RaftProtocol protocol ? protocol : new RaftProtocol() {};
+        long budget = Math.min(MAX_TRACE_BYTES, configuration.get(TestKey.DISK_BUDGET));
+        RaftGroups groups = new RaftGroups(run.directory(), budget, observer, run.events()::note);
+        TraceAssembler assembler = new TraceAssembler(
+                protocols, hints.raftSkipsSyncs(), run.environment().nodes(), groups::open, traffic);
         long capacity = Math.min(MAX_QUEUE_BYTES, Runtime.getRuntime().maxMemory() / 8);
-        DecodingTap tap = new DecodingTap(
-                protocol,
-                nodes,
-                journal,
-                gate,
-                run.events()::nanos,
-                capacity,
-                trace.andThen(checker).andThen(observer));
+        Tappable.Tap also = system instanceof RaftProtocol ? Tappable.Tap.NONE : supplied;
+        DecodingTap tap = new DecodingTap(assembler, also, journal, gate, run.events()::nanos, capacity);
         environment.tap(tap);
         behind = tap::behind;
         CompletableFuture<Void> done = CompletableFuture.runAsync(
                 () -> {
-                    try (trace) {
-                        follow(tap, checker);
+                    try {
+                        follow(tap, assembler, groups);
+                    } finally {
+                        groups.close(roles.followedGroup());
                     }
                 },
                 task -> DaemonThread.start("schism-protocol", task));
         Thread poller = DaemonThread.start("schism-configurations", () -> {
             while (!detached && Polling.sleep(POLL_INTERVAL)) {
                 if (report.elections() > 0) {
-                    tap.report(() -> protocol.raftConfigurations(
+                    tap.report(() -> hints.raftConfigurations(
                             run.environment(), run.events().nanos()));
                 }
             }
         });
-        onDetach = () -> {
+        return Optional.of(() -> {
             poller.interrupt();
             done.join();
-        };
+        });
     }
 
-    private void follow(DecodingTap tap, RaftChecker checker) {
+    /** Matches the files of every library, because the first are written before any message is sent. */
+    private Pattern logFiles() {
+        return Pattern.compile(protocols.stream()
+                .map(protocol -> "(?:" + protocol.decoder().files().pattern() + ")")
+                .collect(Collectors.joining("|")));
+    }
+
+    private void follow(DecodingTap tap, TraceAssembler assembler, RaftGroups groups) {
         long reported = System.nanoTime();
         boolean last;
         do {
             tap.awaitTraffic(INTERVAL);
             last = detached;
             tap.drain();
+            if (last) {
+                assembler.flush();
+            }
             if (last || System.nanoTime() - reported >= INTERVAL.toNanos()) {
-                report = excuse.apply(checker.report());
+                groupCount = groups.count();
+                report = traffic.library().isPresent()
+                        ? excuse(groups.report())
+                        : ProtocolReport.notChecked(assembler.failure().orElseGet(this::whyUnrecognized));
                 reported = System.nanoTime();
             }
         } while (!last);
+    }
+
+    private String whyUnrecognized() {
+        return configuration.nodes() == 1 ? ProtocolReport.SINGLE_VOTER : traffic.whyUnrecognized();
+    }
+
+    private ProtocolReport excuse(ProtocolReport found) {
+        return found.findings().isEmpty()
+                ? found
+                : ApplicableBugs.excusable(configuration.system(), description())
+                        .excuse(found);
+    }
+
+    private Map<String, String> description() {
+        return system.description();
+    }
+
+    /**
+     * Waits until the messages of ready nodes show their library and their leader. If they show no library, the
+     * {@link #gate} becomes unsupported. Returns at once for a system that is known to be decodable.
+     *
+     * @return the leader, if the messages show it
+     */
+    public Optional<Node> awaitRecognition(Consumer<String> progress) {
+        if (system instanceof RaftProtocol || gate.unsupportedReason().isPresent()) {
+            return Optional.empty();
+        }
+        // Followers send nothing before their first election timeout.
+        Duration silence = ElectionTimeout.of(system)
+                .map(timeout -> timeout.multipliedBy(3))
+                .filter(timeouts -> timeouts.compareTo(RECOGNITION_TIMEOUT) > 0)
+                .orElse(RECOGNITION_TIMEOUT);
+        Optional<WireProtocol> library =
+                Polling.until(found -> found.isPresent() || traffic.isOpaque(), traffic::library, INTERVAL, silence);
+        if (library.isEmpty()) {
+            gate.withdraw(whyUnrecognized());
+            return Optional.empty();
+        }
+        Optional<Node> leader =
+                Polling.until(Optional::isPresent, roles::leader, INTERVAL, configuration.readyTimeout());
+        progress.accept("recognized " + library.get().name() + " in the traffic between the nodes");
+        return leader;
+    }
+
+    /** Publishes the roles that the messages show, unless the nodes report their roles themselves. */
+    public void publishRoles(Environment environment, EventStream events) {
+        if (!RoleWatch.seesRoles(system, environment)) {
+            roles.publishTo(events);
+        }
     }
 
     @Override
@@ -236,7 +332,10 @@ public final class ProtocolExtension implements RunExtension {
 
             @Override
             public CheckResult finish() {
-                return report.result(mode);
+                CheckResult result = report.result(mode);
+                return traffic.library()
+                        .map(library -> result.withDetails(new Recognized(library.name(), groupCount)))
+                        .orElse(result);
             }
         });
     }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
@@ -15,15 +16,12 @@ import org.jspecify.annotations.Nullable;
 /** Stores the beginning of a trace, because only a trace without gaps can be checked again. Not thread-safe. */
 final class StoredTrace implements Consumer<RaftEvent>, AutoCloseable {
     private final Path file;
-    private final long limit;
+    private final AtomicLong budget;
     private final Consumer<String> notes;
-    private @Nullable Output output;
+    private @Nullable RaftTraceWriter writer;
+    private boolean closed;
 
-    private record Output(FastGzip gzip, RaftTraceWriter writer) {}
-
-    private static final class FastGzip extends GZIPOutputStream {
-        private long uncompressed;
-
+    private final class FastGzip extends GZIPOutputStream {
         FastGzip(OutputStream out) throws IOException {
             super(out, 1 << 16);
             def.setLevel(Deflater.BEST_SPEED);
@@ -31,35 +29,40 @@ final class StoredTrace implements Consumer<RaftEvent>, AutoCloseable {
 
         @Override
         public synchronized void write(byte[] bytes, int offset, int length) throws IOException {
-            uncompressed += length;
+            budget.addAndGet(-length);
             super.write(bytes, offset, length);
         }
     }
 
-    /** Creates the file, for about {@code limit} bytes before compression. An I/O error ends it with a note. */
-    StoredTrace(Path file, long limit, Consumer<String> notes) {
+    /**
+     * Prepares a file, which the first event creates. An I/O error ends it with a note.
+     *
+     * @param budget about how many more bytes may be written before compression; several traces can share it
+     */
+    StoredTrace(Path file, AtomicLong budget, Consumer<String> notes) {
         this.file = file;
-        this.limit = limit;
+        this.budget = budget;
         this.notes = notes;
-        try {
-            FastGzip gzip = new FastGzip(Files.newOutputStream(file));
-            output = new Output(gzip, new RaftTraceWriter(gzip));
-        } catch (IOException e) {
-            note(e);
-        }
+    }
+
+    Path file() {
+        return file;
     }
 
     @Override
     public void accept(RaftEvent event) {
-        if (output == null) {
+        if (closed) {
             return;
         }
         try {
-            if (output.gzip().uncompressed < limit) {
-                output.writer().write(event);
+            if (writer == null) {
+                writer = new RaftTraceWriter(new FastGzip(Files.newOutputStream(file)));
+            }
+            if (budget.get() > 0) {
+                writer.write(event);
                 return;
             }
-            output.writer().write(new Gap(event.time(), "the stored trace reached its size limit"));
+            writer.write(new Gap(event.time(), "the stored trace reached its size limit"));
         } catch (IOException e) {
             note(e);
         }
@@ -69,13 +72,14 @@ final class StoredTrace implements Consumer<RaftEvent>, AutoCloseable {
     @Override
     public void close() {
         try {
-            if (output != null) {
-                output.writer().close();
+            if (writer != null) {
+                writer.close();
             }
         } catch (IOException e) {
             note(e);
         }
-        output = null;
+        writer = null;
+        closed = true;
     }
 
     private void note(IOException failure) {

@@ -1,45 +1,43 @@
 package io.schism.core.spi.protocol;
 
 import io.schism.api.spi.tap.Tappable.NodeChange;
-import io.schism.api.system.RaftProtocol;
-import io.schism.api.system.RaftProtocol.ConnectionDecoder;
-import io.schism.api.system.RaftProtocol.Decoder;
+import io.schism.api.spi.tap.WireProtocol;
 import io.schism.checkers.raft.RaftEvent;
-import io.schism.checkers.raft.RaftEvent.Bootstrapped;
 import io.schism.checkers.raft.RaftEvent.DataLost;
 import io.schism.checkers.raft.RaftEvent.Delivered;
 import io.schism.checkers.raft.RaftEvent.Gap;
 import io.schism.checkers.raft.RaftEvent.PowerLost;
 import io.schism.checkers.raft.RaftEvent.Sent;
-import io.schism.checkers.raft.RaftEvent.Started;
-import io.schism.checkers.raft.RaftMessage;
 import io.schism.nemesis.control.DiskControl.FileOperation;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Turns what a tap observed into Raft events, with the system's decoders. Not thread-safe. */
+/** Turns what a tap observed into the Raft events of each group, with the decoders of all libraries. Not thread-safe. */
 final class TraceAssembler {
-    private final RaftProtocol protocol;
-    private final List<Node> voters;
-    private final Consumer<RaftEvent> events;
-    private final Map<Node, Long> incarnations = new HashMap<>();
-    private final DiskEvents disks = new DiskEvents();
+    private final List<WireProtocol> protocols;
+    private final boolean skipsSyncs;
+    private final List<Node> nodes;
+    private final Function<String, Optional<Consumer<RaftEvent>>> groups;
+    private final PeerTraffic traffic;
+    private final Map<Node, Long> incarnations = new LinkedHashMap<>();
+
     /** The nodes that still have the data of the previous epoch. */
     private final Set<Node> unrestored = new HashSet<>();
 
-    private final List<RaftMessage> decoded = new ArrayList<>();
-    private Decoder decoder;
+    private List<LibraryTrace> libraries;
     private long epoch;
 
     /** One direction of a connection. Only the tap's caller refers to it, so it ends with the connection. */
@@ -48,7 +46,7 @@ final class TraceAssembler {
         private final Node to;
         private final @Nullable Direction request;
         private final Queue<InFlight> inFlight = new ArrayDeque<>();
-        private @Nullable ConnectionDecoder decoder;
+        private volatile @Nullable PeerConnection connection;
         private long epoch;
         private long incarnation;
         private long bytes;
@@ -70,63 +68,105 @@ final class TraceAssembler {
         Link link() {
             return new Link(from, to);
         }
+
+        /** Returns whether the bytes need not be decoded any longer. Thread-safe. */
+        boolean isOpaque() {
+            PeerConnection current = connection;
+            return current != null && current.isOpaque();
+        }
     }
 
+    /** A message, and the trace of its group unless that is not checked. */
+    record SentInGroup(Sent sent, Optional<GroupTrace> trace) {}
+
     /**
-     * The messages that a piece of {@code length} bytes completes; see {@link ConnectionDecoder#lastPieceIsSeparable}.
+     * The messages that a piece of {@code length} bytes completes; see {@link PeerConnection#lastPieceIsSeparable}.
      */
-    record DecodedPiece(List<Sent> messages, int length, boolean separable) {}
+    record DecodedPiece(List<SentInGroup> messages, int length, boolean separable) {}
 
     /**
      * A message, and the offset of the piece that completed it. It counts as delivered with the first byte of that
      * piece: a delivery that is recorded early can only justify more.
      */
-    private record InFlight(Sent sent, long offset) {}
+    private record InFlight(SentInGroup message, long offset) {}
 
-    TraceAssembler(RaftProtocol protocol, List<Node> voters, Consumer<RaftEvent> events) {
-        this.protocol = protocol;
-        this.voters = voters;
-        this.events = events;
-        decoder = protocol.raftDecoder();
-        bootstrap(0);
+    /**
+     * Creates the assembler.
+     *
+     * @param skipsSyncs see {@link io.schism.api.system.RaftProtocol#raftSkipsSyncs}
+     * @param groups returns the receiver of a group's events, or empty if the group is not checked
+     */
+    TraceAssembler(
+            List<WireProtocol> protocols,
+            boolean skipsSyncs,
+            List<Node> nodes,
+            Function<String, Optional<Consumer<RaftEvent>>> groups,
+            PeerTraffic traffic) {
+        this.protocols = protocols;
+        this.skipsSyncs = skipsSyncs;
+        this.nodes = nodes;
+        this.groups = groups;
+        this.traffic = traffic;
+        libraries = newLibraries();
     }
 
-    private void bootstrap(long time) {
-        events.accept(
-                new Bootstrapped(time, epoch, voters.stream().map(Node::name).toList(), decoder.quorums()));
+    private List<LibraryTrace> newLibraries() {
+        return protocols.stream()
+                .map(protocol -> new LibraryTrace(protocol, nodes, epoch, incarnations, groups))
+                .toList();
     }
 
     void changed(long time, Node node, NodeChange change) {
         switch (change) {
             case STARTING -> {
                 requireRestored(time, node);
-                incarnations.merge(node, 1L, Long::sum);
-                disks.restarted(node);
-                events.accept(new Started(time, decoder.member(node)));
+                libraries.forEach(library -> library.starting(time, node));
+                traffic.starting(node, incarnations.merge(node, 1L, Long::sum));
             }
             case POWER_LOST -> {
-                events.accept(new PowerLost(time, decoder.member(node)));
-                if (protocol.raftSkipsSyncs()) {
-                    events.accept(new DataLost(time, decoder.member(node)));
+                broadcast(node, member -> new PowerLost(time, member));
+                if (skipsSyncs) {
+                    broadcast(node, member -> new DataLost(time, member));
                 }
             }
-            case DATA_LOST -> events.accept(new DataLost(time, decoder.member(node)));
+            case DATA_LOST -> broadcast(node, member -> new DataLost(time, member));
             case RESTORED -> {
                 if (!unrestored.contains(node)) {
+                    flush();
                     epoch++;
-                    unrestored.addAll(voters);
+                    unrestored.addAll(nodes);
                     incarnations.clear();
-                    decoder = protocol.raftDecoder();
-                    bootstrap(time);
+                    libraries = newLibraries();
                 }
                 unrestored.remove(node);
             }
         }
     }
 
+    private void broadcast(Node node, Function<String, RaftEvent> ofMember) {
+        libraries.forEach(library -> library.broadcast(ofMember.apply(library.decoder.member(node))));
+    }
+
+    /** Adds an event to the trace of every group. */
+    void broadcast(RaftEvent event) {
+        libraries.forEach(library -> library.broadcast(event));
+    }
+
+    /** Ends all traces with a gap. Nothing is decoded afterwards. */
+    void end(long time, String reason) {
+        traffic.ended(reason);
+        broadcast(new Gap(time, reason));
+        flush();
+    }
+
+    /** Passes on the events that still wait for a peer to be identified. */
+    void flush() {
+        libraries.forEach(LibraryTrace::flush);
+    }
+
     private void requireRestored(long time, Node node) {
         if (unrestored.contains(node)) {
-            events.accept(new Gap(time, node + " ran with its old data after other nodes were restored"));
+            broadcast(new Gap(time, node + " ran with its old data after other nodes were restored"));
         }
     }
 
@@ -136,33 +176,37 @@ final class TraceAssembler {
         Direction request = direction.request;
         direction.incarnation = incarnations.getOrDefault(direction.from, 0L);
         direction.epoch = request == null ? epoch : request.epoch;
-        direction.decoder =
-                request == null ? decoder.connection(direction.from, direction.to, decoded::add) : request.decoder;
+        direction.connection =
+                request == null ? new PeerConnection(direction.from, direction.to, libraries) : request.connection;
         if (direction.epoch != epoch) {
-            events.accept(new Gap(time, direction.from + " accepted a connection from before the restore"));
+            broadcast(new Gap(time, direction.from + " accepted a connection from before the restore"));
         }
     }
 
     /** Decodes the next bytes of a sender. */
     DecodedPiece sent(long time, Direction direction, byte[] bytes) throws IOException {
-        if (direction.epoch != epoch || direction.decoder == null) {
+        PeerConnection connection = direction.connection;
+        if (direction.epoch != epoch || connection == null) {
             return new DecodedPiece(List.of(), bytes.length, false);
         }
-        if (direction.request == null) {
-            direction.decoder.fromClient(bytes);
-        } else {
-            direction.decoder.fromServer(bytes);
+        List<SentInGroup> messages = new ArrayList<>();
+        for (PeerConnection.Message decoded : connection.decode(time, direction.request == null, bytes)) {
+            Sent sent = new Sent(time, decoded.message(), direction.incarnation);
+            decoded.trace().ifPresent(trace -> {
+                trace.accept(sent);
+                traffic.sent(decoded.library(), decoded.group(), direction.from, sent);
+            });
+            messages.add(new SentInGroup(sent, decoded.trace()));
         }
-        List<Sent> messages = new ArrayList<>(decoded.size());
-        decoded.forEach(message -> messages.add(new Sent(time, message, direction.incarnation)));
-        decoded.clear();
-        messages.forEach(events);
-        return new DecodedPiece(messages, bytes.length, direction.decoder.lastPieceIsSeparable());
+        if (messages.isEmpty()) {
+            traffic.carried(connection.framing());
+        }
+        return new DecodedPiece(messages, bytes.length, connection.lastPieceIsSeparable());
     }
 
     /** Notes the piece that the receiver gets next. */
     void forwarded(Direction direction, DecodedPiece piece) {
-        piece.messages().forEach(sent -> direction.inFlight.add(new InFlight(sent, direction.bytes)));
+        piece.messages().forEach(message -> direction.inFlight.add(new InFlight(message, direction.bytes)));
         direction.bytes += piece.length();
     }
 
@@ -170,12 +214,22 @@ final class TraceAssembler {
         while (direction.epoch == epoch
                 && !direction.inFlight.isEmpty()
                 && direction.inFlight.element().offset() < total) {
-            Sent sent = direction.inFlight.remove().sent();
-            events.accept(new Delivered(time, sent.message(), sent.time()));
+            SentInGroup message = direction.inFlight.remove().message();
+            Sent sent = message.sent();
+            message.trace().ifPresent(trace -> trace.accept(new Delivered(time, sent.message(), sent.time())));
         }
     }
 
     void fileChanged(long time, FileOperation operation) throws IOException {
-        disks.decode(time, decoder, operation).ifPresent(events);
+        for (LibraryTrace library : libraries) {
+            library.fileChanged(time, operation);
+        }
+    }
+
+    /** Returns why a library was ruled out although its framing or its files were seen. */
+    Optional<String> failure() {
+        return libraries.stream()
+                .flatMap(library -> library.failure().map(cause -> library.protocol.name() + ": " + cause).stream())
+                .findFirst();
     }
 }

@@ -19,7 +19,6 @@ import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.internal.event.EventBus;
 import io.schism.core.internal.faults.FaultPlanning;
-import io.schism.core.internal.recognition.ApplicableBugs;
 import io.schism.core.internal.replica.ReplicaWatch;
 import io.schism.core.internal.replica.RoleWatch;
 import io.schism.core.internal.supervisor.IncidentLog;
@@ -61,7 +60,7 @@ final class Deployment implements AutoCloseable {
 
     private @Nullable Environment environment;
     private @Nullable Controls controls;
-    private @Nullable MessageGate messages;
+    private @Nullable ProtocolExtension protocol;
     private List<Checker> systemCheckers = List.of();
     private boolean prepared;
     private String faults = "";
@@ -83,14 +82,15 @@ final class Deployment implements AutoCloseable {
         FaultPlanning planning = run.planning();
         boolean disks = planning.needs().contains(Control.DISKS)
                 || (configuration.placement() == Placement.PROCESSES
-                        && ProtocolExtension.needsDisks(configuration.protocol(), system));
+                        && ProtocolExtension.needsDisks(configuration, system));
         // Proxied containers get disks. Their data then counts toward no node's memory, and limits rarely kill one.
-        boolean proxied = ProtocolExtension.decodes(configuration.protocol(), system)
+        boolean proxied = ProtocolExtension.decodes(configuration, system)
                 && !planning.needs().contains(Control.SINGLE_PACKETS)
                 && !planning.needs().contains(Control.MEMORY);
         environment = Environments.create(configuration, system, directory.path(), disks, proxied, run.progressLog());
-        messages = ProtocolExtension.gate(configuration.protocol(), environment, system);
-        controls = planning.controls(environment, system, messages);
+        protocol = new ProtocolExtension(configuration, environment, system, raftObserver);
+        controls = planning.controls(environment, system, protocol.gate());
+        Leadership.of(system).observe(controls.cluster());
         controls.processes()
                 .observe(this::starting, node -> events.publish(new ProcessExited(events.nanos(), node, true)));
         faults = planning.prepare(controls, directory.path(), run.progressLog());
@@ -98,12 +98,6 @@ final class Deployment implements AutoCloseable {
                 .filter(RunExtension.class::isInstance)
                 .map(RunExtension.class::cast)
                 .forEach(this::attach);
-        ProtocolExtension protocol = new ProtocolExtension(
-                configuration.protocol(),
-                configuration.get(TestKey.DISK_BUDGET),
-                messages,
-                raftObserver,
-                ApplicableBugs.excusable(configuration.system(), system.description())::excuse);
         attach(protocol);
         run.events().addBacklog(protocol::behind);
         configuration.plugins().services(RunExtension.class).forEach(this::attach);
@@ -126,8 +120,10 @@ final class Deployment implements AutoCloseable {
         events.publish(new ProcessStarting(events.nanos(), node));
     }
 
-    /** Starts the nodes and waits until they are ready. Fits the faults again if the nodes turn out to have another
-     * election timeout, or to report no leader. */
+    /**
+     * Starts the nodes and waits until they are ready. Fits the faults again if the nodes turn out to have another
+     * election timeout, to report no leader, or to send no Raft messages that can be decoded.
+     */
     void start() {
         Environment environment = environment();
         Consumer<String> progressLog = run.progressLog();
@@ -139,10 +135,13 @@ final class Deployment implements AutoCloseable {
         }
         Optional<Duration> assumedTimeout = ElectionTimeout.of(system);
         boolean assumedLeader = Leadership.of(system).findsLeader();
+        boolean assumedMessages = messages().unsupportedReason().isEmpty();
         environment.start(system);
         Node leader = Readiness.await(environment, system, configuration.readyTimeout());
-        progressLog.accept(Leadership.of(system).knowsLeader() ? "ready, leader is " + leader : "ready");
         Lifecycle.of(system).setUp(environment, leader, configuration.readyTimeout());
+        Optional<Node> onWire = protocol().awaitRecognition(progressLog);
+        Optional<Node> known = Leadership.of(system).knowsLeader() ? Optional.of(leader) : onWire;
+        progressLog.accept(known.map(node -> "ready, leader is " + node).orElse("ready"));
         Lifecycle.of(system).warmUp(environment);
         Optional<Duration> timeout = ElectionTimeout.of(system);
         boolean otherTimeout = !timeout.equals(assumedTimeout);
@@ -153,7 +152,8 @@ final class Deployment implements AutoCloseable {
         boolean noLeader = assumedLeader
                 && !Leadership.of(system).findsLeader()
                 && !(configuration.system() instanceof OwnEnvironment);
-        if (otherTimeout || noLeader) {
+        boolean noMessages = assumedMessages && messages().unsupportedReason().isPresent();
+        if (otherTimeout || noLeader || noMessages) {
             faults = run.planning().prepare(controls(), directory.path(), progressLog);
         }
     }
@@ -172,12 +172,17 @@ final class Deployment implements AutoCloseable {
     }
 
     MessageGate messages() {
-        return Objects.requireNonNull(messages);
+        return protocol().gate();
+    }
+
+    private ProtocolExtension protocol() {
+        return Objects.requireNonNull(protocol);
     }
 
     /** Publishes log lines and role changes until the nodes have stopped. */
     void watchLogs() {
         sources.push(RoleWatch.start(system, environment(), events)::close);
+        protocol().publishRoles(environment(), events);
     }
 
     ResourceWatch watchResources() {

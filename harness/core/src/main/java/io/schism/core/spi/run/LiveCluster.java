@@ -10,6 +10,7 @@ import io.schism.core.internal.cause.Causes;
 import io.schism.core.spi.protocol.MessageGate;
 import io.schism.core.spi.recording.InterimVerdict;
 import io.schism.core.spi.recording.RunRecording;
+import io.schism.nemesis.control.ClusterView;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.results.RoleChange;
@@ -66,6 +67,12 @@ public final class LiveCluster {
     /** Returns the messages that faults hold, to inspect them or to settle them one by one. */
     public MessageGate messages() {
         return deployment.messages();
+    }
+
+    /** Returns the leader at which a fault would be aimed now, or empty if there is none or it cannot be told. */
+    public Optional<Node> leader() {
+        ClusterView view = deployment.controls().cluster();
+        return view.rolesUnsupportedReason().isEmpty() ? view.leader() : Optional.empty();
     }
 
     /** Returns the system under test. */

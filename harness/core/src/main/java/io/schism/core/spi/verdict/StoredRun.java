@@ -38,7 +38,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * A run that is checked from its directory, whether it finished or its harness was killed. What was recorded is checked
@@ -95,11 +94,7 @@ public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseP
         ApplicableBugs excusable = suspect()
                 .map(provider -> ApplicableBugs.excusable(provider, info.versions()))
                 .orElse(ApplicableBugs.NONE);
-        return Stream.of(RaftTraceReader.COMPRESSED_FILE, RaftTraceReader.FILE)
-                .map(directory.path()::resolve)
-                .filter(Files::exists)
-                .findFirst()
-                .map(trace -> excusable.excuse(RaftTraceReader.check(trace)));
+        return RaftTraceReader.checkRun(directory.path()).map(excusable::excuse);
     }
 
     /**

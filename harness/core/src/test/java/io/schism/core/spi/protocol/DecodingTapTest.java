@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.api.spi.tap.Tappable.Flow;
 import io.schism.api.spi.tap.Tappable.NodeChange;
-import io.schism.api.system.RaftProtocol;
+import io.schism.api.spi.tap.WireProtocol;
+import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftEvent.Bootstrapped;
 import io.schism.checkers.raft.RaftEvent.Delivered;
@@ -23,15 +24,18 @@ import io.schism.nemesis.control.MessageControl.Interception;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,12 +43,12 @@ final class DecodingTapTest {
     private static final Node A = new Node("a");
     private static final Node B = new Node("b");
     private static final int INSEPARABLE = 9;
+    private static final byte[] OPENING = "bytes are terms:".getBytes(StandardCharsets.US_ASCII);
 
     private final List<RaftEvent> events = new ArrayList<>();
     private final List<String> handedBack = new ArrayList<>();
     private final MessageGate gate = new MessageGate(Optional.empty());
-    private final DecodingTap tap =
-            new DecodingTap(BytesAreTerms::new, List.of(A, B), new Syncs(), gate, () -> 0, 2_000, events::add);
+    private final DecodingTap tap = newTap(0);
 
     private long syncs;
 
@@ -82,10 +86,35 @@ final class DecodingTapTest {
     }
 
     /** Each positive byte is a vote request of that term. It is separable unless it is {@link #INSEPARABLE}. */
-    private static final class BytesAreTerms implements RaftProtocol.Decoder {
+    private static final class BytesAreTerms implements WireProtocol, WireProtocol.Decoder {
         @Override
-        public RaftProtocol.ConnectionDecoder connection(Node client, Node server, Consumer<RaftMessage> messages) {
-            return new RaftProtocol.ConnectionDecoder() {
+        public String name() {
+            return "terms";
+        }
+
+        @Override
+        public boolean matches(byte[] opening) {
+            return Arrays.equals(opening, OPENING);
+        }
+
+        @Override
+        public Decoder decoder() {
+            return this;
+        }
+
+        @Override
+        public Quorums quorums() {
+            return Quorums.majorities(Quorums.Changes.ON_APPEND);
+        }
+
+        @Override
+        public boolean announcesVoters() {
+            return false;
+        }
+
+        @Override
+        public ConnectionDecoder connection(Node client, Node server, Sink sink) {
+            return new WireProtocol.ConnectionDecoder() {
                 private byte last;
 
                 @Override
@@ -95,11 +124,13 @@ final class DecodingTapTest {
 
                 @Override
                 public void fromClient(byte[] bytes) throws IOException {
-                    if (bytes[0] <= 0) {
+                    if (matches(bytes)) {
+                        return;
+                    } else if (bytes[0] <= 0) {
                         throw new IOException("no term");
                     }
                     last = bytes[0];
-                    messages.accept(vote(last));
+                    sink.message("", vote(last));
                 }
 
                 @Override
@@ -111,19 +142,50 @@ final class DecodingTapTest {
         public Pattern files() {
             return Pattern.compile("log");
         }
+    }
 
-        @Override
-        public RaftProtocol.FileDecoder file(Node node, String path, RaftProtocol.FileContent content) {
-            return (offset, bytes) -> {};
-        }
+    private DecodingTap newTap(long time) {
+        List<WireProtocol> protocols = List.of(new BytesAreTerms());
+        TraceAssembler assembler = new TraceAssembler(
+                protocols,
+                false,
+                List.of(A, B),
+                group -> Optional.of(events::add),
+                new PeerTraffic(protocols, new WireRoles()));
+        return new DecodingTap(assembler, Tappable.Tap.NONE, new Syncs(), gate, () -> time, 2_000);
+    }
+
+    private static Flow connect(DecodingTap tap) {
+        Flow flow = tap.connecting(A, B);
+        flow.sent(ByteBuffer.wrap(OPENING));
+        return flow;
+    }
+
+    @BeforeEach
+    void recognizeTheLibrary() {
+        send(connect(tap), 1);
+        tap.drain();
+        events.clear();
+    }
+
+    @Test
+    void neitherCopiesNorInterceptsAConnectionOfAnotherProtocol() {
+        Flow flow = tap.connecting(A, B);
+        flow.sent(ByteBuffer.allocate(OPENING.length));
+        tap.drain();
+        decide(1, new CompletableFuture<>());
+
+        flow.sent(ByteBuffer.allocate(2_000));
+
+        assertThat(flow.intercepts()).isFalse();
+        assertThat(drained()).isEmpty();
     }
 
     @Test
     void backdatesReportsWithoutReorderingThem() {
         long hour = Duration.ofHours(1).toNanos();
-        DecodingTap late =
-                new DecodingTap(BytesAreTerms::new, List.of(A, B), new Syncs(), gate, () -> hour, 2_000, events::add);
-        Flow flow = late.connecting(A, B);
+        DecodingTap late = newTap(hour);
+        Flow flow = connect(late);
 
         late.backdate(System.nanoTime() - 2 * hour, () -> send(flow, 1));
         late.backdate(System.nanoTime() - hour / 4, () -> send(flow, 2));
@@ -191,7 +253,7 @@ final class DecodingTapTest {
 
     @Test
     void mergesSyncsWhereTheyHappenedUntilTheJournalOverflows() {
-        Flow flow = tap.connecting(A, B);
+        Flow flow = connect(tap);
         send(flow, 1);
         syncs++;
         send(flow, 2);
@@ -205,11 +267,11 @@ final class DecodingTapTest {
 
     @Test
     void letsSeparablePiecesOvertakeAHeldOneAndTracesThatOrder() {
-        Flow flow = tap.connecting(A, B);
+        Flow flow = connect(tap);
         try (Interception hold = decide(1, new CompletableFuture<>())) {
             assertThat(flow.intercepts()).isTrue();
             intercept(flow, 1, 2, INSEPARABLE, 3);
-            flow.delivering(1);
+            flow.delivering(OPENING.length + 1);
 
             assertThat(handedBack).containsExactly("forward 2");
             assertThat(drained()).containsExactly(new Delivered(0, vote(2), 0));
@@ -223,7 +285,7 @@ final class DecodingTapTest {
     void holdsAllBehindAnInseparablePieceAndResetsTheConnectionToDropIt() {
         decide(1, CompletableFuture.completedFuture(Fate.DROP));
         decide(INSEPARABLE, new CompletableFuture<>());
-        intercept(tap.connecting(A, B), 1, INSEPARABLE, 2);
+        intercept(connect(tap), 1, INSEPARABLE, 2);
         assertThat(handedBack).containsExactly("discard 1");
         assertThat(gate.held()).map(held -> held.sent().message()).containsExactly(vote(INSEPARABLE));
 
@@ -237,7 +299,7 @@ final class DecodingTapTest {
     @Test
     void showsAHeldMessageToTheFaultThatItTriggered() {
         Interception trigger = decide(1, new CompletableFuture<>());
-        intercept(tap.connecting(A, B), 1);
+        intercept(connect(tap), 1);
 
         decide(1, CompletableFuture.completedFuture(Fate.DROP));
         trigger.close();
@@ -253,7 +315,7 @@ final class DecodingTapTest {
             return CompletableFuture.completedFuture(Fate.DELIVER);
         });
 
-        intercept(tap.connecting(A, B), 1);
+        intercept(connect(tap), 1);
 
         assertThat(handedBack).containsExactly("saw vote: term 1", "discard 1");
     }
@@ -261,7 +323,7 @@ final class DecodingTapTest {
     @Test
     void forwardsEverythingOnceDecodingHasFailed() {
         decide(2, CompletableFuture.completedFuture(Fate.DROP));
-        Flow flow = tap.connecting(A, B);
+        Flow flow = connect(tap);
 
         intercept(flow, 1, -1, 2);
         intercept(flow, 2);
@@ -277,10 +339,10 @@ final class DecodingTapTest {
 
     @Test
     void deliversOnlyWhatTheLinkLetThrough() {
-        Flow flow = tap.connecting(A, B);
+        Flow flow = connect(tap);
         send(flow, 1);
         send(flow, 2);
-        flow.delivering(1);
+        flow.delivering(OPENING.length + 1);
 
         assertThat(drained())
                 .containsExactly(new Sent(0, vote(1), 0), new Sent(0, vote(2), 0), new Delivered(0, vote(1), 0));
@@ -289,9 +351,9 @@ final class DecodingTapTest {
     @Test
     void attributesLateBytesToTheProcessThatSentThem() {
         tap.changed(A, NodeChange.STARTING);
-        Flow old = tap.connecting(A, B);
+        Flow old = connect(tap);
         tap.changed(A, NodeChange.STARTING);
-        send(tap.connecting(A, B), 2);
+        send(connect(tap), 2);
         send(old, 1);
 
         assertThat(drained()).endsWith(new Sent(0, vote(2), 2), new Sent(0, vote(1), 1));
@@ -299,7 +361,7 @@ final class DecodingTapTest {
 
     @Test
     void losesNothingIfTheLoadPausesWhileItIsBehind() {
-        Flow flow = tap.connecting(A, B);
+        Flow flow = connect(tap);
         for (int round = 0; round < 10; round++) {
             assertThat(tap.behind()).isFalse();
             for (int i = 0; i < 1_000 && !tap.behind(); i++) {
@@ -323,7 +385,7 @@ final class DecodingTapTest {
 
     @Test
     void overloadEndsTheTraceWithAGap() {
-        Flow flow = tap.connecting(A, B);
+        Flow flow = connect(tap);
         send(flow, 1);
         flow.sent(ByteBuffer.allocate(2_000));
         assertThat(drained()).hasExactlyElementsOfTypes(Sent.class, Gap.class);
@@ -334,7 +396,7 @@ final class DecodingTapTest {
 
     @Test
     void undecodableBytesEndTheTraceWithAGap() {
-        Flow flow = tap.connecting(A, B);
+        Flow flow = connect(tap);
         send(flow, 0);
         send(flow, 1);
 
@@ -343,19 +405,21 @@ final class DecodingTapTest {
 
     @Test
     void restoreBeginsOneEpochWithoutTheOldConnections() {
-        Flow old = tap.connecting(A, B);
+        Flow old = connect(tap);
         tap.changed(A, NodeChange.RESTORED);
         tap.changed(B, NodeChange.RESTORED);
         tap.changed(B, NodeChange.STARTING);
         send(old, 9);
+        send(connect(tap), 1);
 
-        assertThat(drained()).hasExactlyElementsOfTypes(Bootstrapped.class, Started.class);
+        assertThat(drained()).hasExactlyElementsOfTypes(Bootstrapped.class, Started.class, Sent.class);
     }
 
     @Test
     void partialRestoreIsAGap() {
         tap.changed(A, NodeChange.RESTORED);
         tap.changed(B, NodeChange.STARTING);
+        send(connect(tap), 1);
 
         assertThat(drained()).hasAtLeastOneElementOfType(Gap.class);
     }
@@ -363,7 +427,7 @@ final class DecodingTapTest {
     @Test
     void storedTraceEndsWithAGapAtItsLimit(@TempDir Path directory) {
         Path file = directory.resolve(RaftTraceReader.COMPRESSED_FILE);
-        try (StoredTrace trace = new StoredTrace(file, 10_000, note -> {})) {
+        try (StoredTrace trace = new StoredTrace(file, new AtomicLong(10_000), note -> {})) {
             LongStream.range(0, 5_000).forEach(term -> trace.accept(new Sent(0, vote(term), 1)));
         }
 

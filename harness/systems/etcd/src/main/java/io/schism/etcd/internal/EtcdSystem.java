@@ -45,7 +45,6 @@ import io.schism.etcd.internal.release.EtcdRelease;
 import io.schism.etcd.internal.security.EtcdAuth;
 import io.schism.etcd.internal.security.EtcdCertificates;
 import io.schism.etcd.spi.client.EtcdMembers;
-import io.schism.etcd.spi.raft.EtcdDecoder;
 import io.schism.etcd.spi.server.EtcdVersion;
 import io.schism.etcd.spi.settings.EtcdFlags;
 import io.schism.etcd.spi.settings.EtcdIssue;
@@ -287,11 +286,6 @@ public final class EtcdSystem
     public boolean raftSkipsSyncs() {
         return EtcdFlags.ofSettings(newest, settings).stream()
                 .anyMatch(flag -> flag.matches("--unsafe-no-fsync(=true)?"));
-    }
-
-    @Override
-    public Decoder raftDecoder() {
-        return new EtcdDecoder();
     }
 
     /** etcd drops a torn last record of its WAL, and bbolt switches to new pages only after it has synced them. */

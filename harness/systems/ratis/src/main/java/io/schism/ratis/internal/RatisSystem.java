@@ -14,6 +14,7 @@ import io.schism.api.spi.event.RunExtension;
 import io.schism.api.spi.process.JvmOptions;
 import io.schism.api.spi.system.Settings;
 import io.schism.api.spi.system.Snapshots;
+import io.schism.api.spi.tap.RaftDecoder;
 import io.schism.api.system.Administration;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.DataFiles;
@@ -42,11 +43,11 @@ import io.schism.ratis.spi.cluster.RatisSettings.Bootstrap;
 import io.schism.ratis.spi.cluster.RatisSettings.ClientMode;
 import io.schism.ratis.spi.cluster.RatisSettings.Flush;
 import io.schism.ratis.spi.node.NodeOptions;
+import io.schism.ratis.spi.node.PeerIds;
 import io.schism.ratis.spi.node.RatisNode;
-import io.schism.ratis.spi.raft.PeerIds;
-import io.schism.ratis.spi.raft.RatisDecoder;
 import io.schism.ratis.spi.store.NodeReport;
 import io.schism.results.RoleChange.Role;
+import io.schism.wire.spi.ratis.RatisDecoder;
 import io.schism.workloads.client.Session;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -259,7 +260,7 @@ final class RatisSystem
     @Override
     public List<Configured> raftConfigurations(Environment environment, long time) {
         return operator(environment).queryAll(NodeRpc::members).entrySet().stream()
-                .flatMap(view -> RatisDecoder.configured(time, view.getKey().name(), view.getValue()).stream())
+                .flatMap(view -> view.getValue().configured(time, view.getKey().name()).stream())
                 .toList();
     }
 
@@ -269,8 +270,8 @@ final class RatisSystem
     }
 
     @Override
-    public Decoder raftDecoder() {
-        return new RatisDecoder(application.map(PeerIds::of).orElse(PeerIds.NAMES));
+    public RaftDecoder raftDecoder() {
+        return new RatisDecoder(application.map(PeerIds::of).orElse(PeerIds.NAMES)::name);
     }
 
     @Override

@@ -1,10 +1,8 @@
 package io.schism.etcddriver.internal;
 
 import io.schism.api.environment.LaunchSpec;
-import io.schism.api.system.RaftProtocol;
+import io.schism.api.spi.tap.RaftDecoder;
 import io.schism.checkers.raft.RaftEvent;
-import io.schism.etcd.spi.raft.EtcdDecoder;
-import io.schism.etcd.spi.raft.RaftPb;
 import io.schism.etcd.spi.settings.EtcdIssue;
 import io.schism.etcddriver.internal.UnixSockets.Connection;
 import io.schism.lockstep.LockStep;
@@ -14,6 +12,8 @@ import io.schism.lockstep.LockStep.Response;
 import io.schism.lockstep.SteppedStore;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
+import io.schism.wire.spi.etcd.EtcdDecoder;
+import io.schism.wire.spi.etcd.RaftPb;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
@@ -133,7 +133,7 @@ public final class EtcdDriver implements LockStep.Driver {
     }
 
     @Override
-    public RaftProtocol.Decoder decoder() {
+    public RaftDecoder decoder() {
         return new EtcdDecoder(raft);
     }
 

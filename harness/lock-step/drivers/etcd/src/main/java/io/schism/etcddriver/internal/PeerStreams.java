@@ -1,11 +1,11 @@
 package io.schism.etcddriver.internal;
 
 import io.schism.api.spi.tap.FrameBuffer;
-import io.schism.etcd.spi.raft.AppendStream;
-import io.schism.etcd.spi.raft.MessageStream;
-import io.schism.etcd.spi.raft.RaftPb;
 import io.schism.etcddriver.internal.UnixSockets.Connection;
 import io.schism.etcddriver.internal.UnixSockets.Receiver;
+import io.schism.wire.spi.etcd.AppendStream;
+import io.schism.wire.spi.etcd.MessageStream;
+import io.schism.wire.spi.etcd.RaftPb;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -2,11 +2,11 @@ package io.schism.etcddriver.internal;
 
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.spi.system.Settings;
+import io.schism.api.spi.tap.RaftDecoder;
 import io.schism.api.system.SettingSpace;
 import io.schism.api.system.SystemOptions;
 import io.schism.checkers.UsageException;
 import io.schism.etcd.spi.client.EtcdStore;
-import io.schism.etcd.spi.raft.EtcdDecoder;
 import io.schism.etcd.spi.server.EtcdBuild;
 import io.schism.etcd.spi.server.EtcdBuilds;
 import io.schism.etcd.spi.settings.EtcdFlags;
@@ -16,6 +16,7 @@ import io.schism.lockstep.LockStep;
 import io.schism.lockstep.SteppedStore;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.plan.Parameter;
+import io.schism.wire.spi.etcd.EtcdDecoder;
 import io.schism.workloads.client.RevisionedStore.StreamingStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -113,7 +114,7 @@ final class SteppedEtcd implements LockStep.Servers {
     }
 
     @Override
-    public Decoder raftDecoder() {
+    public RaftDecoder raftDecoder() {
         return new EtcdDecoder();
     }
 

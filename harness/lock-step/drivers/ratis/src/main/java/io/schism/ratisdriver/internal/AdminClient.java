@@ -2,8 +2,8 @@ package io.schism.ratisdriver.internal;
 
 import io.schism.lockstep.LockStep.Request;
 import io.schism.nemesis.control.Node;
+import io.schism.ratis.spi.node.PeerIds;
 import io.schism.ratis.spi.node.RatisConfiguration;
-import io.schism.ratis.spi.raft.PeerIds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;

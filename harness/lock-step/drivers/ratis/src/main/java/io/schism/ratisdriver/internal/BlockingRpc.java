@@ -3,8 +3,8 @@ package io.schism.ratisdriver.internal;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.lockstep.EmbeddedNode;
-import io.schism.ratis.spi.raft.RatisDecoder;
-import io.schism.ratis.spi.raft.ServerCall;
+import io.schism.wire.spi.ratis.RatisDecoder;
+import io.schism.wire.spi.ratis.ServerCall;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ final class BlockingRpc {
 
     /** Sends an append or a snapshot chunk, and waits for the response. */
     Object call(RaftRpcRequestProto header, Message request) throws IOException {
-        String to = decoder.receiver(header);
+        String to = decoder.name(header.getReplyId().toStringUtf8());
         List<RaftMessage> decoded = new ArrayList<>();
         var unused = decode(request, context.name(), to, decoded);
         Optional<RaftMessage> raft = Optional.of(decoded.get(0));
@@ -65,7 +65,12 @@ final class BlockingRpc {
     private ServerCall decode(Message request, String client, String server, List<RaftMessage> decoded)
             throws IOException {
         String method = request instanceof AppendEntriesRequestProto ? "appendEntries" : "installSnapshot";
-        ServerCall call = decoder.call(RatisDecoder.SERVICE + method, client, server, () -> 0, decoded::add)
+        ServerCall call = decoder.call(
+                        RatisDecoder.SERVICE + method,
+                        client,
+                        server,
+                        () -> 0,
+                        (group, message) -> decoded.add(message))
                 .orElseThrow();
         call.request(request.toByteString().asReadOnlyByteBuffer());
         return call;

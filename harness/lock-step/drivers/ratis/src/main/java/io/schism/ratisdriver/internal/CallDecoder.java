@@ -1,8 +1,8 @@
 package io.schism.ratisdriver.internal;
 
 import io.schism.checkers.raft.RaftMessage;
-import io.schism.ratis.spi.raft.RatisDecoder;
-import io.schism.ratis.spi.raft.ServerCall;
+import io.schism.wire.spi.ratis.RatisDecoder;
+import io.schism.wire.spi.ratis.ServerCall;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
@@ -17,7 +17,8 @@ final class CallDecoder {
     private final Optional<ServerCall> call;
 
     CallDecoder(RatisDecoder decoder, MethodDescriptor<?, ?> method, String client, String server, long id) {
-        call = decoder.call("/" + method.getFullMethodName(), client, server, () -> id, decoded::add);
+        call = decoder.call(
+                "/" + method.getFullMethodName(), client, server, () -> id, (group, message) -> decoded.add(message));
     }
 
     Optional<RaftMessage> decode(Message body, boolean request) {

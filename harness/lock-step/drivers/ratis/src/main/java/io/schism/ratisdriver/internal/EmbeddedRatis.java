@@ -11,8 +11,8 @@ import io.schism.ratis.spi.node.RatisConfiguration;
 import io.schism.ratis.spi.node.RatisNode;
 import io.schism.ratis.spi.node.ShutdownWatch;
 import io.schism.ratis.spi.node.StateMachineWrapper;
-import io.schism.ratis.spi.raft.RatisDecoder;
 import io.schism.ratis.spi.store.Reply;
+import io.schism.wire.spi.ratis.RatisDecoder;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.time.Duration;
@@ -173,11 +173,11 @@ public final class EmbeddedRatis implements EmbeddedNode {
         }
         grpc = new SteppedGrpc(
                 context,
-                new RatisDecoder(stateMachine.ids()),
+                new RatisDecoder(stateMachine.ids()::name),
                 options.election().heartbeat().multipliedBy(2));
         blocking = new BlockingRpc(
                 context,
-                new RatisDecoder(stateMachine.ids()),
+                new RatisDecoder(stateMachine.ids()::name),
                 options.election().heartbeat());
         server = stateMachine.newServer(properties(options)).build();
         local = new LocalServer(server, stateMachine, options.read());
@@ -233,7 +233,8 @@ public final class EmbeddedRatis implements EmbeddedNode {
     @Override
     public void receive(String from, Object message) throws IOException {
         exitIfClosed();
-        RatisDecoder.configured(0, context.name(), local.members())
+        local.members()
+                .configured(0, context.name())
                 .ifPresent(report ->
                         context.configured(report.applied(), report.index(), report.voters(), report.oldVoters()));
         if (message instanceof Call fetch && fetch.raft().isEmpty()) {

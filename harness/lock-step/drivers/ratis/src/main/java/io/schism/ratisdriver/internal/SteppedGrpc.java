@@ -2,7 +2,7 @@ package io.schism.ratisdriver.internal;
 
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.lockstep.EmbeddedNode;
-import io.schism.ratis.spi.raft.RatisDecoder;
+import io.schism.wire.spi.ratis.RatisDecoder;
 import java.io.IOException;
 import java.io.Serializable;
 import java.time.Duration;
@@ -214,7 +214,7 @@ final class SteppedGrpc {
             Message body = requireMessage(request);
             var header = (RaftRpcRequestProto)
                     body.getField(body.getDescriptorForType().findFieldByName("serverRequest"));
-            to = decoder.receiver(header);
+            to = decoder.name(header.getReplyId().toStringUtf8());
             Optional<RaftMessage> raft = new CallDecoder(decoder, method, context.name(), to, id).decode(body, true);
             String kind = kindOf(body, raft);
             context.send(to, kind, new CallRequest(id, method.getFullMethodName(), kind, body, established), raft);

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
 import io.schism.lockstep.EmbeddedNode;
-import io.schism.ratis.spi.raft.PeerIds;
-import io.schism.ratis.spi.raft.RatisDecoder;
+import io.schism.ratis.spi.node.PeerIds;
+import io.schism.wire.spi.ratis.RatisDecoder;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -29,7 +29,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SteppedGrpcTest {
     private final Queue<Object> sent = new ArrayDeque<>();
-    private final SteppedGrpc grpc = new SteppedGrpc(loopback(), new RatisDecoder(PeerIds.NAMES), Duration.ofDays(1));
+    private final SteppedGrpc grpc =
+            new SteppedGrpc(loopback(), new RatisDecoder(PeerIds.NAMES::name), Duration.ofDays(1));
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})

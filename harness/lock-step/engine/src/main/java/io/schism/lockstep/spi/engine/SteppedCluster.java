@@ -3,7 +3,7 @@ package io.schism.lockstep.spi.engine;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.spi.application.ApplicationCall;
 import io.schism.api.spi.process.CrashReport;
-import io.schism.api.system.RaftProtocol;
+import io.schism.api.spi.tap.RaftDecoder;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.core.spi.protocol.DiskEvents;
@@ -73,7 +73,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     private final boolean onDisks;
 
     final LockStep.Driver driver;
-    private final RaftProtocol.Decoder decoder;
+    private final RaftDecoder decoder;
     private final DiskEvents diskEvents = new DiskEvents();
     private final Map<Node, SteppedNode> nodes = new LinkedHashMap<>();
 

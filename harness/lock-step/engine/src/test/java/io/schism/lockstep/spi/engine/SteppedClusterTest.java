@@ -2,12 +2,11 @@ package io.schism.lockstep.spi.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.system.RaftProtocol;
+import io.schism.api.spi.tap.RaftDecoder;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.raft.Quorums;
-import io.schism.checkers.raft.RaftMessage;
 import io.schism.lockstep.EmbeddedNode;
 import io.schism.lockstep.EmbeddedServers;
 import io.schism.lockstep.LockStep.Request;
@@ -29,7 +28,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -211,7 +209,7 @@ class SteppedClusterTest {
         }
     }
 
-    private static class Quitters implements EmbeddedServers, RaftProtocol.Decoder {
+    private static class Quitters implements EmbeddedServers, RaftDecoder {
         @Override
         public Class<? extends EmbeddedNode> nodeClass() {
             return Quitter.class;
@@ -238,7 +236,7 @@ class SteppedClusterTest {
         }
 
         @Override
-        public Decoder raftDecoder() {
+        public RaftDecoder raftDecoder() {
             return this;
         }
 
@@ -250,16 +248,6 @@ class SteppedClusterTest {
         @Override
         public Pattern files() {
             return Pattern.compile("log");
-        }
-
-        @Override
-        public ConnectionDecoder connection(Node client, Node server, Consumer<RaftMessage> messages) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public FileDecoder file(Node node, String path, FileContent content) {
-            throw new UnsupportedOperationException();
         }
     }
 }

@@ -2,8 +2,8 @@ package io.schism.ratis.spi.cluster;
 
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.system.Settings;
+import io.schism.api.spi.tap.RaftDecoder;
 import io.schism.api.system.Database;
-import io.schism.api.system.RaftProtocol;
 import io.schism.ratis.spi.node.NodeOptions;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,6 +23,6 @@ public interface RatisCluster {
     /** Returns the options of a node, without its peers and without the user's application. */
     NodeOptions options(NodeConfig node);
 
-    /** See {@link RaftProtocol#raftDecoder}. */
-    RaftProtocol.Decoder raftDecoder();
+    /** Returns a decoder for the files of a new cluster, which names the members after their nodes. */
+    RaftDecoder raftDecoder();
 }

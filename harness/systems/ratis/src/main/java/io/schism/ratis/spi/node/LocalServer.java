@@ -1,7 +1,6 @@
 package io.schism.ratis.spi.node;
 
 import io.schism.ratis.spi.node.NodeOptions.ReadMode;
-import io.schism.ratis.spi.raft.PeerIds;
 import io.schism.ratis.spi.store.NodeReport;
 import io.schism.ratis.spi.store.Reply;
 import io.schism.ratis.spi.store.Request;

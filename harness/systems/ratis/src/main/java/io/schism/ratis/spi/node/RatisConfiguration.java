@@ -1,7 +1,6 @@
 package io.schism.ratis.spi.node;
 
 import io.schism.ratis.spi.node.NodeOptions.ReadMode;
-import io.schism.ratis.spi.raft.PeerIds;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;

@@ -3,7 +3,6 @@ package io.schism.ratis.spi.node;
 import io.schism.api.application.Application;
 import io.schism.api.spi.application.ApplicationRecorder;
 import io.schism.api.spi.application.ReplicaEvent;
-import io.schism.ratis.spi.raft.PeerIds;
 import io.schism.ratis.spi.store.Request;
 import java.io.IOException;
 import java.io.UncheckedIOException;

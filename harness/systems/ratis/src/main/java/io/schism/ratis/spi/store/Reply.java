@@ -1,7 +1,10 @@
 package io.schism.ratis.spi.store;
 
+import io.schism.checkers.raft.RaftEvent.Configured;
+import io.schism.wire.spi.ratis.RatisDecoder;
 import io.schism.workloads.client.StoreException.Kind;
 import java.util.List;
+import java.util.Optional;
 
 /** A response from a node. */
 public sealed interface Reply {
@@ -33,6 +36,14 @@ public sealed interface Reply {
         public MemberList {
             oldMembers = List.copyOf(oldMembers);
             members = List.copyOf(members);
+        }
+
+        /** Converts this to a Raft event, unless the node is new: it has no members and has applied nothing. */
+        public Optional<Configured> configured(long time, String member) {
+            return applied < 0 && members.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(new Configured(
+                            time, member, RatisDecoder.index(applied), RatisDecoder.index(index), members, oldMembers));
         }
     }
 

@@ -1,0 +1,132 @@
+package io.schism.core.spi.protocol;
+
+import io.schism.api.spi.event.EventStream;
+import io.schism.api.spi.event.RunEvent.RoleChanged;
+import io.schism.checkers.raft.RaftEvent.Sent;
+import io.schism.checkers.raft.RaftMessage;
+import io.schism.nemesis.control.Node;
+import io.schism.results.RoleChange.Role;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Derives each node's role and term from the messages that it sends. A run has one role per node, so with several
+ * groups it follows the one that replicates the most entries. Thread-safe.
+ */
+final class WireRoles {
+    /** Another group is followed once it has replicated twice as many entries, and this many more. */
+    private static final int SWITCH_MARGIN = 50;
+
+    private final Map<String, Group> groups = new LinkedHashMap<>();
+    private final Map<Node, Long> incarnations = new HashMap<>();
+    private @Nullable Group followed;
+    private @Nullable EventStream events;
+
+    private static final class Group {
+        final String name;
+        final Map<Node, RoleChanged> roles = new LinkedHashMap<>();
+        long entries;
+
+        Group(String name) {
+            this.name = name;
+        }
+    }
+
+    /** Publishes the current roles, and every later change. */
+    synchronized void publishTo(EventStream stream) {
+        events = stream;
+        if (followed != null) {
+            followed.roles.values().forEach(stream::publish);
+        }
+    }
+
+    /** Clears the role of a node whose process is about to start. */
+    synchronized void starting(Node node, long incarnation) {
+        incarnations.put(node, incarnation);
+        groups.values().forEach(group -> group.roles.remove(node));
+    }
+
+    synchronized void sent(String name, Node sender, Sent sent) {
+        if (sent.incarnation() < incarnations.getOrDefault(sender, 0L)) {
+            return;
+        }
+        Group group = groups.computeIfAbsent(name, Group::new);
+        RaftMessage message = sent.message();
+        RoleChanged before = group.roles.get(sender);
+        roleAfter(before, message).ifPresent(role -> {
+            // A pre-vote carries a term that its sender may not have reached.
+            long term = message.type() == RaftMessage.MessageType.PRE_VOTE && before != null
+                    ? before.term()
+                    : message.term();
+            if (before == null || term > before.term() || (term == before.term() && role != before.role())) {
+                RoleChanged change = new RoleChanged(sent.time(), sender, role, term);
+                group.roles.put(sender, change);
+                if (group.equals(followed)) {
+                    publish(change);
+                }
+            }
+        });
+        group.entries += message.entries().size();
+        if (followed == null || group.entries > 2 * followed.entries + SWITCH_MARGIN) {
+            follow(sent.time(), group);
+        }
+    }
+
+    /** Returns the role that a message proves, or empty if any role can send it. */
+    private static Optional<Role> roleAfter(@Nullable RoleChanged before, RaftMessage message) {
+        return switch (message.type()) {
+            case APPEND, HEARTBEAT, SNAPSHOT -> Optional.of(Role.LEADER);
+            // A request for a vote can leave a slow link after the election is over.
+            case VOTE -> Optional.of(Role.CANDIDATE).filter(role -> before == null || message.term() > before.term());
+            case PRE_VOTE -> Optional.of(Role.FOLLOWER).filter(role -> before != null && before.role() == Role.LEADER);
+            case VOTE_RESPONSE, APPEND_RESPONSE, HEARTBEAT_RESPONSE, SNAPSHOT_RESPONSE ->
+                Optional.of(Role.FOLLOWER).filter(role -> !message.rejected());
+            case PRE_VOTE_RESPONSE, READ_INDEX, READ_INDEX_RESPONSE -> Optional.empty();
+        };
+    }
+
+    private void follow(long time, Group group) {
+        if (followed != null && events != null) {
+            events.note("roles and faults at the leader now refer to the group " + group.name
+                    + ", which replicates the most entries");
+            followed.roles.values().stream()
+                    .filter(old -> !group.roles.containsKey(old.node()))
+                    .forEach(old -> publish(new RoleChanged(time, old.node(), null, old.term())));
+        }
+        followed = group;
+        group.roles.values().forEach(now -> publish(new RoleChanged(time, now.node(), now.role(), now.term())));
+    }
+
+    /** Withdraws all roles, because their changes can no longer be seen. */
+    synchronized void forget() {
+        if (followed != null && events != null) {
+            long now = events.nanos();
+            followed.roles.values().forEach(old -> publish(new RoleChanged(now, old.node(), null, old.term())));
+        }
+        groups.values().forEach(group -> group.roles.clear());
+    }
+
+    private void publish(RoleChanged change) {
+        if (events != null) {
+            events.publish(change);
+        }
+    }
+
+    /** Returns the name of the group whose roles are published. */
+    synchronized Optional<String> followedGroup() {
+        return Optional.ofNullable(followed).map(group -> group.name);
+    }
+
+    /** Returns the node that leads the followed group in the highest term. */
+    synchronized Optional<Node> leader() {
+        return Optional.ofNullable(followed).stream()
+                .flatMap(group -> group.roles.values().stream())
+                .filter(change -> change.role() == Role.LEADER)
+                .max(Comparator.comparingLong(RoleChanged::term))
+                .map(RoleChanged::node);
+    }
+}

@@ -1,0 +1,5 @@
+/** Parsing that the decoders share. */
+@NullMarked
+package io.schism.wire.internal;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,54 @@
+package io.schism.wire.spi.etcd;
+
+import io.schism.api.spi.tap.RaftDecoder;
+import io.schism.api.spi.tap.WireProtocol;
+import io.schism.checkers.raft.Quorums;
+import io.schism.nemesis.control.Node;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Decodes the Raft messages and log records of one etcd cluster. */
+public final class EtcdDecoder implements WireProtocol.Decoder {
+    private final RaftPb raft;
+
+    /** Creates a decoder that learns the names of members from their connections. */
+    public EtcdDecoder() {
+        this(new RaftPb(description -> Optional.empty()));
+    }
+
+    /** Creates a decoder that shares the names of members with the caller. */
+    public EtcdDecoder(RaftPb raft) {
+        this.raft = raft;
+    }
+
+    @Override
+    public Quorums quorums() {
+        return Quorums.majorities(Quorums.Changes.ON_APPLY);
+    }
+
+    @Override
+    public String member(Node node) {
+        return raft.member(node);
+    }
+
+    @Override
+    public WireProtocol.ConnectionDecoder connection(Node client, Node server, WireProtocol.Sink sink) {
+        return new RaftHttpConnection(raft, client, server, message -> sink.message("", message));
+    }
+
+    @Override
+    public boolean announcesVoters() {
+        return false;
+    }
+
+    /** The directory and each segment are first written under temporary names. */
+    @Override
+    public Pattern files() {
+        return Pattern.compile("(.*/)?member/wal.*\\.(wal|tmp)");
+    }
+
+    @Override
+    public RaftDecoder.FileDecoder file(Node node, String path, RaftDecoder.FileContent content) {
+        return new WalSegment(raft, node, content);
+    }
+}

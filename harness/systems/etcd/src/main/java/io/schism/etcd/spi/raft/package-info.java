@@ -1,5 +1,0 @@
-/** Decodes the peer protocol and the write-ahead log of etcd 3.4 to 3.7. */
-@NullMarked
-package io.schism.etcd.spi.raft;
-
-import org.jspecify.annotations.NullMarked;
