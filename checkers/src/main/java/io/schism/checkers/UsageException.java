@@ -7,7 +7,7 @@ package io.schism.checkers;
  * <p>The command line prints the message and exits with 64. Any other {@link IllegalArgumentException} is a bug and
  * exits with 70, so code that parses input must translate exceptions such as {@link NumberFormatException}.
  */
-public final class UsageException extends IllegalArgumentException {
+public class UsageException extends IllegalArgumentException {
 
     private static final long serialVersionUID = 1L;
 

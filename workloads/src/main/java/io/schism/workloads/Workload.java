@@ -137,8 +137,7 @@ public interface Workload {
 
     /** Returns {@link #generator} limited to the rate and duration in the options, with racing writes. */
     default Generator pacedGenerator(WorkloadOptions options) {
-        Generator paced = Generators.rate(options.rate(), generator(options));
-        return Generators.timeLimit(options.timeLimit(), Generators.racing(options.nodes(), paced));
+        return options.pace(generator(options));
     }
 
     /**

@@ -6,6 +6,8 @@ import io.schism.workloads.client.RevisionedStore.MultiVersionStore;
 import io.schism.workloads.client.RevisionedStore.RangeStore;
 import io.schism.workloads.client.RevisionedStore.TransactionalStore;
 import io.schism.workloads.client.WatchableStore;
+import io.schism.workloads.generate.Generator;
+import io.schism.workloads.generate.Generators;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -191,5 +193,10 @@ public record WorkloadOptions(
             int groups = Math.max(1, concurrency / Math.max(1, Math.min(2 * nodes.size(), concurrency)));
             return (int) Math.max(100, Math.min(2_000, rate * KEY_SECONDS / groups));
         }
+    }
+
+    /** Limits a generator to the rate and the duration of these options, with racing writes. */
+    public Generator pace(Generator generator) {
+        return Generators.timeLimit(timeLimit(), Generators.racing(nodes(), Generators.rate(rate(), generator)));
     }
 }

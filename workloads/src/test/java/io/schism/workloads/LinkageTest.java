@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.schism.checkers.history.ErrorKind;
-import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.checkers.spi.linkage.LinkageLog;
 import io.schism.workloads.client.Outcome;
@@ -152,8 +151,7 @@ class LinkageTest {
 
             assertThat(Outcome.of(
                             new StoreException(StoreException.Kind.NOT_LEADER, "", failure(loader, "method")), true))
-                    .isEqualTo(new Outcome(
-                            Operation.Type.INFO, null, MismatchedJars.MISSING_METHOD, ErrorKind.LINKAGE_ERROR, false));
+                    .isEqualTo(Outcome.info(ErrorKind.LINKAGE_ERROR, MismatchedJars.MISSING_METHOD));
         }
     }
 

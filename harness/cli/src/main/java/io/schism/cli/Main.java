@@ -1,6 +1,7 @@
 package io.schism.cli;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.client.AdapterException;
 import io.schism.api.spi.system.ReportFormat;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.linkage.Linkage;
@@ -241,6 +242,12 @@ public final class Main implements Runnable, Subcommand.Root {
     private static int handleExecutionError(Exception e, CommandLine line, ParseResult parsed) {
         if (e instanceof UsageException) {
             printError(line.getErr(), String.valueOf(e.getMessage()));
+            if (e instanceof AdapterException adapter) {
+                adapter.adapterTrace()
+                        .lines()
+                        .forEach(frame -> line.getErr().println(SafeWriter.escape(frame.replace("\t", "    "))));
+                line.getErr().flush();
+            }
             return ExitCode.USAGE.number();
         }
         if (e instanceof EnvironmentException || e instanceof RunStoreException) {

@@ -16,13 +16,15 @@ import org.jspecify.annotations.Nullable;
  * @param error the error message, or null for {@code OK}
  * @param errorKind the kind of the error, or null for {@code OK}; code must use this instead of the message
  * @param refused whether the call failed because the node was unavailable, in which case the caller should back off
+ * @param cause the exception that the client threw, if it is known; not part of the history
  */
 public record Outcome(
         Operation.Type type,
         @Nullable Object value,
         @Nullable String error,
         @Nullable ErrorKind errorKind,
-        boolean refused) {
+        boolean refused,
+        @Nullable Throwable cause) {
     public Outcome {
         if (type == Operation.Type.INVOKE) {
             throw new IllegalArgumentException("an invocation is not an outcome; use ok, fail or info");
@@ -31,7 +33,7 @@ public record Outcome(
 
     /** Returns a successful outcome. */
     public static Outcome ok(@Nullable Object value) {
-        return new Outcome(Operation.Type.OK, value, null, null, false);
+        return new Outcome(Operation.Type.OK, value, null, null, false, null);
     }
 
     /**
@@ -44,7 +46,7 @@ public record Outcome(
 
     /** Returns a definite failure of the given kind. */
     public static Outcome fail(ErrorKind kind, String error) {
-        return new Outcome(Operation.Type.FAIL, null, Objects.requireNonNull(error, "error"), kind, false);
+        return new Outcome(Operation.Type.FAIL, null, Objects.requireNonNull(error, "error"), kind, false, null);
     }
 
     /** Returns a failure caused by another client that wrote first or holds a newer fencing token. */
@@ -59,7 +61,7 @@ public record Outcome(
 
     /** Returns a definite failure caused by a node that did not serve the request. */
     public static Outcome refused(ErrorKind kind, String error) {
-        return new Outcome(Operation.Type.FAIL, null, Objects.requireNonNull(error, "error"), kind, true);
+        return new Outcome(Operation.Type.FAIL, null, Objects.requireNonNull(error, "error"), kind, true, null);
     }
 
     /** Returns an indeterminate outcome: the operation may or may not have taken effect. */
@@ -69,12 +71,17 @@ public record Outcome(
 
     /** Returns an indeterminate outcome of the given kind. */
     public static Outcome info(ErrorKind kind, String error) {
-        return new Outcome(Operation.Type.INFO, null, Objects.requireNonNull(error, "error"), kind, false);
+        return new Outcome(Operation.Type.INFO, null, Objects.requireNonNull(error, "error"), kind, false, null);
     }
 
     /** Returns a copy that records the value that the operation attempted. */
     public Outcome withValue(Object attempted) {
-        return new Outcome(type, Objects.requireNonNull(attempted, "attempted"), error, errorKind, refused);
+        return new Outcome(type, Objects.requireNonNull(attempted, "attempted"), error, errorKind, refused, cause);
+    }
+
+    /** Returns a copy with the exception that explains it, whose stack trace is shown if the adapter is at fault. */
+    public Outcome causedBy(Throwable thrown) {
+        return new Outcome(type, value, error, errorKind, refused, thrown);
     }
 
     /**

@@ -79,8 +79,9 @@ final class ModelClient<C> implements Client {
                 return Outcome.of(cause, false);
             }
             return Outcome.refused(
-                    cause instanceof AssertionError ? ErrorKind.ASSERTION_FAILED : ErrorKind.NOT_SENT,
-                    "not-sent: cannot open a client: " + cause);
+                            cause instanceof AssertionError ? ErrorKind.ASSERTION_FAILED : ErrorKind.NOT_SENT,
+                            "not-sent: cannot open a client: " + cause)
+                    .causedBy(cause);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return unanswered(invocation, ErrorKind.ABANDONED, "interrupted");
@@ -109,7 +110,7 @@ final class ModelClient<C> implements Client {
             return unanswered(
                     invocation, ErrorKind.TIMEOUT, "timeout: no response within " + timeout.toMillis() + " ms");
         } catch (ExecutionException e) {
-            return classify(invocation, unwrap(e));
+            return classify(invocation, unwrap(e)).causedBy(unwrap(e));
         }
     }
 

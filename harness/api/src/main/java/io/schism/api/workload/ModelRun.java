@@ -1,5 +1,6 @@
 package io.schism.api.workload;
 
+import io.schism.api.spi.client.UserWorkload;
 import io.schism.api.system.ClientContext;
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
@@ -29,7 +30,7 @@ import java.util.random.RandomGenerator;
 
 /** Runs a {@link ModelWorkload} on keys with one prefix. */
 record ModelRun<C, S>(ClientSource<C> clients, FunctionalModel<C, S> model, boolean independentKeys, String prefix)
-        implements SessionWorkload {
+        implements SessionWorkload, UserWorkload {
 
     /** How many arguments are drawn for the final calls of each read; duplicates are dropped. */
     private static final int FINAL_DRAWS = 20;

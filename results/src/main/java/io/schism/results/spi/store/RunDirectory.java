@@ -63,6 +63,11 @@ public final class RunDirectory {
         return new HistoryFiles(historyFile());
     }
 
+    /** Returns {@code adapter-error.txt}, which exists only if the run ended because the user's adapter failed. */
+    public Path adapterErrorFile() {
+        return path.resolve("adapter-error.txt");
+    }
+
     /** Returns {@code resources.jsonl}, the resource usage over time. */
     public Path resourcesFile() {
         return path.resolve("resources.jsonl");

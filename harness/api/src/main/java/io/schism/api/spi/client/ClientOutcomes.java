@@ -35,23 +35,27 @@ final class ClientOutcomes {
             return toOutcome.apply(normalize(client.invoke(operation, arguments)));
         } catch (NotAppliedException e) {
             Linkage.rethrow(e);
-            return switch (e.kind()) {
-                // An aborted compare-and-set says nothing about the value; only a response of false does.
-                case PRECONDITION_FAILED ->
-                    Outcome.fail(
-                            operation.equals("cas") ? ErrorKind.CONFLICT : e.kind(),
-                            "the node refused: " + e.getMessage());
-                case NOT_LEADER -> Outcome.refused(e.kind(), "not-leader: " + e.getMessage());
-                default -> Outcome.refused(e.kind(), "not applied: " + e.getMessage());
-            };
+            return notApplied(operation, e).causedBy(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Outcome.info(ErrorKind.ABANDONED, "interrupted");
         } catch (Exception e) {
-            return Linkage.caused(e) || (e instanceof StoreException store && !store.definite())
+            Outcome outcome = Linkage.caused(e) || (e instanceof StoreException store && !store.definite())
                     ? Outcome.of(e, false)
                     : Outcome.info(e.toString());
+            return outcome.causedBy(e);
         }
+    }
+
+    private static Outcome notApplied(String operation, NotAppliedException e) {
+        return switch (e.kind()) {
+            // An aborted compare-and-set says nothing about the value; only a response of false does.
+            case PRECONDITION_FAILED ->
+                Outcome.fail(
+                        operation.equals("cas") ? ErrorKind.CONFLICT : e.kind(), "the node refused: " + e.getMessage());
+            case NOT_LEADER -> Outcome.refused(e.kind(), "not-leader: " + e.getMessage());
+            default -> Outcome.refused(e.kind(), "not applied: " + e.getMessage());
+        };
     }
 
     /**

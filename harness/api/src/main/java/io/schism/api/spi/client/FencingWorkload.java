@@ -14,13 +14,15 @@ import io.schism.workloads.generate.Generators;
 import io.schism.workloads.generate.Task;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Acquires locks in a user-defined system and checks that their tokens are valid fencing tokens.
  *
  * @param prefix the prefix of this run's lock names
  */
-record FencingWorkload(String prefix) implements SessionWorkload {
+record FencingWorkload(String prefix) implements SessionWorkload, UserWorkload {
     static final String NAME = "fencing";
     private static final String ACQUIRE = "acquire";
     private static final int LOCKS = 4;
@@ -58,6 +60,11 @@ record FencingWorkload(String prefix) implements SessionWorkload {
         ClusterClient client = session.require(ClusterClient.class);
         return ClientOutcomes.client(
                 invocation -> ClientOutcomes.of(client, ACQUIRE, List.of(prefix + invocation.key()), Outcome::ok));
+    }
+
+    @Override
+    public Optional<String> expectedInsteadOf(String operation, @Nullable Object value) {
+        return value instanceof Long ? Optional.empty() : Optional.of("the fencing token as a number");
     }
 
     @Override

@@ -17,13 +17,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a built-in workload, with its generator and checkers, through a user-defined client. */
-record NamedWorkload(SessionWorkload original, String prefix) implements DerivedWorkload {
+record NamedWorkload(SessionWorkload original, String prefix) implements DerivedWorkload, UserWorkload {
     static final String BANK = "bank";
 
     private static final String TRANSACTION = "txn";
@@ -55,6 +57,44 @@ record NamedWorkload(SessionWorkload original, String prefix) implements Derived
         ClusterClient client = session.require(ClusterClient.class);
         return ClientOutcomes.client(invocation -> ClientOutcomes.of(
                 client, invocation.f(), arguments(invocation), response -> outcome(invocation, response)));
+    }
+
+    @Override
+    public Optional<String> expectedInsteadOf(String operation, @Nullable Object value) {
+        return switch (name() + " " + operation) {
+            case "register read" -> unless(isNumberOrNull(value), "a number, or null for a missing key");
+            case "counter read" -> unless(value instanceof Long, "a number, which is 0 for a missing key");
+            case "set read" -> unless(isNumbersOrNull(value), "a collection of numbers");
+            case "append txn" ->
+                unless(allReads(value, NamedWorkload::isNumbersOrNull), "a list of numbers for each r");
+            case "wr txn" -> unless(allReads(value, NamedWorkload::isNumberOrNull), "a number or null for each r");
+            case "bank read" ->
+                unless(
+                        value instanceof Map<?, ?> balances
+                                && balances.values().stream().allMatch(Long.class::isInstance),
+                        "a list of numbers");
+            case "unique-ids generate" -> unless(value != null, "the identifier");
+            default -> Optional.empty();
+        };
+    }
+
+    private static Optional<String> unless(boolean matches, String expected) {
+        return matches ? Optional.empty() : Optional.of(expected);
+    }
+
+    private static boolean isNumberOrNull(@Nullable Object value) {
+        return value == null || value instanceof Long;
+    }
+
+    private static boolean isNumbersOrNull(@Nullable Object value) {
+        return value == null || (value instanceof List<?> list && list.stream().allMatch(Long.class::isInstance));
+    }
+
+    private static boolean allReads(@Nullable Object transaction, Predicate<@Nullable Object> matches) {
+        return transaction instanceof List<?> steps
+                && steps.stream()
+                        .map(step -> (List<?>) step)
+                        .allMatch(step -> !"r".equals(step.get(0)) || matches.test(step.get(2)));
     }
 
     private List<Object> arguments(Operation invocation) {

@@ -107,6 +107,20 @@ public final class Engine implements AutoCloseable {
     }
 
     /**
+     * Records a call that was made before the run's clock started. Call before {@link #run}.
+     *
+     * @param thread the generator thread whose current process is recorded as the caller
+     */
+    public void adopt(int thread, Operation planned, Outcome outcome) {
+        Operation invocation = recorder.record(
+                processes[thread].number, Operation.Type.INVOKE, planned.f(), planned.key(), planned.value(), null);
+        pendingCount++;
+        invoked.incrementAndGet();
+        context = context.at(invocation.time()).invoked(thread);
+        complete(new PendingCall(invocation, processes[thread], 0), outcome, () -> {});
+    }
+
+    /**
      * Runs one phase until the generator is exhausted and all calls have completed, or until {@link #stop}. An
      * exception in the generator ends the phase but preserves the history.
      */

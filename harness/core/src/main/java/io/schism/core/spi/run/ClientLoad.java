@@ -1,6 +1,9 @@
 package io.schism.core.spi.run;
 
 import io.schism.api.environment.Environment;
+import io.schism.api.spi.client.AdapterException;
+import io.schism.api.spi.client.OperationTrial;
+import io.schism.api.spi.client.UserWorkload;
 import io.schism.api.spi.event.RunEvent.OperationRecorded;
 import io.schism.api.spi.system.CapabilityProbe;
 import io.schism.api.system.ClientContext;
@@ -50,6 +53,7 @@ final class ClientLoad {
     private WorkloadOptions options;
     private FinalPhaseFeed finalPhase;
     private Preload preload = Preload.NONE;
+    private Optional<OperationTrial.Result> trial = Optional.empty();
     private volatile @Nullable Engine engine;
     private volatile boolean stopped;
 
@@ -90,6 +94,22 @@ final class ClientLoad {
         run.events().subscribeRequired(OperationRecorded.class, event -> finalPhase.onOperation(event.operation()));
     }
 
+    /**
+     * Tries each operation of a user's adapter. The run's clock has not started, so this does not move any fault.
+     *
+     * @throws AdapterException if the adapter fails
+     */
+    void tryOperations(Environment environment) {
+        if (workload instanceof UserWorkload own) {
+            run.progressLog().accept("trying each operation of " + workload.name());
+            OperationTrial.Result result = new OperationTrial(
+                            environment, run.system(), own, configuration.callTimeout())
+                    .run(options, configuration.readyTimeout());
+            result.unserved().ifPresent(reason -> run.problems().addUnknown("workload", reason));
+            trial = Optional.of(result);
+        }
+    }
+
     /** Returns how the prepared workload is checked. */
     OnlineChecking.Options checking() {
         return new OnlineChecking.Options(
@@ -119,8 +139,11 @@ final class ClientLoad {
 
     /** Runs the main phase until the workload ends or {@code done} holds. */
     void runMainPhase(Engine clients, BooleanSupplier done) {
+        trial.stream()
+                .flatMap(result -> result.calls().stream())
+                .forEach(call -> clients.adopt(call.node(), call.invocation(), call.outcome()));
         ended(clients.run(
-                workload.pacedGenerator(options),
+                trial.map(result -> options.pace(result.rest())).orElseGet(() -> workload.pacedGenerator(options)),
                 () -> run.events().behind() || run.planning().idle().clientsPaused(),
                 done));
     }

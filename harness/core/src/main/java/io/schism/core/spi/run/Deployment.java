@@ -4,6 +4,7 @@ import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.spi.admin.Readiness;
+import io.schism.api.spi.client.AdapterException;
 import io.schism.api.spi.environment.Placement;
 import io.schism.api.spi.event.EventStream;
 import io.schism.api.spi.event.RunEvent.ProcessExited;
@@ -35,6 +36,7 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.spi.input.Durations;
 import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import io.schism.workloads.spi.client.Replica;
@@ -215,6 +217,9 @@ final class Deployment implements AutoCloseable {
     void abandon(Throwable failure) {
         try (EventBus stream = run.events()) {
             close();
+        }
+        if (failure instanceof AdapterException adapter) {
+            AtomicFile.write(directory.adapterErrorFile(), adapter.getMessage() + "\n" + adapter.adapterTrace());
         }
         boolean stopped = run.progress().stopped();
         if (stopped || (failure instanceof UsageException && !prepared)) {

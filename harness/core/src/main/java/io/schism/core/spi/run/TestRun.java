@@ -83,8 +83,8 @@ public final class TestRun {
     /**
      * Executes the run and returns after teardown and checking.
      *
-     * @throws UsageException if a fault is unavailable, which removes the run directory, or if the user's generator
-     *     throws
+     * @throws UsageException if a fault is unavailable, which removes the run directory, if the user's adapter
+     *     cannot perform an operation, or if the user's generator throws
      * @throws EnvironmentException if the cluster cannot be set up or does not become ready; the node logs remain in
      *     the run directory
      */
@@ -105,6 +105,7 @@ public final class TestRun {
             deployment.start();
 
             load.prepare(deployment.environment());
+            load.tryOperations(deployment.environment());
             RunInfo started = RunFacts.ofStarted(
                     info, run.system(), deployment.environment().imageIds());
             recording = new RunRecording(run.events(), directory, started, load.checking(), Clock.startingNow());
