@@ -337,6 +337,9 @@ public final class Campaign {
                     ? steering.replaceIfImpossible(planned)
                     : steering.adjust(planned, campaignDirectory.runs());
             boolean shares = scheduler.awaitTurn(purpose, planned);
+            if (executor.adapterFailure().isPresent()) {
+                break;
+            }
             Optional<PlannedRun> sized = nextAttempt(purpose, planned);
             if (sized.isEmpty()) {
                 oversizedRuns++;
@@ -408,8 +411,9 @@ public final class Campaign {
         if (time.stopped()) {
             return "the campaign was stopped after " + time.describeElapsed();
         }
-        Optional<String> unproven =
-                unplayable.or(() -> Regressions.unproven(regressions, campaignDirectory.runs(), gate));
+        Optional<String> unproven = executor.adapterFailure()
+                .or(() -> unplayable)
+                .or(() -> Regressions.unproven(regressions, campaignDirectory.runs(), gate));
         if (unproven.isPresent()) {
             return unproven.get();
         }

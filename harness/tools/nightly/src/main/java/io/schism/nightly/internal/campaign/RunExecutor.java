@@ -65,6 +65,8 @@ final class RunExecutor {
     /** Why {@code schism explore} has rejected a target, by its name in lock-step. */
     private final Map<String, String> unexplorable = new HashMap<>();
 
+    private Optional<String> adapterFailure = Optional.empty();
+
     RunExecutor(
             Matrix matrix,
             List<CampaignTarget> targets,
@@ -155,7 +157,8 @@ final class RunExecutor {
     private boolean prepareRetry(Purpose purpose, Gate gate) {
         triage.comparePending(gate);
         List<CampaignRun> attempts = attempts().getOrDefault(purpose, List.of());
-        return needsAttempt(attempts, gate)
+        return adapterFailure.isEmpty()
+                && needsAttempt(attempts, gate)
                 && (attempts.size() == 1 || !triage.isInconclusiveOnReference(attempts.get(attempts.size() - 1), gate));
     }
 
@@ -184,6 +187,11 @@ final class RunExecutor {
     /** Returns why this machine or the settings of a target rule out lock-step, once a run has shown that they do. */
     Optional<String> unexplorableReason(String exploredAs) {
         return Optional.ofNullable(unexplorable.get(exploredAs));
+    }
+
+    /** Returns why the campaign must end: the user's adapter has failed at a workload that it has never completed. */
+    Optional<String> adapterFailure() {
+        return adapterFailure;
     }
 
     /** Returns the purposes of the runs that need no further attempt. */
@@ -229,6 +237,10 @@ final class RunExecutor {
             progress.accept("skipped explore on " + planned.target() + ": " + reason);
             return Optional.empty();
         }
+        if (adapterFailure.isEmpty() && !hasWorked(planned)) {
+            adapterFailure =
+                    process.adapterError().map(file -> attempt.outcome().reason() + " (see " + file + ")");
+        }
         if (time.stopped() && run.inconclusive() && run.failures().isEmpty()) {
             // The interruption must not leave an inconclusive run in a campaign that is resumed later.
             discard(job, run);
@@ -252,6 +264,13 @@ final class RunExecutor {
         CampaignRun counted =
                 directory == null ? run : run.withStarved(failure -> overloads.mayExplain(failure, directory));
         return Optional.of(store(job, counted, gate));
+    }
+
+    private boolean hasWorked(PlannedRun planned) {
+        return campaignDirectory.runs().stream()
+                .anyMatch(run -> run.verdict() != null
+                        && run.target().equals(planned.target())
+                        && run.workload().equals(planned.workload()));
     }
 
     private CampaignRun store(CampaignJob job, CampaignRun run, Gate gate) {

@@ -54,6 +54,7 @@ public final class RunProcess implements Runner {
     private Optional<Duration> stopAfter = Optional.empty();
     private boolean cutShort;
     private @Nullable Process child;
+    private Optional<StartedRun> last = Optional.empty();
 
     /**
      * The outcome of a run. Immutable.
@@ -133,6 +134,14 @@ public final class RunProcess implements Runner {
         return child != null
                 && !child.toHandle().isAlive()
                 && child.onExit().join().exitValue() == USAGE_ERROR;
+    }
+
+    @Override
+    public Optional<Path> adapterError() {
+        return last.filter(run -> rejectedArguments())
+                .flatMap(this::directoryOf)
+                .map(RunDirectory::adapterErrorFile)
+                .filter(Files::exists);
     }
 
     /** Returns the test as a child runs it. Data is not kept, because there can be hundreds of failing runs. */
@@ -219,6 +228,7 @@ public final class RunProcess implements Runner {
             ProcessHandle process = child.toHandle();
             running = process;
             StartedRun startedRun = new StartedRun(process.pid(), Instant.now(), command, test);
+            last = Optional.of(startedRun);
             try {
                 AtomicFile.write(markerFile(), Json.line(startedRun));
             } catch (RunStoreException e) {

@@ -42,6 +42,9 @@ interface Runner {
     /** Returns whether the last run ended with a usage error, which is then the reason of its outcome. */
     boolean rejectedArguments();
 
+    /** Returns the file with the stack trace if the last run ended because the user's adapter failed. */
+    Optional<Path> adapterError();
+
     /** Returns the JSON that the last run has printed; empty if it printed none. */
     <T> Optional<T> printed(Class<T> type);
 

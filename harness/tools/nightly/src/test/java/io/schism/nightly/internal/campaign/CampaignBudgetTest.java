@@ -51,6 +51,26 @@ class CampaignBudgetTest {
     }
 
     @Test
+    void endsAtTheFirstFailureOfAnAdapterThatHasNeverWorked() {
+        campaign.explores = false;
+
+        CampaignReport report = campaign.run(call -> List.of(SimulatedCampaign.BROKEN_ADAPTER));
+
+        assertThat(campaign.calls).hasSize(1);
+        assertThat(report.status()).isEqualTo("unknown");
+        assertThat(report.reason()).contains("the adapter failed (see adapter-error.txt)");
+    }
+
+    @Test
+    void continuesAfterAFailureOfAnAdapterThatHasWorked() {
+        campaign.explores = false;
+
+        var unused = campaign.run(call -> call.number() == 2 ? List.of(SimulatedCampaign.BROKEN_ADAPTER) : List.of());
+
+        assertThat(campaign.calls).hasSizeGreaterThan(3);
+    }
+
+    @Test
     void shortCampaignSearchesFirstAndSaysWhatItLeftOut() {
         CampaignReport report = runHealthy();
 

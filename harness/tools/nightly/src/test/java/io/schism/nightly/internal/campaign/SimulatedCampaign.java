@@ -48,6 +48,9 @@ final class SimulatedCampaign {
     /** Stands for a run that announced a violation, and died without a verdict. */
     static final Failure ANNOUNCED = new Failure("run", Anomaly.UNSPECIFIED, "", 1, "replay reported a violation");
 
+    /** Stands for a run that ended before its workload, because the user's adapter failed. */
+    static final Failure BROKEN_ADAPTER = new Failure("run", Anomaly.UNSPECIFIED, "", 1, "the adapter failed");
+
     private static final List<Failure> UNDECIDED = List.of(INCONCLUSIVE, UNCHECKED);
     private static final Plugins PLUGINS = Plugins.installed();
     private static final String REFERENCE = "/old/etcd";
@@ -159,6 +162,7 @@ final class SimulatedCampaign {
         private final Path base;
         private final Function<Call, List<Failure>> behavior;
         private String printed = "";
+        private boolean adapterFailed;
 
         SimulatedRunner(Path base, Function<Call, List<Failure>> behavior) {
             this.base = base;
@@ -206,6 +210,10 @@ final class SimulatedCampaign {
         }
 
         private ProcessOutcome store(TestSpec test, List<Failure> results) {
+            adapterFailed = results.contains(BROKEN_ADAPTER);
+            if (adapterFailed) {
+                return new ProcessOutcome(null, BROKEN_ADAPTER.message(), null, duration.apply(test));
+            }
             List<Failure> failures =
                     results.stream().filter(each -> !UNDECIDED.contains(each)).toList();
             List<CheckResult> parts = new ArrayList<>(List.of(CheckResult.valid("workload", "simulated")));
@@ -266,6 +274,11 @@ final class SimulatedCampaign {
         @Override
         public boolean rejectedArguments() {
             return false;
+        }
+
+        @Override
+        public Optional<Path> adapterError() {
+            return Optional.of(Path.of("adapter-error.txt")).filter(file -> adapterFailed);
         }
 
         @Override
