@@ -6,7 +6,6 @@ import java.io.StringWriter;
 import java.lang.ref.WeakReference;
 import java.util.Deque;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.stream.Stream;
@@ -22,8 +21,6 @@ import java.util.stream.Stream;
  * @see LinkageLog
  */
 public final class Linkage {
-    private static final int MAX_CAUSES = 20;
-
     /** The latest comes first. */
     private static final Deque<WeakReference<ClassLoader>> LOADERS = new ConcurrentLinkedDeque<>();
 
@@ -37,7 +34,7 @@ public final class Linkage {
 
     /** Returns whether a throwable or one of its causes is a linkage error. */
     public static boolean caused(Throwable thrown) {
-        return causes(thrown).anyMatch(LinkageError.class::isInstance);
+        return CauseChain.of(thrown).anyMatch(LinkageError.class::isInstance);
     }
 
     /**
@@ -66,7 +63,7 @@ public final class Linkage {
     /** Throws the linkage error that caused a throwable, if any. Call this before treating it as a response. */
     public static void rethrow(Throwable thrown) {
         Optional<Throwable> error =
-                causes(thrown).filter(LinkageError.class::isInstance).findFirst();
+                CauseChain.of(thrown).filter(LinkageError.class::isInstance).findFirst();
         if (error.isPresent()) {
             throw (LinkageError) error.get();
         }
@@ -85,16 +82,12 @@ public final class Linkage {
         }
     }
 
-    private static Stream<Throwable> causes(Throwable thrown) {
-        return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES);
-    }
-
     private static List<Thrown> chain(Throwable thrown) {
-        return causes(thrown).map(Thrown::of).toList();
+        return CauseChain.of(thrown).map(Thrown::of).toList();
     }
 
     private static ClassLoader loaderOf(Throwable thrown) {
-        return causes(thrown)
+        return CauseChain.of(thrown)
                 .flatMap(cause -> Stream.of(cause.getStackTrace()))
                 .flatMap(Linkage::registeredLoaders)
                 .findFirst()

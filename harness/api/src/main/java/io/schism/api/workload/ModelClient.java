@@ -5,6 +5,7 @@ import io.schism.api.workload.ClientSource.Opened;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.linkage.CauseChain;
 import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.workloads.client.Client;
@@ -35,8 +36,6 @@ final class ModelClient<C> implements Client {
 
     /** After this many operations have waited in vain, the client is opened anew. */
     private static final int MAX_OPEN_WAITS = 10;
-
-    private static final int MAX_CAUSES = 20;
 
     private final FunctionalModel<C, ?> model;
     private final Callable<Opened<C>> opener;
@@ -157,18 +156,12 @@ final class ModelClient<C> implements Client {
 
     /** Returns whether an error stems from a timeout or a broken connection, whatever class wraps it. */
     private static boolean mayHaveLostResponse(Throwable thrown) {
-        Throwable cause = thrown;
-        for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
-            if (cause instanceof TimeoutException
-                    || cause instanceof IOException
-                    || cause instanceof InterruptedException
-                    || (cause instanceof StoreException store
-                            && store.kind().errorKind().unserved())) {
-                return true;
-            }
-            cause = cause.getCause();
-        }
-        return false;
+        return CauseChain.of(thrown)
+                .anyMatch(cause -> cause instanceof TimeoutException
+                        || cause instanceof IOException
+                        || cause instanceof InterruptedException
+                        || (cause instanceof StoreException store
+                                && store.kind().errorKind().unserved()));
     }
 
     /** Replaces the client even after a read, because it could take a late response for that of its next request. */

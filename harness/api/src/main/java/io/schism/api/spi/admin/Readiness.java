@@ -7,6 +7,7 @@ import io.schism.api.system.ClientContext;
 import io.schism.api.system.Database;
 import io.schism.api.system.Leadership;
 import io.schism.api.system.Lifecycle;
+import io.schism.checkers.spi.linkage.CauseChain;
 import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.checkers.spi.linkage.LinkageLog;
 import io.schism.nemesis.Polling;
@@ -26,7 +27,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
 
 /** Waits for a cluster to become ready. */
 public final class Readiness {
@@ -36,7 +36,6 @@ public final class Readiness {
     private static final int LOG_TAIL_LINES = 15;
     private static final Duration LOG_SCAN_INTERVAL = Duration.ofSeconds(5);
     private static final int SCANNED_LINES = 2_000;
-    private static final int MAX_CAUSES = 20;
 
     private Readiness() {}
 
@@ -165,9 +164,7 @@ public final class Readiness {
     /** Returns an error in one line, with its root cause if the message omits that. */
     private static String describe(RuntimeException error) {
         String text = error instanceof StoreException ? String.valueOf(error.getMessage()) : error.toString();
-        Throwable root = Stream.<Throwable>iterate(error, Objects::nonNull, Throwable::getCause)
-                .limit(MAX_CAUSES)
-                .reduce(error, (outer, inner) -> inner);
+        Throwable root = CauseChain.root(error);
         boolean omitted = root.getMessage() != null && !text.contains(root.getMessage());
         return CrashReport.printable(omitted ? text + ", caused by " + root : text);
     }

@@ -1,30 +1,27 @@
 package io.schism.core.spi.jvm;
 
+import io.schism.checkers.spi.linkage.CauseChain;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** Detects heap exhaustion in the harness and describes it for the user. Thread-safe. */
 public final class Heap {
     private static final long MEGABYTE = 1 << 20;
-    private static final int MAX_CAUSES = 10;
 
     private Heap() {}
 
     /** Returns a one-line message with a hint if a full heap caused {@code thrown}, and empty otherwise. */
     public static Optional<String> exhaustion(Throwable thrown) {
-        @Nullable Throwable cause = thrown;
-        for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++, cause = cause.getCause()) {
-            // OutOfMemoryError also reports a lack of threads or direct buffers, which a larger heap does not fix.
-            String message = cause instanceof OutOfMemoryError ? String.valueOf(cause.getMessage()) : "";
-            if (message.startsWith("Java heap space") || message.startsWith("GC overhead limit")) {
-                return Optional.of(describe("is full"));
-            }
-        }
-        return Optional.empty();
+        // OutOfMemoryError also reports a lack of threads or direct buffers, which a larger heap does not fix.
+        return CauseChain.of(thrown)
+                .filter(OutOfMemoryError.class::isInstance)
+                .map(error -> String.valueOf(error.getMessage()))
+                .filter(message -> message.startsWith("Java heap space") || message.startsWith("GC overhead limit"))
+                .findFirst()
+                .map(message -> describe("is full"));
     }
 
     /**

@@ -9,6 +9,7 @@ import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.Volume;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.LaunchSpec;
+import io.schism.checkers.spi.linkage.CauseChain;
 import io.schism.docker.internal.sidecar.Sidecar;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Node;
@@ -135,10 +136,7 @@ final class ContainerFactory {
             container.start();
         } catch (RuntimeException e) {
             // Testcontainers wraps every exception, so report the root cause.
-            Throwable root = e;
-            while (root.getCause() != null) {
-                root = root.getCause();
-            }
+            Throwable root = CauseChain.root(e);
             throw new EnvironmentException(
                     "cannot start a container from image " + container.getDockerImageName() + ": " + root.getMessage(),
                     e);

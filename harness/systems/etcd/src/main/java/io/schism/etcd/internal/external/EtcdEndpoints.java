@@ -3,6 +3,7 @@ package io.schism.etcd.internal.external;
 import io.schism.api.environment.Endpoint;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.checkers.UsageException;
+import io.schism.checkers.spi.linkage.CauseChain;
 import io.schism.etcd.internal.security.ClientTls;
 import io.schism.etcd.internal.security.EtcdLogin;
 import io.schism.etcd.spi.client.Bytes;
@@ -110,10 +111,7 @@ public final class EtcdEndpoints implements AutoCloseable {
                 channel.close();
                 return greet(endpoint, authenticate, attempts - 1);
             }
-            Throwable cause = e;
-            while (cause.getCause() != null) {
-                cause = cause.getCause();
-            }
+            Throwable cause = CauseChain.root(e);
             String detail = e.kind() == Kind.NOT_SENT && cause.getMessage() != null
                     ? cause.getMessage().lines().findFirst().orElse("")
                     : e.getMessage();

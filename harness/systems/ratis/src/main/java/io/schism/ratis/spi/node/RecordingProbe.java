@@ -7,12 +7,12 @@ import io.schism.api.application.Payload;
 import io.schism.api.spi.application.ApplicationRecorder;
 import io.schism.api.spi.application.ApplicationWire;
 import io.schism.api.spi.application.ReplicaEvent.Disturbance;
+import io.schism.checkers.spi.linkage.CauseChain;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +20,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -269,7 +268,9 @@ final class RecordingProbe implements StateMachineProbe {
     }
 
     private static boolean isDiskError(Throwable failure) {
-        return causes(failure).map(cause -> String.valueOf(cause.getMessage())).anyMatch(DISK_ERROR.asPredicate());
+        return CauseChain.of(failure)
+                .map(cause -> String.valueOf(cause.getMessage()))
+                .anyMatch(DISK_ERROR.asPredicate());
     }
 
     @Override
@@ -283,15 +284,11 @@ final class RecordingProbe implements StateMachineProbe {
      */
     private static String describe(Throwable failure) {
         NodeLogging.logIfUnlinked(failure);
-        return causes(failure)
+        return CauseChain.of(failure)
                 .reduce(failure, (outer, inner) -> inner)
                 .toString()
                 .lines()
                 .findFirst()
                 .orElse("");
-    }
-
-    private static Stream<Throwable> causes(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(20);
     }
 }

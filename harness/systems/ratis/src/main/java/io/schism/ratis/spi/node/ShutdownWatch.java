@@ -1,13 +1,12 @@
 package io.schism.ratis.spi.node;
 
+import io.schism.checkers.spi.linkage.CauseChain;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
@@ -19,7 +18,6 @@ import org.apache.ratis.util.LifeCycle;
  */
 public final class ShutdownWatch {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-    private static final int MAX_CAUSES = 20;
 
     private ShutdownWatch() {}
 
@@ -74,9 +72,7 @@ public final class ShutdownWatch {
 
     /** Returns the root cause with its stack trace. Further lines of its message can hold a whole log entry. */
     private static String describe(Throwable failure) {
-        Throwable root = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .limit(MAX_CAUSES)
-                .reduce(failure, (outer, inner) -> inner);
+        Throwable root = CauseChain.root(failure);
         return root.toString().lines().findFirst().orElse("")
                 + Arrays.stream(root.getStackTrace())
                         .map(frame -> "\n\tat " + frame)
