@@ -343,12 +343,6 @@ public abstract class ProcessCluster
 
     @Override
     public final boolean ready(ClientContext context) {
-        return UserCalls.tryCall(() -> ready(context.node().name()), context.timeout())
-                .orElse(false);
-    }
-
-    @Override
-    public final boolean readyOrThrow(ClientContext context) {
         return UserCalls.call(() -> ready(context.node().name()), context.timeout());
     }
 

@@ -74,17 +74,12 @@ import java.util.Set;
 public interface Database extends Launcher {
     /**
      * Returns whether a node serves requests. Polled at startup, after the last fault, and to verify faults, so it must
-     * return within {@link ClientContext#timeout}. Returns false, rather than throwing, if the node is down.
+     * return within {@link ClientContext#timeout}. If the node is down, returns false or throws.
+     *
+     * @throws io.schism.workloads.client.StoreException to say why the node is not ready; if the cluster does not start
+     *     or recover, the message shows the last such error
      */
     boolean ready(ClientContext context);
-
-    /**
-     * Like {@link #ready}, but may throw the client's error instead of returning false. If the cluster does not become
-     * ready, the message shows the last such error.
-     */
-    default boolean readyOrThrow(ClientContext context) {
-        return ready(context);
-    }
 
     /**
      * Opens a session to one node. Each logical process of a run gets its own session.

@@ -3,6 +3,7 @@ package io.schism.api.system;
 import io.schism.api.environment.Environment;
 import io.schism.nemesis.control.ClusterView;
 import io.schism.nemesis.control.Node;
+import io.schism.workloads.client.StoreException;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -53,8 +54,16 @@ public interface Leadership {
             @Override
             public Optional<Node> leader(Environment environment, Duration timeout) {
                 return environment.nodes().stream()
-                        .filter(node -> database.ready(ClientContext.of(environment, node, timeout)))
+                        .filter(node -> isReady(ClientContext.of(environment, node, timeout)))
                         .findFirst();
+            }
+
+            private boolean isReady(ClientContext context) {
+                try {
+                    return database.ready(context);
+                } catch (StoreException e) {
+                    return false;
+                }
             }
 
             @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.Await;
 import io.schism.api.environment.Environment;
+import io.schism.api.spi.admin.Readiness;
 import io.schism.api.system.Administration;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.Database;
@@ -103,7 +104,7 @@ public abstract class OperatorContract {
 
         assertThat(addedNode).isNotIn(environment.nodes());
         assertThat(membership.members()).hasSize(4).contains(addedNode);
-        assertThat(system.ready(ClientContext.of(environment, addedNode, CALL_TIMEOUT)))
+        assertThat(Readiness.isReady(system, ClientContext.of(environment, addedNode, CALL_TIMEOUT)))
                 .isTrue();
         try (Session session = system.connect(ClientContext.of(environment, addedNode, CALL_TIMEOUT))) {
             assertThat(session.capability(KeyValue.class).orElseThrow().get("before"))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.schism.api.Await;
+import io.schism.api.spi.admin.Readiness;
 import io.schism.api.spi.contract.Contract;
 import io.schism.api.system.Administration;
 import io.schism.api.system.ClientContext;
@@ -148,7 +149,7 @@ public abstract class SystemContract {
             StoreException refused =
                     catchThrowableOfType(StoreException.class, () -> store.put("to a dead node", "no"));
             assertThat(refused.kind()).isEqualTo(Kind.NOT_SENT);
-            assertThat(system.ready(ClientContext.of(environment, leader, PROBE_TIMEOUT)))
+            assertThat(Readiness.isReady(system, ClientContext.of(environment, leader, PROBE_TIMEOUT)))
                     .isFalse();
 
             environment.processes().start(leader);
@@ -208,7 +209,7 @@ public abstract class SystemContract {
                 retryUntilSuccess("the majority serves", START_TIMEOUT, () -> store.put("k", "during"));
                 assertThat(catchThrowableOfType(StoreException.class, () -> old.put("k", "lost")))
                         .isNotNull();
-                assertThat(system.ready(ClientContext.of(environment, isolatedLeader, PROBE_TIMEOUT)))
+                assertThat(Readiness.isReady(system, ClientContext.of(environment, isolatedLeader, PROBE_TIMEOUT)))
                         .isFalse();
                 assertThat(partition.affected()).isPositive();
             }

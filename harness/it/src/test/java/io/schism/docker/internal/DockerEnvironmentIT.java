@@ -9,6 +9,7 @@ import com.github.dockerjava.api.model.HostConfig;
 import io.schism.api.Await;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.Provisioning;
+import io.schism.api.spi.admin.Readiness;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.Database;
 import io.schism.api.system.Leadership;
@@ -89,7 +90,8 @@ class DockerEnvironmentIT {
         cluster.processes().pause(node);
 
         assertThat(cluster.processes().state(node)).isEqualTo(State.PAUSED);
-        assertThat(etcd.ready(ClientContext.of(cluster, node, PROBE_TIMEOUT))).isFalse();
+        assertThat(Readiness.isReady(etcd, ClientContext.of(cluster, node, PROBE_TIMEOUT)))
+                .isFalse();
         cluster.processes().resume(node);
         assertThat(cluster.processes().state(node)).isEqualTo(State.RUNNING);
         assertThat(cluster.processes().pid(node)).contains(pid);
@@ -167,7 +169,8 @@ class DockerEnvironmentIT {
         clocks.skew(node, new Skew(Duration.ofMinutes(-5), 0), Skew.NONE);
 
         assertThat(cluster.processes().state(node)).isEqualTo(State.PAUSED);
-        assertThat(etcd.ready(ClientContext.of(cluster, node, PROBE_TIMEOUT))).isFalse();
+        assertThat(Readiness.isReady(etcd, ClientContext.of(cluster, node, PROBE_TIMEOUT)))
+                .isFalse();
         clocks.reset(node);
         assertThat(cluster.processes().state(node)).isEqualTo(State.PAUSED);
         cluster.processes().resume(node);
@@ -182,7 +185,8 @@ class DockerEnvironmentIT {
         freezer.freeze(node);
 
         assertThat(freezer.frozen(node)).isTrue();
-        assertThat(etcd.ready(ClientContext.of(cluster, node, PROBE_TIMEOUT))).isFalse();
+        assertThat(Readiness.isReady(etcd, ClientContext.of(cluster, node, PROBE_TIMEOUT)))
+                .isFalse();
         cluster.clocks().orElseThrow().skew(node, new Skew(Duration.ofMinutes(5), 0), Skew.NONE);
         assertThat(freezer.frozen(node)).as("after its clock was changed").isTrue();
         cluster.clocks().orElseThrow().reset(node);
@@ -228,7 +232,7 @@ class DockerEnvironmentIT {
                 ActiveLinkImpairment clientPartition =
                         cluster.network().impair(new LinkImpairment.Drop(), List.of(new Link(Node.CLIENTS, other)))) {
             Await.until("packets on the cut links", () -> cut.affected() > 0);
-            assertThat(etcd.ready(ClientContext.of(cluster, other, PROBE_TIMEOUT)))
+            assertThat(Readiness.isReady(etcd, ClientContext.of(cluster, other, PROBE_TIMEOUT)))
                     .as("node is partitioned from clients")
                     .isFalse();
             clientPartition.close();
@@ -238,7 +242,7 @@ class DockerEnvironmentIT {
                             .leader(cluster, PROBE_TIMEOUT)
                             .filter(now -> !now.equals(leader))
                             .isPresent());
-            assertThat(etcd.ready(ClientContext.of(cluster, leader, PROBE_TIMEOUT)))
+            assertThat(Readiness.isReady(etcd, ClientContext.of(cluster, leader, PROBE_TIMEOUT)))
                     .isFalse();
         }
         CLUSTER.awaitReady();

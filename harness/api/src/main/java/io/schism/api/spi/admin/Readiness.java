@@ -98,10 +98,24 @@ public final class Readiness {
         }
     }
 
+    /**
+     * Probes a node once, and returns whether it is ready.
+     *
+     * @throws LinkageError if one made the probe fail, which then says nothing about the node
+     */
+    public static boolean isReady(Database system, ClientContext context) {
+        try {
+            return system.ready(context);
+        } catch (StoreException e) {
+            Linkage.rethrow(e);
+            return false;
+        }
+    }
+
     /** Probes a node once, and returns the error in one line; empty if the probe returned, ready or not. */
     public static Optional<String> probeError(Environment environment, Database system, Node node) {
         try {
-            var unused = system.readyOrThrow(ClientContext.of(environment, node, PROBE_TIMEOUT));
+            var unused = system.ready(ClientContext.of(environment, node, PROBE_TIMEOUT));
             return Optional.empty();
         } catch (RuntimeException e) {
             return Optional.of(describe(e));
@@ -110,7 +124,7 @@ public final class Readiness {
 
     private static Optional<Boolean> probe(Database system, ClientContext context, Map<Node, RuntimeException> errors) {
         try {
-            return Optional.of(system.readyOrThrow(context)).filter(yes -> yes);
+            return Optional.of(system.ready(context)).filter(yes -> yes);
         } catch (RuntimeException e) {
             errors.put(context.node(), e);
             throw e;

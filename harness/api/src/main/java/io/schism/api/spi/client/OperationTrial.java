@@ -2,6 +2,7 @@ package io.schism.api.spi.client;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.admin.Readiness;
 import io.schism.api.spi.client.TrialCall.Symptom;
 import io.schism.api.spi.process.CrashReport;
 import io.schism.api.system.ClientContext;
@@ -317,7 +318,7 @@ public final class OperationTrial {
 
     private boolean allReady() {
         return environment.nodes().stream()
-                .allMatch(node -> system.ready(ClientContext.of(environment, node, callTimeout)));
+                .allMatch(node -> Readiness.isReady(system, ClientContext.of(environment, node, callTimeout)));
     }
 
     private static TrialCall mostTelling(Candidate candidate) {

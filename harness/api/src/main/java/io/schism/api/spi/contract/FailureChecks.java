@@ -1,5 +1,6 @@
 package io.schism.api.spi.contract;
 
+import io.schism.api.spi.admin.Readiness;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.LinkImpairment;
@@ -48,7 +49,8 @@ record FailureChecks(Probe probe) {
             var unused = tryWrite(register, probe.newKey());
             processes().kill(node);
             try {
-                if (probe.bounded("ready()", () -> probe.contract().database().ready(probe.context(node)))) {
+                if (probe.bounded(
+                        "ready()", () -> Readiness.isReady(probe.contract().database(), probe.context(node)))) {
                     throw CheckEnded.failed("ready() is true for the killed node " + node + "; send the node a request,"
                             + " because a proxy may accept connections for it");
                 }

@@ -99,7 +99,7 @@ final class ReadinessTest {
                 new Class<?>[] {Database.class, Leadership.class},
                 (proxy, method, arguments) -> switch (method.getName()) {
                     case "name" -> "leaderless";
-                    case "readyOrThrow" -> true;
+                    case "ready" -> true;
                     case "leader" -> Optional.empty();
                     default -> throw new UnsupportedOperationException(method.getName());
                 });
@@ -125,7 +125,7 @@ final class ReadinessTest {
     private void await(Duration timeout, Function<Node, State> states) {
         Database system = stub(Database.class, (proxy, method, arguments) -> switch (method.getName()) {
             case "name" -> "silent";
-            case "readyOrThrow" -> false;
+            case "ready" -> false;
             default -> throw new UnsupportedOperationException(method.getName());
         });
         Readiness.await(environment(states), system, timeout);

@@ -1,6 +1,7 @@
 package io.schism.core.internal.faults;
 
 import io.schism.api.environment.Environment;
+import io.schism.api.spi.admin.Readiness;
 import io.schism.api.spi.environment.Placement;
 import io.schism.api.spi.event.EventStream;
 import io.schism.api.spi.event.RunEvent.FaultChanged;
@@ -334,7 +335,7 @@ public final class FaultPlanning {
 
         @Override
         public Optional<Boolean> healthy(Node node) {
-            return Optional.of(system.ready(ClientContext.of(environment, node, PROBE_TIMEOUT)));
+            return Optional.of(Readiness.isReady(system, ClientContext.of(environment, node, PROBE_TIMEOUT)));
         }
 
         @Override

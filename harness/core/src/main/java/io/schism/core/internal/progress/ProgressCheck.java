@@ -2,6 +2,7 @@ package io.schism.core.internal.progress;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.spi.admin.NodePoll;
+import io.schism.api.spi.admin.Readiness;
 import io.schism.api.spi.event.EventStream;
 import io.schism.api.spi.event.RunEvent.OperationRecorded;
 import io.schism.api.system.ClientContext;
@@ -213,7 +214,8 @@ public final class ProgressCheck {
         return NodePoll.query(
                         environment.nodes(),
                         node -> Optional.of(node)
-                                .filter(same -> !system.ready(ClientContext.of(environment, node, REQUEST_TIMEOUT))))
+                                .filter(same -> !Readiness.isReady(
+                                        system, ClientContext.of(environment, node, REQUEST_TIMEOUT))))
                 .keySet();
     }
 

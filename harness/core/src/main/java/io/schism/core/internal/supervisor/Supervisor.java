@@ -4,6 +4,7 @@ import io.schism.api.environment.Environment;
 import io.schism.api.environment.InternalFailure;
 import io.schism.api.spi.admin.NodeLinkage;
 import io.schism.api.spi.admin.NodePoll;
+import io.schism.api.spi.admin.Readiness;
 import io.schism.api.spi.event.EventStream;
 import io.schism.api.spi.event.RunEvent.ProcessExited;
 import io.schism.api.spi.event.RunEvent.RestartFailed;
@@ -293,7 +294,7 @@ public final class Supervisor implements AutoCloseable {
     Set<Node> ready(List<Node> nodes, Duration timeout) {
         return NodePoll.query(
                         nodes,
-                        node -> Optional.of(system.ready(ClientContext.of(environment, node, timeout)))
+                        node -> Optional.of(Readiness.isReady(system, ClientContext.of(environment, node, timeout)))
                                 .filter(Boolean::booleanValue))
                 .keySet();
     }

@@ -226,12 +226,6 @@ public record ClusterProvider(String name, Cluster cluster, boolean alreadyRunni
 
         @Override
         public boolean ready(ClientContext context) {
-            return UserCalls.tryCall(() -> cluster.ready(context.node().name()), context.timeout())
-                    .orElse(false);
-        }
-
-        @Override
-        public boolean readyOrThrow(ClientContext context) {
             return UserCalls.call(() -> cluster.ready(context.node().name()), context.timeout());
         }
 

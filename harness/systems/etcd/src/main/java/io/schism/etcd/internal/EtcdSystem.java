@@ -341,17 +341,6 @@ public final class EtcdSystem
     /** Checks health like etcd's {@code /health} endpoint: with a linearizable read of a key that need not exist. */
     @Override
     public boolean ready(ClientContext context) {
-        Environment environment = context.environment();
-        Node node = context.node();
-        Duration deadline = context.timeout();
-        return clients.operator(environment)
-                        .query(node, deadline, EtcdMembers::revision)
-                        .isPresent()
-                && proxies.map(all -> all.ready(context, logs)).orElse(true);
-    }
-
-    @Override
-    public boolean readyOrThrow(ClientContext context) {
         var unused =
                 clients.operator(context.environment()).send(context.node(), context.timeout(), EtcdMembers::revision);
         return proxies.map(all -> all.ready(context, logs)).orElse(true);

@@ -331,13 +331,6 @@ final class RatisSystem
     public boolean ready(ClientContext context) {
         // The node is healthy if a read succeeds. Reads fail without a leader and, except in the weak read modes,
         // without a quorum.
-        return operator(context.environment())
-                .query(context.node(), context.timeout(), NodeRpc::ping)
-                .isPresent();
-    }
-
-    @Override
-    public boolean readyOrThrow(ClientContext context) {
         var unused = operator(context.environment()).send(context.node(), context.timeout(), NodeRpc::ping);
         return true;
     }

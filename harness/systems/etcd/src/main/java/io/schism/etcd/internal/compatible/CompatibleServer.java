@@ -87,15 +87,6 @@ final class CompatibleServer implements Database, NodeRequirements, StoreFeature
 
     @Override
     public boolean ready(ClientContext context) {
-        try {
-            return readyOrThrow(context);
-        } catch (StoreException e) {
-            return false;
-        }
-    }
-
-    @Override
-    public boolean readyOrThrow(ClientContext context) {
         try (PinnedChannel channel = open(context)) {
             return EtcdMembers.servesLinearizableReads(channel);
         }

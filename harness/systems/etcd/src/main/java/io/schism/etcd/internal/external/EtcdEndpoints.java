@@ -137,12 +137,7 @@ public final class EtcdEndpoints implements AutoCloseable {
         }
     }
 
-    /** Returns whether a member serves a linearizable read. */
-    boolean ready(InetSocketAddress address, Duration timeout) {
-        return query(address, timeout, this::read).isPresent();
-    }
-
-    /** Like {@link #ready}, but throws the {@link StoreException} of a member that is not ready. */
+    /** Throws the {@link StoreException} of a member that does not serve a linearizable read. */
     void requireReady(InetSocketAddress address, Duration timeout) {
         var unused = send(address, timeout, this::read);
     }

@@ -190,11 +190,6 @@ public final class ExternalEtcd implements Database, Leadership, RoleQuery, Life
 
     @Override
     public boolean ready(ClientContext context) {
-        return cluster.ready(context.address(), context.timeout());
-    }
-
-    @Override
-    public boolean readyOrThrow(ClientContext context) {
         cluster.requireReady(context.address(), context.timeout());
         return true;
     }
