@@ -21,6 +21,8 @@ import java.util.stream.Stream;
  * @see LinkageLog
  */
 public final class Linkage {
+    static final String LOG_MESSAGE = "ERROR a class cannot be linked or initialized";
+
     /** The latest comes first. */
     private static final Deque<WeakReference<ClassLoader>> LOADERS = new ConcurrentLinkedDeque<>();
 
@@ -77,7 +79,7 @@ public final class Linkage {
         if (caused(thrown)) {
             StringWriter trace = new StringWriter();
             thrown.printStackTrace(new PrintWriter(trace));
-            log.print("ERROR a class cannot be linked or initialized\n" + trace);
+            log.print(LOG_MESSAGE + "\n" + trace);
             log.flush();
         }
     }

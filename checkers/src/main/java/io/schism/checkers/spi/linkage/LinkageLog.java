@@ -4,6 +4,7 @@ import io.schism.checkers.spi.linkage.Thrown.Frame;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -12,7 +13,8 @@ import java.util.regex.Pattern;
  *
  * <p>Libraries probe for optional classes and native code, and log the failure as a warning or below. Therefore, an
  * error counts only if it was uncaught or logged as an error. A missing method or field also counts in a warning or
- * without a level.
+ * without a level. An error is <em>handled</em> unless it was uncaught or {@link Linkage#log} wrote it, and the caller
+ * may tolerate handled errors.
  */
 public final class LinkageLog {
     private static final int MAX_LINE_LENGTH = 2_000;
@@ -27,6 +29,8 @@ public final class LinkageLog {
     private static final Pattern LEVEL = Pattern.compile("(?<error>^Exception in thread |^Error: |"
             + level("ERROR|FATAL|SEVERE") + ")|(?<verbose>" + level("INFO|DEBUG|TRACE|FINE[RST]*") + ")|"
             + level("WARN(?:ING)?"));
+    private static final List<String> UNHANDLED = List.of("Exception in thread ", "Error: ", Linkage.LOG_MESSAGE);
+
     private static final Pattern THROWABLE = Pattern.compile(
             "(?:Exception in thread \".*?\" |" + CAUSED_BY + ")?((?:[\\w$]++\\.)++[\\w$]++)(?:: (.*))?");
     private static final Pattern FRAME =
@@ -35,12 +39,27 @@ public final class LinkageLog {
     /** The current log entry with its stack trace. It no longer changes once it has a linkage error and has ended. */
     private final List<String> entry = new ArrayList<>();
 
+    private final Predicate<String> tolerated;
     private boolean found;
     private boolean ended;
 
+    /**
+     * Creates a reader.
+     *
+     * @param tolerated decides whether to ignore a handled error, given its class and message
+     */
+    public LinkageLog(Predicate<String> tolerated) {
+        this.tolerated = tolerated;
+    }
+
     /** Reads the lines of a log. */
     public static LinkageLog of(List<String> lines) {
-        LinkageLog log = new LinkageLog();
+        return of(lines, error -> false);
+    }
+
+    /** Reads the lines of a log, and ignores the handled errors that are {@linkplain #LinkageLog tolerated}. */
+    public static LinkageLog of(List<String> lines, Predicate<String> tolerated) {
+        LinkageLog log = new LinkageLog(tolerated);
         lines.forEach(log::accept);
         return log;
     }
@@ -65,7 +84,7 @@ public final class LinkageLog {
         }
         if (!ended && (entry.size() < MAX_TRACE_LINES || line.startsWith(CAUSED_BY))) {
             entry.add(line);
-            found = found || counts(line);
+            found = found || (counts(line) && !isTolerated(line));
         }
     }
 
@@ -90,6 +109,13 @@ public final class LinkageLog {
         Matcher level = LEVEL.matcher(entry.get(0));
         boolean mismatch = error.group(1) != null;
         return level.find() ? level.group("error") != null || (mismatch && level.group("verbose") == null) : mismatch;
+    }
+
+    private boolean isTolerated(String line) {
+        Matcher error = LINKAGE_ERROR.matcher(line);
+        return UNHANDLED.stream().noneMatch(entry.get(0)::startsWith)
+                && error.find()
+                && tolerated.test(line.substring(error.start()));
     }
 
     /** Returns whether the lines so far have a linkage error. Its stack trace may still follow. */

@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 
 /** Waits for a cluster to become ready. */
 public final class Readiness {
@@ -44,7 +45,8 @@ public final class Readiness {
      *
      * @return the leader
      * @throws EnvironmentException if the timeout expires or a node exits; the message names the node and includes the
-     *     last error of its probe and the tail of its log. A linkage error in the probe or the log ends the wait.
+     *     last error of its probe and the tail of its log. A linkage error in the probe, or an unhandled
+     *     one in a log, ends the wait.
      */
     public static Node await(Environment environment, Database system, Duration deadline) {
         try {
@@ -83,8 +85,9 @@ public final class Readiness {
                     pause();
                     failOnFatalError(environment, system, dead.get());
                 }
-                throw new EnvironmentException(dead.get() + " exited before " + system.name()
-                        + " was ready\nlast lines of its log:\n" + environment.logTail(dead.get(), LOG_TAIL_LINES));
+                throw new EnvironmentException(dead.get() + " exited before " + system.name() + " was ready"
+                        + possibleCause(environment, system, dead.get()) + "\nlast lines of its log:\n"
+                        + environment.logTail(dead.get(), LOG_TAIL_LINES));
             }
             long now = System.nanoTime();
             if (now > nextScan || now > end) {
@@ -131,12 +134,24 @@ public final class Readiness {
         }
     }
 
+    /** A node may start despite an error that it has handled, such as one about an optional feature. */
     private static void failOnLinkageError(Environment environment, Database system, Node node) {
-        LinkageLog log =
-                LinkageLog.of(environment.logTail(node, SCANNED_LINES).lines().toList());
-        NodeLinkage.explain(log, node, environment, system).ifPresent(explanation -> {
+        linkageError(environment, system, node, handled -> true).ifPresent(explanation -> {
             throw new EnvironmentException(system.name() + " cannot start: " + explanation);
         });
+    }
+
+    private static Optional<String> linkageError(
+            Environment environment, Database system, Node node, Predicate<String> tolerated) {
+        List<String> lines = environment.logTail(node, SCANNED_LINES).lines().toList();
+        return NodeLinkage.explain(LinkageLog.of(lines, tolerated), node, environment, system);
+    }
+
+    /** Returns a clause about a handled linkage error, which may be why a node has not started; empty without one. */
+    private static String possibleCause(Environment environment, Database system, Node node) {
+        return linkageError(environment, system, node, handled -> false)
+                .map(explanation -> "; a possible cause: " + explanation)
+                .orElse("");
     }
 
     private static void failOnFatalError(Environment environment, Database system, Node node) {
@@ -172,6 +187,7 @@ public final class Readiness {
         return new EnvironmentException(
                 system.name() + " is not ready after " + deadline.toSeconds() + " s: no response from "
                         + String.join(", ", missing.stream().map(Node::name).toList()) + lastError
+                        + possibleCause(environment, system, first)
                         + (log.isBlank() ? "" : "\nlast lines of " + first + "'s log:\n" + log));
     }
 

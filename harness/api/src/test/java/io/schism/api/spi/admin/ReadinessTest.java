@@ -36,6 +36,7 @@ final class ReadinessTest {
 
     private final CountDownLatch never = new CountDownLatch(1);
     private final AtomicInteger queryCount = new AtomicInteger();
+    private String log = "";
 
     @Test
     void timesOutWhenEnvironmentHangs() {
@@ -83,6 +84,23 @@ final class ReadinessTest {
                 .hasMessageEndingWith("needs a.B, which no jar on the class path has; add the dependency");
     }
 
+    @Test
+    void namesAHandledLinkageErrorOnlyAsAPossibleCause() {
+        log = "ERROR metrics are disabled: java.lang.NoClassDefFoundError: lib/Metrics\n";
+
+        assertThatThrownBy(() -> await(Duration.ZERO, node -> State.RUNNING))
+                .hasMessageStartingWith("silent is not ready")
+                .hasMessageContainingAll("a possible cause: on n1", "lib.Metrics");
+    }
+
+    @Test
+    void doesNotWaitAfterAnUncaughtLinkageError() {
+        log = "Exception in thread \"main\" java.lang.NoClassDefFoundError: lib/Raft\n";
+
+        assertThatThrownBy(() -> await(Duration.ZERO, node -> State.RUNNING))
+                .hasMessageStartingWith("silent cannot start: on n1");
+    }
+
     private static Database failing(RuntimeException error) {
         return stub(Database.class, (proxy, method, arguments) -> {
             if (method.getName().equals("name")) {
@@ -117,7 +135,7 @@ final class ReadinessTest {
             case "nodes" -> List.of(N1, N2);
             case "processes" -> processes;
             case "clientAddress" -> InetSocketAddress.createUnresolved("node", 1);
-            case "logTail" -> "log of " + arguments[0];
+            case "logTail" -> log + "log of " + arguments[0];
             default -> throw new UnsupportedOperationException(method.getName());
         });
     }

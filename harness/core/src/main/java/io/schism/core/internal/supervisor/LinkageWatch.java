@@ -6,20 +6,27 @@ import io.schism.api.spi.admin.NodeLinkage;
 import io.schism.api.spi.event.EventStream;
 import io.schism.api.spi.event.RunEvent.LineLogged;
 import io.schism.api.spi.event.RunEvent.OperationRecorded;
+import io.schism.api.spi.process.CrashReport;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.linkage.LinkageLog;
 import io.schism.nemesis.control.Node;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Stops a run at the first linkage error of a client or a node. What follows it shows only that the class path is
- * wrong, while earlier violations still count. Thread-safe.
+ * wrong, while earlier violations still count.
+ *
+ * <p>Products log such errors for optional features when they start. An error that a node has handled and logged before
+ * the cluster went on to serve requests is therefore only noted, also when a restarted node logs it again. Thread-safe.
  */
 public final class LinkageWatch {
     /** How long before Schism reads a line of a log the error may have affected a response. */
@@ -29,6 +36,8 @@ public final class LinkageWatch {
     private final Launcher system;
     private final Runnable stop;
     private final Map<Node, LinkageLog> logs = new HashMap<>();
+    private final Set<String> startupErrors = new LinkedHashSet<>();
+    private boolean starting;
     private volatile @Nullable Failure first;
 
     /**
@@ -57,6 +66,35 @@ public final class LinkageWatch {
         return watch;
     }
 
+    /**
+     * Tolerates the handled errors in what the nodes have logged so far. Call this only if the cluster serves requests.
+     *
+     * @param readLogs publishes those lines before it returns
+     * @return a note about the errors, if there are any
+     */
+    public Optional<String> tolerateStartup(Runnable readLogs) {
+        synchronized (this) {
+            starting = true;
+        }
+        readLogs.run();
+        synchronized (this) {
+            starting = false;
+            return startupErrors.stream()
+                    .findFirst()
+                    .map(error -> "ignored " + Formats.count(startupErrors.size(), "linkage error")
+                            + " that the nodes logged before they served requests: " + CrashReport.printable(error)
+                            + (startupErrors.size() > 1 ? ", ..." : ""));
+        }
+    }
+
+    /** Returns whether a handled error, given by its class and message, is one that the cluster has started with. */
+    public synchronized boolean tolerates(String error) {
+        if (starting) {
+            startupErrors.add(error);
+        }
+        return startupErrors.contains(error);
+    }
+
     /** Returns the first linkage error so far. */
     public Optional<Failure> failure() {
         return Optional.ofNullable(first);
@@ -69,7 +107,7 @@ public final class LinkageWatch {
     }
 
     private synchronized void logged(LineLogged event) {
-        LinkageLog log = logs.computeIfAbsent(event.node(), node -> new LinkageLog());
+        LinkageLog log = logs.computeIfAbsent(event.node(), node -> new LinkageLog(this::tolerates));
         log.accept(event.line());
         if (log.found()) {
             fail(new Failure(Math.max(0, event.time() - LOG_DELAY.toNanos()), () -> explain(log, event.node())));

@@ -46,6 +46,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /**
  * Watches the processes of a run, in any environment. Each exit that the nemesis did not cause is recorded, as one of:
@@ -99,6 +100,7 @@ public final class Supervisor implements AutoCloseable {
     /** The number of failures by node and anomaly. Confined to the inspector. */
     private final Map<List<String>, Integer> repeats = new HashMap<>();
 
+    private volatile Predicate<String> toleratedLinkageErrors = error -> false;
     private volatile boolean closed;
 
     Supervisor(Environment environment, Database system, Controls controls, IncidentLog incidents, EventStream events) {
@@ -113,14 +115,25 @@ public final class Supervisor implements AutoCloseable {
 
     /** Starts to watch a cluster that is ready. */
     public static Supervisor start(
-            Environment environment, Database system, Controls controls, IncidentLog incidents, EventStream events) {
+            Environment environment,
+            Database system,
+            Controls controls,
+            IncidentLog incidents,
+            EventStream events,
+            Predicate<String> toleratedLinkageErrors) {
         Supervisor supervisor = new Supervisor(environment, system, controls, incidents, events);
+        supervisor.tolerate(toleratedLinkageErrors);
         incidents.watched(environment.nodeConfigs().size());
         var unusedSamples = supervisor.sampler.scheduleWithFixedDelay(
                 () -> supervisor.load.record(supervisor.now(), MachineLoad.pressure()), 0, 1, TimeUnit.SECONDS);
         var unusedPolls = supervisor.inspector.scheduleWithFixedDelay(
                 supervisor::poll, 0, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         return supervisor;
+    }
+
+    /** Keeps the linkage errors that a watch {@linkplain LinkageWatch#tolerates tolerates} from hiding a crash. */
+    void tolerate(Predicate<String> linkageErrors) {
+        toleratedLinkageErrors = linkageErrors;
     }
 
     /** Returns the nanoseconds since the start of the run. */
@@ -199,7 +212,8 @@ public final class Supervisor implements AutoCloseable {
                 .or(() -> diagnosis.timedOut()
                         ? load.starvation(Math.max(0, time - LOAD_WINDOW.toNanos()), time)
                         : Optional.empty());
-        Optional<String> unlinked = NodeLinkage.explain(LinkageLog.of(exit.log()), node, environment, system);
+        Optional<String> unlinked =
+                NodeLinkage.explain(LinkageLog.of(exit.log(), toleratedLinkageErrors), node, environment, system);
         if (unlinked.isPresent()) {
             incidents.add(new Incident.Inconclusive(time, "linkage error", unlinked.get()));
         } else if (exemption.isPresent() && exemptions.lacksEvidence(diagnosis)) {

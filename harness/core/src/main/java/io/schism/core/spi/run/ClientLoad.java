@@ -110,6 +110,11 @@ final class ClientLoad {
         }
     }
 
+    /** Returns false if the cluster has failed to serve an operation that was tried. */
+    boolean served() {
+        return trial.flatMap(OperationTrial.Result::unserved).isEmpty();
+    }
+
     /** Returns how the prepared workload is checked. */
     OnlineChecking.Options checking() {
         return new OnlineChecking.Options(

@@ -23,6 +23,7 @@ import io.schism.core.internal.faults.FaultPlanning;
 import io.schism.core.internal.replica.ReplicaWatch;
 import io.schism.core.internal.replica.RoleWatch;
 import io.schism.core.internal.supervisor.IncidentLog;
+import io.schism.core.internal.supervisor.LinkageWatch;
 import io.schism.core.internal.supervisor.ResourceWatch;
 import io.schism.core.internal.supervisor.Supervisor;
 import io.schism.core.spi.options.Environments;
@@ -199,8 +200,8 @@ final class Deployment implements AutoCloseable {
                 : null;
     }
 
-    Supervisor supervise(IncidentLog incidents) {
-        return Supervisor.start(environment(), system, controls(), incidents, events);
+    Supervisor supervise(IncidentLog incidents, LinkageWatch linkage) {
+        return Supervisor.start(environment(), system, controls(), incidents, events, linkage::tolerates);
     }
 
     /** Returns the checkers that the system added when this was closed. */

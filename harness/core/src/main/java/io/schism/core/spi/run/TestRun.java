@@ -120,7 +120,11 @@ public final class TestRun {
                 StallDetector stalls = StallDetector.start(events());
                 deployment) {
             LinkageWatch linkage = LinkageWatch.start(events(), deployment.environment(), run.system(), load::stop);
-            deployment.watchLogs();
+            if (load.served()) {
+                linkage.tolerateStartup(deployment::watchLogs).ifPresent(events()::note);
+            } else {
+                deployment.watchLogs();
+            }
             recording.coverage.unavailableFaults(
                     run.planning().unavailableFamilies(deployment.environment(), deployment.controls()));
             exercise(deployment, recording, conclusion, linkage);
@@ -148,7 +152,7 @@ public final class TestRun {
                 || linkage.failure().isPresent();
         try (watchdog;
                 ResourceWatch resources = deployment.watchResources();
-                Supervisor supervisor = deployment.supervise(recording.incidents);
+                Supervisor supervisor = deployment.supervise(recording.incidents, linkage);
                 Engine clients = load.connect(environment, recording);
                 Nemesis nemesis = run.planning().nemesis(deployment.controls());
                 @Nullable ReplicaWatch replicas = deployment.watchReplicas()) {

@@ -100,6 +100,20 @@ class SupervisorTest {
     }
 
     @Test
+    void anErrorThatTheClusterStartedWithDoesNotHideACrash() {
+        supervisor.tolerate("java.lang.NoClassDefFoundError: lib/Metrics"::equals);
+
+        cluster.exit(N1, 1, false, """
+                ERROR metrics are disabled
+                java.lang.NoClassDefFoundError: lib/Metrics
+                Exception in thread "main" java.lang.IllegalStateException: corrupt
+                \tat app.Main.main(Main.java:3)
+                """);
+
+        assertThat(result().verdict()).isEqualTo(Verdict.INVALID);
+    }
+
+    @Test
     void aLaterFaultDoesNotHideACrash() {
         cluster.panic(N2);
         cluster.controls.processes().restart(N2);

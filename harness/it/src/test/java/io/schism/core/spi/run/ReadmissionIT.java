@@ -78,8 +78,8 @@ class ReadmissionIT {
             environment.processes().start(REMOVED);
             assertThat(members(membership)).isNotEmpty().doesNotContain(REMOVED);
             NemesisSummary noFaults = new NemesisSummary(0, 0, 0, 0, List.of(), List.of(), List.of(), Map.of());
-            try (Supervisor supervisor =
-                    Supervisor.start(environment, system, controls, recording.incidents, run.events())) {
+            try (Supervisor supervisor = Supervisor.start(
+                    environment, system, controls, recording.incidents, run.events(), error -> false)) {
                 RunRecovery recovery = new RunRecovery(run, recording, supervisor);
                 recovery.healed(noFaults);
                 recovery.awaitReady();
