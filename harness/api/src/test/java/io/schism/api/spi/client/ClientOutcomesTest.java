@@ -28,8 +28,13 @@ class ClientOutcomesTest {
                 Outcome::ok);
 
         assertThat(unavailableOutcome)
+                .usingRecursiveComparison()
+                .ignoringFields("cause")
                 .isEqualTo(Outcome.refused(ErrorKind.NOT_APPLIED, "not applied: Connection refused"));
-        assertThat(rejectedOutcome).isEqualTo(Outcome.fail("the node refused: the transaction was aborted"));
+        assertThat(rejectedOutcome)
+                .usingRecursiveComparison()
+                .ignoringFields("cause")
+                .isEqualTo(Outcome.fail("the node refused: the transaction was aborted"));
     }
 
     @Test
@@ -42,7 +47,10 @@ class ClientOutcomesTest {
                 List.of(),
                 Outcome::ok);
 
-        assertThat(outcome).isEqualTo(Outcome.refused(ErrorKind.NOT_LEADER, "not-leader: ask n2"));
+        assertThat(outcome)
+                .usingRecursiveComparison()
+                .ignoringFields("cause")
+                .isEqualTo(Outcome.refused(ErrorKind.NOT_LEADER, "not-leader: ask n2"));
     }
 
     @Test
