@@ -5,6 +5,7 @@ import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 
 /**
@@ -21,6 +22,7 @@ public final class ProtoFields {
     private static final int FIXED_32 = 5;
 
     private final long[] numbers = new long[LOW_FIELDS];
+    private final BitSet hasNumber = new BitSet(LOW_FIELDS);
     private final List<Delimited> delimited = new ArrayList<>();
 
     private record Delimited(long field, ByteBuffer bytes) {}
@@ -43,6 +45,7 @@ public final class ProtoFields {
                     long value = varint(in);
                     if (field < LOW_FIELDS) {
                         numbers[(int) field] = value;
+                        hasNumber.set((int) field);
                     }
                 }
                 case LENGTH_DELIMITED -> delimited.add(new Delimited(field, take(in, varint(in))));
@@ -85,9 +88,9 @@ public final class ProtoFields {
         return numbers[field] != 0;
     }
 
-    /** Returns whether a message, string or bytes field is present. */
+    /** Returns whether a field is present, even if it has its default value. */
     public boolean has(int field) {
-        return delimited.stream().anyMatch(value -> value.field() == field);
+        return hasNumber.get(field) || delimited.stream().anyMatch(value -> value.field() == field);
     }
 
     /** Returns the first value of a field, or no bytes. */
