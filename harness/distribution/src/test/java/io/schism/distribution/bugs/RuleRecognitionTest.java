@@ -58,6 +58,38 @@ final class RuleRecognitionTest extends RecognitionFixture {
 
     @ParameterizedTest
     @CsvSource({
+        "ack-synced,           resentEntry,  ratis-resent-append, VALID",
+        "ack-synced,           neverSynced,  '',                  INVALID",
+        "one-vote-per-term,    ownVote,      '',                  INVALID",
+        "read-index-current,   retried,      '',                  INVALID"
+    })
+    void namesTheBugsOfAProductsLibraryButLetsOnlyABaselineAcceptThem(
+            String rule, String fact, String bug, Verdict withBaseline) {
+        Map<String, String> product = Map.of("raft-library", "ratis");
+        Finding broken = finding(rule, fact, 1);
+        call("a", 0, 1, "write", 1L, 1L);
+        call("a", 0, 2, "read", null, 1L);
+        report(broken);
+
+        assertThat(excuses(ApplicableBugs.excusable(PLUGINS.system("custom"), product), broken))
+                .containsExactly("");
+        assertThat(classify("custom", product).failures())
+                .extracting(Failure::bug)
+                .containsExactly(bug);
+        assertThat(verdict("custom", product, Baseline.EMPTY).verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(verdict("custom", product, shippedBaseline()).verdict()).isEqualTo(withBaseline);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"read-index-confirmed, leader-lease", "read-index-current, ''"})
+    void assumesThatAProductMayUseALeaseButNotThatItsReadIndexMayBeStale(String rule, String excuse) {
+        ApplicableBugs bugs = ApplicableBugs.excusable(PLUGINS.system("custom"), Map.of("raft-library", "sofajraft"));
+
+        assertThat(excuses(bugs, finding(rule, "retried", 1))).containsExactly(excuse);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
         "etcd, 3.7.5, unsafe-no-fsync, on, etcd-unsafe-no-fsync",
         "ratis, 3.3.0, flush, unsafe, ratis-unsafe-flush"
     })

@@ -5,6 +5,7 @@ import io.schism.checkers.UsageException;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestFile;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
@@ -12,11 +13,22 @@ import java.util.WeakHashMap;
 /** Parses the list of each system once, because every review of a running test asks for it. Thread-safe. */
 final class BugLists {
     private static final Map<DatabaseProvider, List<KnownBug>> PARSED = new WeakHashMap<>();
+    private static final Map<String, List<KnownBug>> OF_LIBRARY = new HashMap<>();
 
     private BugLists() {}
 
     static synchronized List<KnownBug> of(DatabaseProvider provider) {
         return PARSED.computeIfAbsent(provider, BugLists::parse);
+    }
+
+    static synchronized List<KnownBug> ofLibrary(String library, DatabaseProvider product) {
+        return OF_LIBRARY.computeIfAbsent(
+                library,
+                name -> KnownBug.parse(
+                                KnownBugs.resource(product, name + ".yaml").orElse(""))
+                        .stream()
+                        .map(bug -> bug.with("reproducer", "").with("control", ""))
+                        .toList());
     }
 
     private static List<KnownBug> parse(DatabaseProvider provider) {

@@ -76,6 +76,14 @@ public interface KnownBugs {
         return BugLists.of(provider);
     }
 
+    /**
+     * Reads the bugs of the Raft library that a product uses, without their reproducers. Empty if the library's module
+     * is not on the class path.
+     */
+    static List<KnownBug> listedFor(String library, DatabaseProvider product) {
+        return BugLists.ofLibrary(library, product);
+    }
+
     /** Reads a file in a system's {@code META-INF/schism/bugs}; empty if it does not exist. */
     static Optional<String> resource(DatabaseProvider provider, String name) {
         try (InputStream in = provider.getClass().getResourceAsStream("/META-INF/schism/bugs/" + name)) {

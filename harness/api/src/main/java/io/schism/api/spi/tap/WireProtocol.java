@@ -16,6 +16,9 @@ public interface WireProtocol {
     /** The number of bytes that {@link #matches} receives. No Raft message may be shorter. */
     int OPENING_BYTES = 16;
 
+    /** Returns the library's name as a system, such as {@code ratis}, which selects its known bugs. */
+    String id();
+
     /** Returns the name that reports use, such as {@code Ratis over gRPC}. */
     String name();
 

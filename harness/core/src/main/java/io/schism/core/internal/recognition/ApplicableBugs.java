@@ -49,8 +49,9 @@ public record ApplicableBugs(List<KnownBug> list, KnownBugs system, Map<String, 
     private static ApplicableBugs of(DatabaseProvider provider, Map<String, String> settings, List<KnownBug> baseline) {
         Map<String, KnownBug> defined = new LinkedHashMap<>();
         // The first match wins, and documented behavior takes precedence over a bug.
-        Stream<KnownBug> listed =
-                KnownBugs.listedBy(provider).stream().sorted(Comparator.comparing(bug -> !bug.documented()));
+        Stream<KnownBug> listed = Stream.concat(
+                        KnownBugs.listedBy(provider).stream(), LibraryBugs.of(provider, settings))
+                .sorted(Comparator.comparing(bug -> !bug.documented()));
         Stream.concat(baseline.stream().filter(bug -> !bug.builtin()), listed)
                 .filter(bug ->
                         bug.system().equals(provider.name()) && !bug.matches().isEmpty())

@@ -159,15 +159,13 @@ public final class RunFacts {
     }
 
     /**
-     * Adds what only running nodes show: what the system has learned from them, such as their timeouts, and the digests
-     * of their images, which a tag does not identify.
+     * Adds what only running nodes show: what the system has learned from them, such as their timeouts, and what
+     * the harness has observed.
      */
-    public static RunInfo ofStarted(RunInfo info, Database system, List<String> imageIds) {
+    public static RunInfo ofStarted(RunInfo info, Database system, Map<String, String> observed) {
         Map<String, String> versions = new LinkedHashMap<>(info.versions());
         versions.putAll(system.description());
-        if (!imageIds.isEmpty()) {
-            versions.put("image-id", String.join(" ", imageIds));
-        }
+        versions.putAll(observed);
         return info.withVersions(versions);
     }
 

@@ -17,6 +17,7 @@ import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.internal.recognition.ApplicableBugs;
+import io.schism.core.internal.recognition.LibraryBugs;
 import io.schism.core.internal.replica.RoleWatch;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.nemesis.Polling;
@@ -26,6 +27,7 @@ import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.results.spi.spec.TestKey;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +36,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Recognizes the Raft library from the traffic between the nodes, and adds the result {@code protocol} to a run. Decodes
@@ -50,6 +53,7 @@ public final class ProtocolExtension implements RunExtension {
 
     private final RunConfiguration configuration;
     private final Database system;
+    private final Map<String, String> description;
     private final ProtocolMode mode;
     private final List<WireProtocol> protocols;
     private final MessageGate gate;
@@ -59,6 +63,7 @@ public final class ProtocolExtension implements RunExtension {
     private Runnable onDetach = () -> {};
     private volatile BooleanSupplier behind = () -> false;
     private volatile ProtocolReport report = ProtocolReport.notChecked("the system supplies no Raft events");
+    private volatile @Nullable ApplicableBugs excusable;
     private volatile int groupCount;
     private volatile boolean detached;
 
@@ -75,6 +80,7 @@ public final class ProtocolExtension implements RunExtension {
         this.configuration = configuration;
         this.system = system;
         this.observer = observer;
+        description = system.description();
         mode = configuration.protocol();
         protocols = configuration.plugins().services(WireProtocol.class);
         traffic = new PeerTraffic(protocols, roles);
@@ -140,9 +146,12 @@ public final class ProtocolExtension implements RunExtension {
         return behind.getAsBoolean();
     }
 
-    /** Returns the name of the Raft library, once one of its messages has been decoded. Thread-safe. */
-    public Optional<WireProtocol> library() {
-        return traffic.library();
+    /** Returns what a run records about the library that was recognized in a product. Thread-safe. */
+    public Map<String, String> versions() {
+        return traffic.library()
+                .filter(library -> !(system instanceof RaftProtocol))
+                .map(library -> Map.of(LibraryBugs.LIBRARY, library.id()))
+                .orElse(Map.of());
     }
 
     @Override
@@ -261,14 +270,15 @@ public final class ProtocolExtension implements RunExtension {
     }
 
     private ProtocolReport excuse(ProtocolReport found) {
-        return found.findings().isEmpty()
-                ? found
-                : ApplicableBugs.excusable(configuration.system(), description())
-                        .excuse(found);
-    }
-
-    private Map<String, String> description() {
-        return system.description();
+        if (found.findings().isEmpty()) {
+            return found;
+        }
+        if (excusable == null) {
+            Map<String, String> versions = new HashMap<>(description);
+            versions.putAll(versions());
+            excusable = ApplicableBugs.excusable(configuration.system(), versions);
+        }
+        return excusable.excuse(found);
     }
 
     /**

@@ -229,7 +229,11 @@ final class TraceAssembler {
     /** Returns why a library was ruled out although its framing or its files were seen. */
     Optional<String> failure() {
         return libraries.stream()
-                .flatMap(library -> library.failure().map(cause -> library.protocol.name() + ": " + cause).stream())
+                .flatMap(library -> library
+                        .failure()
+                        .map(cause -> "the traffic resembles " + library.protocol.name() + ", but cannot be decoded: "
+                                + cause)
+                        .stream())
                 .findFirst();
     }
 }

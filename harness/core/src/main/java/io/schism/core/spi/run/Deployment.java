@@ -44,7 +44,9 @@ import io.schism.workloads.spi.client.Replica;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -172,6 +174,17 @@ final class Deployment implements AutoCloseable {
 
     Controls controls() {
         return Objects.requireNonNull(controls);
+    }
+
+    /** Returns what the environment and the traffic show about the software, as {@code run.json} records it. */
+    Map<String, String> versions() {
+        Map<String, String> versions = new LinkedHashMap<>(protocol().versions());
+        List<String> images = environment().imageIds();
+        if (!images.isEmpty()) {
+            // A tag does not identify an image.
+            versions.put("image-id", String.join(" ", images));
+        }
+        return versions;
     }
 
     MessageGate messages() {

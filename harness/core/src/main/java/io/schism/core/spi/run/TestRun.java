@@ -106,8 +106,7 @@ public final class TestRun {
 
             load.prepare(deployment.environment());
             load.tryOperations(deployment.environment());
-            RunInfo started = RunFacts.ofStarted(
-                    info, run.system(), deployment.environment().imageIds());
+            RunInfo started = RunFacts.ofStarted(info, run.system(), deployment.versions());
             recording = new RunRecording(run.events(), directory, started, load.checking(), Clock.startingNow());
         } catch (RuntimeException | Error failure) {
             deployment.abandon(failure);

@@ -88,6 +88,11 @@ final class DecodingTapTest {
     /** Each positive byte is a vote request of that term. It is separable unless it is {@link #INSEPARABLE}. */
     private static final class BytesAreTerms implements WireProtocol, WireProtocol.Decoder {
         @Override
+        public String id() {
+            return name();
+        }
+
+        @Override
         public String name() {
             return "terms";
         }

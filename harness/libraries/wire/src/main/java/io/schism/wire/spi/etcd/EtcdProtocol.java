@@ -6,6 +6,11 @@ import java.nio.charset.StandardCharsets;
 /** etcd's {@code rafthttp}, which products that embed etcd use too. */
 public final class EtcdProtocol implements WireProtocol {
     @Override
+    public String id() {
+        return "etcd";
+    }
+
+    @Override
     public String name() {
         return "etcd";
     }

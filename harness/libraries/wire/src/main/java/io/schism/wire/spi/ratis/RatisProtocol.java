@@ -7,6 +7,11 @@ import java.util.function.UnaryOperator;
 /** The gRPC transport of Apache Ratis. */
 public final class RatisProtocol implements WireProtocol {
     @Override
+    public String id() {
+        return "ratis";
+    }
+
+    @Override
     public String name() {
         return "Ratis over gRPC";
     }

@@ -8,6 +8,11 @@ import java.nio.ByteBuffer;
 /** The Bolt transport of SOFAJRaft. Its log is in RocksDB, whose files are not decoded. */
 public final class JraftProtocol implements WireProtocol {
     @Override
+    public String id() {
+        return "sofajraft";
+    }
+
+    @Override
     public String name() {
         return "SOFAJRaft over Bolt";
     }
