@@ -42,7 +42,7 @@ final class AdapterCheck {
     @Option(
             names = "--workload",
             paramLabel = "NAME",
-            description = "The requests of --client to check: register (default), set or append.")
+            description = "The workload to check (default: all that the adapter declares).")
     private @Nullable String workload;
 
     @Option(names = "--set", paramLabel = "NAME=VALUE", description = "Change a setting of the system. Repeatable.")
@@ -58,7 +58,8 @@ final class AdapterCheck {
     private @Nullable Duration readyTimeout;
 
     /** Starts a cluster in the environment, or else in the default one, and prints the result of each check. */
-    ExitCode run(Plugins plugins, @Nullable String environment, PrintWriter out, PrintWriter err) {
+    ExitCode run(
+            Plugins plugins, @Nullable String environment, @Nullable String binary, PrintWriter out, PrintWriter err) {
         if ((system == null) == (client == null)) {
             throw new UsageException("name what to check with either --system NAME or --client PROGRAM");
         }
@@ -72,12 +73,13 @@ final class AdapterCheck {
             Optional.ofNullable(client).ifPresent(options::client);
             Optional.ofNullable(compose).ifPresent(options::compose);
             Optional.ofNullable(environment).ifPresent(options::environment);
+            Optional.ofNullable(binary).ifPresent(options::program);
             Optional.ofNullable(workload).ifPresent(options::workload);
             if (readyTimeout != null) {
                 options.readyTimeout(readyTimeout);
             }
-            ContractReport report = Doctor.checkContract(
-                    options.build(), line -> print(err, line), result -> print(out, result.toString()));
+            ContractReport report =
+                    Doctor.checkDeclared(options, line -> print(err, line), result -> print(out, result.toString()));
             print(out, report.summary());
             return report.passed() ? ExitCode.VALID : ExitCode.INVALID;
         }

@@ -130,12 +130,12 @@ final class DoctorCommand extends Subcommand {
     }
 
     private ExitCode checkAdapter(AdapterCheck check) {
-        for (String option : List.of("--binary", "--hosts", "--all", "--json", "--images")) {
+        for (String option : List.of("--hosts", "--all", "--json", "--images")) {
             if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
                 throw new UsageException(option + " does not apply to the check of an adapter; remove it");
             }
         }
-        return check.run(plugins(), environment, out(), err());
+        return check.run(plugins(), environment, program, out(), err());
     }
 
     private void manageImages(ImageAction action) {

@@ -11,6 +11,7 @@ import io.schism.api.system.ClientContext;
 import io.schism.api.system.ContractReport;
 import io.schism.api.system.Database;
 import io.schism.api.system.Leadership;
+import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.local.internal.LocalEnvironment;
 import io.schism.local.internal.LocalNodes;
 import io.schism.nemesis.FaultException;
@@ -25,6 +26,7 @@ import io.schism.workloads.client.Session;
 import io.schism.workloads.client.SessionFactory;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
+import io.schism.workloads.spi.catalog.Workloads;
 import io.schism.workloads.spi.client.Replica;
 import io.schism.workloads.spi.client.Replica.Digest;
 import io.schism.workloads.spi.client.Replica.NodeStatus;
@@ -222,8 +224,14 @@ public abstract class SystemContract {
 
     @Test
     void passesEveryCheckOfTheContract() {
-        ContractReport report =
-                new Contract(environment, system, "register", PROBE_TIMEOUT, START_TIMEOUT).check(result -> {});
+        ContractReport report = new Contract(
+                        environment,
+                        system,
+                        Workloads.named("register"),
+                        CheckerOptions.ofDefaults(),
+                        PROBE_TIMEOUT,
+                        START_TIMEOUT)
+                .check(result -> {});
 
         assertThat(report.with(ContractReport.Status.OK)).as(report.toString()).isEqualTo(report.results());
     }

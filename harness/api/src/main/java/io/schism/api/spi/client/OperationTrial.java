@@ -84,7 +84,15 @@ public final class OperationTrial {
      * @param rest the generator of the remaining operations
      * @param unserved describes an operation that the system has not served, if there is one
      */
-    public record Result(List<TrialCall> calls, Generator rest, Optional<String> unserved) {}
+    public record Result(List<TrialCall> calls, Generator rest, Optional<String> unserved) {
+        /** Returns the failed assertion or the linkage error that has ended the trial, if any. */
+        public Optional<String> conclusiveError() {
+            return calls.stream()
+                    .filter(call -> call.symptom() == Symptom.CONCLUSIVE)
+                    .findFirst()
+                    .map(call -> call.outcome().error());
+        }
+    }
 
     /** One kind of operation. */
     private static final class Candidate {

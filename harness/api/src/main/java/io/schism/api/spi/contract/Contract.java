@@ -2,13 +2,19 @@ package io.schism.api.spi.contract;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.client.AdapterException;
+import io.schism.api.spi.client.UserWorkload;
 import io.schism.api.system.ContractReport;
 import io.schism.api.system.Database;
+import io.schism.checkers.UsageException;
+import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.nemesis.FaultException;
+import io.schism.workloads.Workload;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Checks an adapter against a running cluster, one request at a time. A mistake in an adapter makes a correct system
@@ -19,11 +25,20 @@ import java.util.function.Consumer;
  *
  * @param environment the environment in which the database's nodes have been started
  * @param workload the workload that clients are opened for
+ * @param guarantee what the system declares for that workload
  * @param callTimeout the time limit of each call
  * @param readyTimeout how long the cluster may take to become ready, and to serve a request despite retries
  */
 public record Contract(
-        Environment environment, Database database, String workload, Duration callTimeout, Duration readyTimeout) {
+        Environment environment,
+        Database database,
+        Workload workload,
+        CheckerOptions guarantee,
+        Duration callTimeout,
+        Duration readyTimeout) {
+    /** The workloads of a {@code ClusterClient} that support the later checks, starting with those that support most. */
+    public static final List<String> WORKLOADS = List.of("register", "set", "append", "counter");
+
     private record Check(String id, String guarantee, Runnable body) {}
 
     /**
@@ -35,10 +50,7 @@ public record Contract(
         Probe probe = new Probe(this);
         RequestChecks requests = new RequestChecks(probe);
         FailureChecks failures = new FailureChecks(probe);
-        // A stage runs only if the earlier ones passed, because its failures would merely repeat theirs.
         List<List<Check>> stages = List.of(
-                List.of(new Check("start", "every node starts and becomes ready", probe::awaitReady)),
-                List.of(new Check("capabilities", "sessions offer the declared capabilities", requests::capabilities)),
                 List.of(new Check("register", "reads return what was written", requests::register)),
                 List.of(
                         new Check("nodes", "every node serves the same data, or rejects requests", requests::nodes),
@@ -56,6 +68,30 @@ public record Contract(
                 List.of(new Check(
                         "peer-traffic", "a partition blocks the traffic between nodes", failures::peerTraffic)),
                 List.of(new Check("restart", "data survives a restart of all nodes", failures::restart)));
+        return run(Stream.concat(firstStages(probe).stream(), stages.stream()).toList(), probe, listener);
+    }
+
+    /** Runs only the checks up to the workload's operations. That suffices for the further workloads of an adapter. */
+    public ContractReport checkOperations(Consumer<ContractReport.Result> listener) {
+        Probe probe = new Probe(this);
+        return run(firstStages(probe), probe, listener);
+    }
+
+    private List<List<Check>> firstStages(Probe probe) {
+        RequestChecks requests = new RequestChecks(probe);
+        List<List<Check>> stages = new ArrayList<>(List.of(
+                List.of(new Check("start", "every node starts and becomes ready", probe::start)),
+                List.of(new Check(
+                        "capabilities", "sessions offer the declared capabilities", requests::capabilities))));
+        if (workload instanceof UserWorkload own) {
+            stages.add(List.of(new Check(
+                    "operations", "each operation of " + own.name() + " is served", () -> requests.operations(own))));
+        }
+        return stages;
+    }
+
+    /** Runs a stage only if the earlier ones passed, because its failures would merely repeat theirs. */
+    private static ContractReport run(List<List<Check>> stages, Probe probe, Consumer<ContractReport.Result> listener) {
         List<ContractReport.Result> results = new ArrayList<>();
         for (List<Check> stage : stages) {
             boolean proceed = new ContractReport(results).passed();
@@ -78,6 +114,10 @@ public record Contract(
             return new ContractReport.Result(check.id(), ContractReport.Status.OK, check.guarantee());
         } catch (CheckEnded e) {
             return new ContractReport.Result(check.id(), e.status(), String.valueOf(e.getMessage()));
+        } catch (AdapterException e) {
+            String trace = e.adapterTrace().indent(4);
+            return new ContractReport.Result(
+                    check.id(), ContractReport.Status.FAILED, (e.getMessage() + "\n" + trace).stripTrailing());
         } catch (FaultException e) {
             return new ContractReport.Result(
                     check.id(), ContractReport.Status.SKIPPED, "the fault cannot be injected: " + e.getMessage());
@@ -88,7 +128,7 @@ public record Contract(
             return new ContractReport.Result(
                     check.id(),
                     ContractReport.Status.FAILED,
-                    e instanceof EnvironmentException
+                    e instanceof EnvironmentException || e instanceof UsageException
                             ? String.valueOf(e.getMessage())
                             : "the adapter threw " + e + "; report a failed call as a StoreException");
         }

@@ -11,9 +11,10 @@ import io.schism.nemesis.control.ProcessControl;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The checks of a {@link Contract} that stop or isolate nodes. Each heals its fault, whatever its result. */
@@ -132,24 +133,19 @@ record FailureChecks(Probe probe) {
     }
 
     public void restart() {
-        List<String> written = new ArrayList<>();
-        probe.onWritableNode("a series of writes", (session, key) -> {
-            for (int i = 0; i < 20; i++) {
-                Register.of(session, probe).write(key + "-" + i, 7);
-                written.add(key + "-" + i);
-            }
-        });
+        List<Function<Register, Optional<String>>> series = new CopyOnWriteArrayList<>();
+        probe.onWritableNode(
+                "a series of writes",
+                (session, key) -> series.add(Register.of(session, probe).writeSeries(key)));
         probe.nodes().forEach(processes()::kill);
         probe.nodes().forEach(processes()::start);
         probe.awaitReady();
-        probe.onWritableNode("a read after the restart", (session, unused) -> {
-            for (String key : written) {
-                if (!Register.of(session, probe).read(key).equals(Optional.of("7"))) {
-                    throw CheckEnded.failed("an acknowledged write was gone after all nodes were killed and restarted;"
-                            + " keep the log in the node's data directory, or avoid faults that stop all nodes");
-                }
-            }
-        });
+        probe.onWritableNode(
+                "a read after the restart",
+                (session, unused) -> probe.awaitVisible(
+                        "a read after all nodes were killed and restarted",
+                        () -> series.get(0).apply(Register.of(session, probe)),
+                        "keep the log in the node's data directory, or avoid faults that stop all nodes"));
     }
 
     private ProcessControl processes() {

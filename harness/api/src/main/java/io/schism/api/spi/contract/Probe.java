@@ -4,6 +4,7 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.admin.Readiness;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.Lifecycle;
+import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.spi.input.Durations;
@@ -11,8 +12,10 @@ import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.StoreException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +27,9 @@ import java.util.function.Supplier;
 final class Probe {
     /** How much longer than its timeout a call may take, on a busy machine. */
     private static final Duration GRACE = Duration.ofSeconds(3);
+
+    /** How long an acknowledged write may stay invisible before it counts as lost. */
+    private static final Duration MAX_STALENESS = Duration.ofSeconds(30);
 
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
 
@@ -49,13 +55,19 @@ final class Probe {
         return prefix + keys.incrementAndGet();
     }
 
+    /** Waits for the new cluster, and sets it up as a run does. */
+    void start() {
+        Node leader = Readiness.await(contract.environment(), contract.database(), contract.readyTimeout());
+        Lifecycle.of(contract.database()).setUp(contract.environment(), leader, contract.readyTimeout());
+    }
+
     void awaitReady() {
         var unused = Readiness.await(contract.environment(), contract.database(), contract.readyTimeout());
     }
 
     ClientContext context(Node node) {
         return ClientContext.of(contract.environment(), node, contract.callTimeout())
-                .forWorkload(contract.workload());
+                .forWorkload(contract.workload().name());
     }
 
     Session connect(Node node) {
@@ -136,6 +148,35 @@ final class Probe {
                     throw new EnvironmentException("interrupted");
                 }
             }
+        }
+    }
+
+    /**
+     * Reads until acknowledged writes are visible, which tells a stale read from a loss. A stale read fails the check
+     * unless the declared guarantee allows it.
+     *
+     * @param what names the read
+     * @param mismatch reads, and describes the result unless it is the expected one
+     * @param hint what to do about a loss
+     */
+    void awaitVisible(String what, Supplier<Optional<String>> mismatch, String hint) {
+        Optional<String> first = mismatch.get();
+        if (first.isEmpty()) {
+            return;
+        }
+        long start = System.nanoTime();
+        Duration limit =
+                Collections.min(List.of(MAX_STALENESS, contract.readyTimeout().dividedBy(2)));
+        Optional<String> last = Polling.until(Optional::isEmpty, mismatch, RETRY_INTERVAL, limit);
+        if (last.isPresent()) {
+            throw CheckEnded.failed(
+                    "lost write: " + what + " " + last.get() + ", even after " + Durations.format(limit) + "; " + hint);
+        }
+        if (contract.workload().settleTime(contract.guarantee()).isZero()) {
+            throw CheckEnded.failed("stale read: " + what + " " + first.get() + ", which it did "
+                    + Formats.duration(System.nanoTime() - start) + " later, so nothing was lost; make reads"
+                    + " linearizable, or declare a weaker guarantee for "
+                    + contract.workload().name());
         }
     }
 

@@ -13,6 +13,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -20,6 +22,8 @@ import java.util.stream.Stream;
  * are thrown as {@link StoreException}.
  */
 interface Register {
+    int SERIES_LENGTH = 20;
+
     Optional<String> read(String key);
 
     void write(String key, long value);
@@ -32,17 +36,66 @@ interface Register {
         if (declared.contains(KeyValue.class)) {
             return new Typed(session.require(KeyValue.class), probe);
         }
-        if (declared.contains(ClusterClient.class)
-                && probe.contract().workload().equals("register")) {
-            return new Untyped(session.require(ClusterClient.class), probe);
+        String workload = probe.contract().workload().name();
+        if (!declared.contains(ClusterClient.class) || !Contract.WORKLOADS.contains(workload)) {
+            throw CheckEnded.skipped(
+                    "needs KeyValue, or a ClusterClient with one of " + String.join(", ", Contract.WORKLOADS));
         }
-        if (declared.contains(ClusterClient.class)
-                && Set.of("set", "append").contains(probe.contract().workload())) {
-            return new Growing(
-                    new Untyped(session.require(ClusterClient.class), probe),
-                    probe.contract().workload().equals("set"));
+        Untyped calls = new Untyped(session.require(ClusterClient.class), probe);
+        return switch (workload) {
+            case "register" -> calls;
+            case "counter" -> new Counting(calls);
+            default -> new Growing(calls, workload.equals("set"));
+        };
+    }
+
+    /** Describes the result of a read unless it is the expected one. */
+    default Optional<String> mismatch(String key, String expected) {
+        Optional<String> actual = read(key);
+        return actual.equals(Optional.of(expected))
+                ? Optional.empty()
+                : Optional.of("returned " + actual.orElse("nothing") + ", but should return " + expected);
+    }
+
+    /** Makes a series of writes, and returns a function that describes a {@link #mismatch} if one is not visible. */
+    default Function<Register, Optional<String>> writeSeries(String prefix) {
+        List<String> keys = IntStream.range(0, SERIES_LENGTH)
+                .mapToObj(i -> prefix + "-" + i)
+                .toList();
+        keys.forEach(key -> write(key, 7));
+        return later ->
+                keys.stream().flatMap(key -> later.mismatch(key, "7").stream()).findFirst();
+    }
+
+    /** Uses a counter. A product may have only one and ignore the key, so no check may expect a key to be new. */
+    record Counting(Untyped calls) implements Register {
+        @Override
+        public Optional<String> read(String key) {
+            throw CheckEnded.skipped("a counter cannot show a single write");
         }
-        throw CheckEnded.skipped("needs KeyValue, or a ClusterClient and the register, set or append workload");
+
+        @Override
+        public void write(String key, long value) {
+            var unused = calls.invoke("add", key, value);
+        }
+
+        @Override
+        public boolean compareAndSet(String key, long expected, long replacement) {
+            throw CheckEnded.skipped("the workload has no compare-and-set");
+        }
+
+        @Override
+        public Function<Register, Optional<String>> writeSeries(String key) {
+            long least = sum(key) + SERIES_LENGTH;
+            IntStream.range(0, SERIES_LENGTH).forEach(i -> write(key, 1));
+            return later -> Optional.of(((Counting) later).sum(key))
+                    .filter(sum -> sum < least)
+                    .map(sum -> "returned " + sum + ", but should return at least " + least);
+        }
+
+        private long sum(String key) {
+            return ((Number) calls.invoke("read", key).orElse(0)).longValue();
+        }
     }
 
     /** Uses a set or a list: a write adds an element, and a read returns the elements, separated by commas. */
@@ -54,9 +107,7 @@ interface Register {
                     : calls.invoke("txn", List.of(Arrays.asList("r", key, null)))
                             .map(results ->
                                     results instanceof List<?> list && list.size() == 1 ? list.get(0) : results);
-            if (!(value.orElse(List.of()) instanceof Collection<?> elements)) {
-                throw Untyped.wrongType("a read", value, "a collection of numbers");
-            }
+            Collection<?> elements = (Collection<?>) value.orElse(List.of());
             Stream<String> texts = elements.stream().map(String::valueOf);
             return (isSet ? texts.sorted() : texts).reduce((left, right) -> left + "," + right);
         }
@@ -94,15 +145,11 @@ interface Register {
         }
     }
 
-    /** Uses a {@link ClusterClient}, and checks the types of its responses. */
+    /** Uses a {@link ClusterClient}, the types of whose responses an earlier check has verified. */
     record Untyped(ClusterClient client, Probe probe) implements Register {
         @Override
         public Optional<String> read(String key) {
-            Optional<Object> value = invoke("read", key);
-            if (value.isPresent() && !(value.get() instanceof Number)) {
-                throw wrongType("read", value, "a number, or null for a missing key");
-            }
-            return value.map(String::valueOf);
+            return invoke("read", key).map(String::valueOf);
         }
 
         @Override
@@ -112,18 +159,7 @@ interface Register {
 
         @Override
         public boolean compareAndSet(String key, long expected, long replacement) {
-            Optional<Object> result = invoke("cas", key, expected, replacement);
-            if (result.orElse(null) instanceof Boolean replaced) {
-                return replaced;
-            }
-            throw wrongType("cas", result, "a Boolean");
-        }
-
-        private static CheckEnded wrongType(String operation, Optional<Object> value, String expected) {
-            return CheckEnded.failed(operation + " returned "
-                    + value.map(each -> "the " + each.getClass().getSimpleName() + " " + each)
-                            .orElse("null")
-                    + "; return " + expected);
+            return invoke("cas", key, expected, replacement).equals(Optional.of(true));
         }
 
         private Optional<Object> invoke(String operation, Object... arguments) {

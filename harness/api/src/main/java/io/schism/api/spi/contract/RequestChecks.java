@@ -1,5 +1,7 @@
 package io.schism.api.spi.contract;
 
+import io.schism.api.spi.client.OperationTrial;
+import io.schism.api.spi.client.UserWorkload;
 import io.schism.checkers.store.Comparison;
 import io.schism.checkers.store.Entry;
 import io.schism.checkers.store.StoreRequest.Delete;
@@ -10,6 +12,7 @@ import io.schism.checkers.store.StoreResponse.GetResult;
 import io.schism.checkers.store.StoreResponse.TxnResult;
 import io.schism.checkers.store.StoreResponse.WatchResponse;
 import io.schism.nemesis.control.Node;
+import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.KeyValue.Versioned;
 import io.schism.workloads.client.Locks;
@@ -29,6 +32,8 @@ import java.util.Set;
 
 /** The checks of a {@link Contract} that inject no fault. */
 record RequestChecks(Probe probe) {
+    private static final String READ_HINT = "check that reads and writes use the same key and encoding";
+
     public void capabilities() {
         Set<Class<?>> declared = probe.contract().database().capabilities();
         if (declared.isEmpty()) {
@@ -48,6 +53,20 @@ record RequestChecks(Probe probe) {
         }
     }
 
+    public void operations(UserWorkload workload) {
+        Contract contract = probe.contract();
+        WorkloadOptions options = WorkloadOptions.builder()
+                .nodes(probe.nodes().stream().map(Node::name).toList())
+                .concurrency(workload.defaultProcessesPerNode() * probe.nodes().size())
+                .build();
+        OperationTrial.Result result = new OperationTrial(
+                        contract.environment(), contract.database(), workload, contract.callTimeout())
+                .run(options, contract.readyTimeout());
+        result.unserved().or(result::conclusiveError).ifPresent(reason -> {
+            throw CheckEnded.failed(reason);
+        });
+    }
+
     public void register() {
         probe.onWritableNode("a sequence of reads and writes", (session, key) -> {
             Register register = Register.of(session, probe);
@@ -55,19 +74,19 @@ record RequestChecks(Probe probe) {
             if (register instanceof Register.Growing) {
                 register.write(key, 1);
                 register.write(key, 2);
-                CheckEnded.expect("a read after adding 1 and 2", register.read(key), Optional.of("1,2"));
+                probe.awaitVisible("a read after adding 1 and 2", () -> register.mismatch(key, "1,2"), READ_HINT);
                 CheckEnded.expect("a read of another key", register.read(key + "x"), Optional.empty());
                 return;
             }
             CheckEnded.expect("a compare-and-set of a missing key", register.compareAndSet(key, 1, 2), false);
             register.write(key, 1);
-            CheckEnded.expect("a read after writing 1", register.read(key), Optional.of("1"));
+            probe.awaitVisible("a read after writing 1", () -> register.mismatch(key, "1"), READ_HINT);
             CheckEnded.expect("a read of another key", register.read(key + "x"), Optional.empty());
             CheckEnded.expect(
                     "a compare-and-set from 2 while the value was 1", register.compareAndSet(key, 2, 3), false);
             CheckEnded.expect(
                     "a compare-and-set from 1 while the value was 1", register.compareAndSet(key, 1, 4), true);
-            CheckEnded.expect("a read after a compare-and-set to 4", register.read(key), Optional.of("4"));
+            probe.awaitVisible("a read after a compare-and-set to 4", () -> register.mismatch(key, "4"), READ_HINT);
         });
     }
 

@@ -55,6 +55,7 @@ final class FakeCluster implements Environment, Database, ProcessControl {
         CONNECTS_EAGERLY,
         NEVER_RECONNECTS,
         BYPASSES_PROXY,
+        STALE_AFTER_RESTART,
         DATA_IN_MEMORY
     }
 
@@ -64,6 +65,7 @@ final class FakeCluster implements Environment, Database, ProcessControl {
     private final Map<Node, State> states = new ConcurrentHashMap<>();
     private final Map<Node, KeyValueStateMachine> data = new ConcurrentHashMap<>();
     private final AtomicLong log = new AtomicLong();
+    private final AtomicLong staleReads = new AtomicLong();
     private final AtomicLong kills = new AtomicLong();
 
     FakeCluster(Mistake mistake) {
@@ -90,6 +92,9 @@ final class FakeCluster implements Environment, Database, ProcessControl {
         boolean follower = !node.equals(NODES.get(0)) && Route.of(request) != Route.LOCAL;
         if (follower && mistake == Mistake.NONE_BUT_FOLLOWERS_REJECT) {
             return KeyValueStateMachine.failure(Kind.NOT_LEADER, "ask n1");
+        }
+        if (Route.of(request) != Route.WRITE && staleReads.getAndDecrement() > 0) {
+            return new KeyValueStateMachine().read(request);
         }
         byte[] response = Route.of(request) == Route.WRITE
                 ? machine(node).apply(log.incrementAndGet(), request)
@@ -180,6 +185,9 @@ final class FakeCluster implements Environment, Database, ProcessControl {
     public void kill(Node node) {
         kills.incrementAndGet();
         states.put(node, State.DEAD);
+        if (mistake == Mistake.STALE_AFTER_RESTART && NODES.stream().allMatch(each -> state(each) == State.DEAD)) {
+            staleReads.set(2);
+        }
         if (mistake == Mistake.DATA_IN_MEMORY && NODES.stream().allMatch(each -> state(each) == State.DEAD)) {
             data.clear();
         }

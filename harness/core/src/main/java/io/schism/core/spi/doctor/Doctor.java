@@ -199,4 +199,13 @@ public final class Doctor {
             RunConfiguration configuration, Consumer<String> progress, Consumer<ContractReport.Result> listener) {
         return ContractRun.execute(configuration, progress, listener);
     }
+
+    /**
+     * Like {@link #checkContract}, but if the options name no workload, also tries the operations of each other
+     * workload that the adapter declares, on a new cluster. Changes the workload of the options.
+     */
+    public static ContractReport checkDeclared(
+            RunOptions options, Consumer<String> progress, Consumer<ContractReport.Result> listener) {
+        return ContractRun.executeDeclared(options, progress, listener);
+    }
 }
