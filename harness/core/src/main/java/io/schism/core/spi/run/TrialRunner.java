@@ -114,8 +114,7 @@ public final class TrialRunner {
 
     private Optional<Trial> playWithinBudget(String key, String label, Recording recording, Optional<String> binary) {
         long start = System.nanoTime();
-        Duration end = recording.duration().plusNanos(start - startNanos);
-        if (stopped || budget.filter(limit -> end.compareTo(limit) > 0).isPresent()) {
+        if (stopped || !hasTimeFor(recording.duration())) {
             return Optional.empty();
         }
         Trial trial = recording.play(binary);
@@ -125,6 +124,12 @@ public final class TrialRunner {
         progress.accept("%s %4d s  %s"
                 .formatted(label, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start), trial.describe()));
         return Optional.of(trial);
+    }
+
+    /** Returns whether this much of the budget is left. */
+    public boolean hasTimeFor(Duration needed) {
+        Duration end = needed.plusNanos(System.nanoTime() - startNanos);
+        return budget.filter(limit -> end.compareTo(limit) > 0).isEmpty();
     }
 
     private synchronized void append(Logged trial) {

@@ -6,6 +6,7 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.FaultPeriod.Family;
+import io.schism.checkers.spi.stats.StatisticsMetrics;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nemesis.plan.PlannedFault;
@@ -21,8 +22,10 @@ import io.schism.results.spi.store.RoleLog;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.verdict.Failure;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -52,13 +55,13 @@ final class RecordedIncident {
 
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
-    /** The load that precedes the first fault of an excerpt. */
-    private static final long LEAD_IN = SECOND;
+    /** How many calls in a row precede the first fault of an excerpt, if they take longer than a second. */
+    private static final int LEAD_IN_CALLS = 5;
 
     /** The shortest useful hold. Shrinking halves no hold below it, and may stretch shorter ones to it. */
     private static final Duration BRIEF_HOLD = Duration.ofSeconds(3);
 
-    /** The longest time for which an excerpt waits for the violation after its last fault. */
+    /** The longest time for which an excerpt waits for the violation after its last fault, if nodes start faster. */
     private static final long MAX_TAIL = 4 * SECOND;
 
     /** A fault that followed an election within this time waits for that election in a replay. */
@@ -77,6 +80,9 @@ final class RecordedIncident {
     private final long timeLimit;
     private final long violation;
     private final boolean failedFast;
+    private final Duration latency;
+    private final Duration overhead;
+    private final long maxTail;
 
     /**
      * A part of the incident.
@@ -154,6 +160,18 @@ final class RecordedIncident {
         this.timeLimit = info.test().get(TestKey.TIME_LIMIT).toNanos();
         this.failedFast = run.failedFast();
         CheckResult result = run.readVerdict().orElseGet(() -> CheckResult.unknown("run", "no verdict"));
+        Optional<StatisticsMetrics> statistics = StatisticsMetrics.in(result);
+        this.latency = statistics
+                .map(metrics -> metrics.all().latencyMs())
+                .map(millis -> Duration.ofMillis(Math.round(millis.p90())))
+                .orElse(Duration.ZERO);
+        Duration load = statistics
+                .map(metrics -> Duration.ofSeconds(Math.round(metrics.seconds())))
+                .orElse(Duration.ofNanos(timeLimit));
+        this.overhead = Collections.max(
+                List.of(Duration.ZERO, sinceStart(info, info.ended()).minus(load)));
+        // A restarted node shows its damage only once it serves again.
+        this.maxTail = Math.max(MAX_TAIL, sinceStart(info, info.origin()).toNanos());
         List<Failure> failures = Failure.chronological(run.readFailures());
         Map<String, List<Failure>> groups = new LinkedHashMap<>(Fingerprint.group(target, failures));
         // An anomaly that follows an accepted divergence is sought by its own id.
@@ -181,6 +199,12 @@ final class RecordedIncident {
                 failure.isPresent() ? conditionsIn(result) : List.of());
     }
 
+    private static Duration sinceStart(RunInfo run, @Nullable Instant time) {
+        return time == null || run.started().equals(Instant.EPOCH)
+                ? Duration.ZERO
+                : Duration.between(run.started(), time);
+    }
+
     /** Returns the ids of the conditions that a run has met, among those that a replay must meet again. */
     static List<String> conditionsIn(CheckResult run) {
         Map<Coverage, @Nullable Long> counts = CoverageSummary.counts(run);
@@ -192,6 +216,16 @@ final class RecordedIncident {
 
     RunInfo info() {
         return info;
+    }
+
+    /** Returns the p90 latency of the successful operations; zero if it is unknown. */
+    Duration latency() {
+        return latency;
+    }
+
+    /** Returns how long the run took besides its load, mainly to start and stop its nodes; zero if it is unknown. */
+    Duration overhead() {
+        return overhead;
     }
 
     /** Returns whether a starved machine could cause the failure. */
@@ -223,7 +257,7 @@ final class RecordedIncident {
                 .filter(fault ->
                         fault.period().is(Family.KILL) || fault.period().is(Family.POWER))
                 .filter(fault -> fault.period().to() <= violation
-                        && violation - fault.period().to() <= MAX_TAIL)
+                        && violation - fault.period().to() <= maxTail)
                 .max(Comparator.comparingLong(fault -> fault.period().to()));
     }
 
@@ -281,7 +315,8 @@ final class RecordedIncident {
                 .toList();
         Function<InjectedFault, Duration> hold = fault -> shortenedHold(fault, selection.holdDivisor());
         long start = kept.stream().mapToLong(InjectedFault::due).min().orElse(violation);
-        long skipped = selection.excerpt() ? Math.max(0, start - LEAD_IN) : 0;
+        long leadIn = Math.max(SECOND, LEAD_IN_CALLS * latency.toNanos());
+        long skipped = selection.excerpt() ? Math.max(0, start - leadIn) : 0;
         long healed = kept.stream().mapToLong(fault -> fault.period().to()).reduce(start, Math::max);
         // Shorter faults also follow each other sooner, so that they still overlap.
         LongUnaryOperator compress = time -> start + (time - start) / selection.holdDivisor();
@@ -293,7 +328,7 @@ final class RecordedIncident {
                                         : fault.period().to() - fault.period().start(),
                                 hold.apply(fault).toNanos()))
                 .reduce(start, Math::max);
-        long tail = Math.max(0, Math.min(violation - healed, selection.excerpt() ? MAX_TAIL : timeLimit));
+        long tail = Math.max(0, Math.min(violation - healed, selection.excerpt() ? maxTail : timeLimit));
         long first = end + tail + SECOND - skipped;
         // The time in which a round waits for the violation is also the lead-in of the next.
         long round = first - Math.min(start - skipped, tail + SECOND);

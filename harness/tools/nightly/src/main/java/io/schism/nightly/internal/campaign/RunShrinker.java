@@ -62,6 +62,9 @@ public final class RunShrinker {
     /** The request timeout under a lighter load. A longer one can block all of its few clients until a fault ends. */
     private static final Duration LIGHT_CALL_TIMEOUT = Duration.ofMillis(500);
 
+    /** For a slower system, that timeout is this multiple of its recorded latency. */
+    private static final int LATENCY_MARGIN = 3;
+
     private static final int RECENT_FAULTS = 4;
     private static final int FEW_FAULTS = 2;
     private static final int MIN_NODES = 3;
@@ -229,9 +232,12 @@ public final class RunShrinker {
         List<Selection> guesses = new ArrayList<>(List.of(
                 // A lighter load needs longer to do as much during a fault, such as outrunning a follower's log.
                 narrow.withFaults(suspects).withStretchedHolds(),
-                whole.withFaults(main.stream()
-                        .filter(fault -> suspects.contains(fault) || recent.contains(fault))
-                        .toList())));
+                // A violation without faults took its time, and no fault marks the part that it needs.
+                all.isEmpty()
+                        ? repeated(whole)
+                        : whole.withFaults(main.stream()
+                                .filter(fault -> suspects.contains(fault) || recent.contains(fault))
+                                .toList())));
         // The damage of a crash shows only after the restart, when other faults may have followed it.
         incident.recentCrash().ifPresent(crash -> guesses.add(1, narrow.withFaults(List.of(crash))));
         List<Selection> ordered = Stream.concat(
@@ -240,6 +246,9 @@ public final class RunShrinker {
                 .toList();
         for (Selection guess : ordered) {
             if (isUntried(guess)) {
+                if (!guess.equals(ordered.get(0)) && displaces(guess, whole)) {
+                    break;
+                }
                 playAhead(ordered.stream().filter(this::isUntried).toList());
             }
             if (!diverged(guess.withRounds(1)) && adoptIfFailing(guess)) {
@@ -254,6 +263,14 @@ public final class RunShrinker {
                 > 0) {
             adopt(whole);
         }
+    }
+
+    /** Returns whether a trial of a guess would take the last chance to play the whole run, which is known to fail. */
+    private boolean displaces(Selection guess, Selection whole) {
+        Duration needed = incident.part(whole).timeLimit();
+        return trials.hasTimeFor(needed)
+                && !trials.hasTimeFor(
+                        needed.plus(incident.part(guess).timeLimit()).plus(incident.overhead()));
     }
 
     /**
@@ -324,10 +341,12 @@ public final class RunShrinker {
     /** Returns the options for the requests of the counterexample alone or, failing that, for fewer clients. */
     private TestSpec lighterLoad(Selection selection) {
         TestSpec current = incident.part(selection).test();
+        Duration light =
+                Collections.max(List.of(LIGHT_CALL_TIMEOUT, incident.latency().multipliedBy(LATENCY_MARGIN)));
         Optional<Duration> shorter = incident.options()
                 .find(TestKey.CALL_TIMEOUT)
-                .filter(recorded -> recorded.compareTo(LIGHT_CALL_TIMEOUT) > 0)
-                .map(recorded -> LIGHT_CALL_TIMEOUT);
+                .filter(recorded -> recorded.compareTo(light) > 0)
+                .map(recorded -> light);
         return narrowerWorkload(current)
                 .or(() -> fewClients(current))
                 .map(lighter -> lighter.withOptional(TestKey.CALL_TIMEOUT, shorter))

@@ -2,10 +2,15 @@ package io.schism.nightly.internal.campaign;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.Budget;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.stats.Statistics;
 import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -97,6 +102,44 @@ class RunShrinkerTest {
             assertThat(step.fault().hold()).hasSeconds(3);
             assertThat(step.fault().until()).isEmpty();
         });
+    }
+
+    @Test
+    void givesASlowSystemALongerCallTimeoutAndLeadIn() throws IOException {
+        edit("test.yaml", "\"seed\": 7,", "\"seed\": 7, \"call-timeout\": \"4s\",");
+        History slowWrite = History.of(List.of(
+                new Operation(0, 0, 0, Operation.Type.INVOKE, "write", null, 1L, null),
+                new Operation(1, 600_000_000, 0, Operation.Type.OK, "write", null, 1L, null)));
+        String statistics = Json.line(new Statistics().check(slowWrite, Budget.ofDefaults()));
+        edit("verdict.json", "\"checkers\": [", "\"checkers\": [" + statistics + ",");
+
+        RunReproducer shrunk = shrink(FAILS_WITH_PARTITION);
+
+        assertThat(shrunk.test().get(TestKey.CALL_TIMEOUT)).hasMillis(1800);
+        assertThat(shrunk.faults().get(0).fault().at()).hasSeconds(3);
+    }
+
+    @Test
+    void playsTheWholeRunBeforeSlowStartsUseUpTheBudget() throws IOException {
+        edit(
+                "run.json",
+                "{\"workload\"",
+                "{\"started\": \"2020-01-01T00:00:00Z\", \"ended\": \"2020-01-01T00:10:30Z\", \"workload\"");
+
+        var unused = shrink("[ $(wc -l < \"$plan\") != 6 ] || anomaly=stale-read");
+
+        assertThat(lines.get(2)).contains("passed");
+        assertThat(lines.get(3)).startsWith("trying 6 faults");
+    }
+
+    @Test
+    void givesAViolationWithoutFaultsMoreTimeThanItTook() throws IOException {
+        Files.writeString(scripted.run.resolve("faults.jsonl"), "");
+
+        var unused = search("", Duration.ofMinutes(10));
+
+        assertThat(lines.get(1)).endsWith("for 2s");
+        assertThat(lines.get(3)).endsWith("for 57s");
     }
 
     @Test
