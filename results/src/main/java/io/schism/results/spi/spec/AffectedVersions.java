@@ -30,6 +30,11 @@ public record AffectedVersions(List<String> seen, List<String> fixed) {
         fixed = List.copyOf(fixed);
     }
 
+    /** Returns whether a version precedes a release or series. One without numbers precedes none. */
+    public static boolean isOlder(String version, String release) {
+        return numbers(version).length > 0 && compare(version, release) < 0;
+    }
+
     /** Returns whether a version is known or presumed to have the bug. */
     public boolean includes(String version) {
         boolean listed = seen.isEmpty() || seen.stream().anyMatch(release -> (version + ".").startsWith(release + "."));

@@ -1,13 +1,13 @@
 package io.schism.api.spi.library;
 
 import io.schism.checkers.UsageException;
+import io.schism.results.spi.spec.AffectedVersions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URL;
 import java.net.URLConnection;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
@@ -35,8 +35,6 @@ public record UserLibrary(
         String name, String group, String artifact, String markerClass, Map<LibraryUse, String> oldest, String tested) {
     /** The resource directory of the declarations. */
     public static final String DIRECTORY = "META-INF/schism/libraries";
-
-    private static final Pattern NUMBERS = Pattern.compile("\\d{1,9}(\\.\\d{1,9})+");
 
     public UserLibrary {
         oldest = Collections.unmodifiableMap(new EnumMap<>(oldest));
@@ -102,7 +100,7 @@ public record UserLibrary(
                     .formatted(name, use.label(), coordinates(), needed));
         }
         Optional<String> found = version(loader);
-        if (found.isPresent() && isOlder(found.get(), needed)) {
+        if (found.isPresent() && AffectedVersions.isOlder(found.get(), needed)) {
             throw new UsageException(
                     "%s %s is too old for %s; use %s or newer".formatted(name, found.get(), use.label(), needed));
         }
@@ -110,7 +108,7 @@ public record UserLibrary(
 
     /** Returns whether {@code version} is older than the oldest that supports {@code use}, which must be declared. */
     public boolean isTooOld(String version, LibraryUse use) {
-        return isOlder(version, Objects.requireNonNull(oldest.get(use)));
+        return AffectedVersions.isOlder(version, Objects.requireNonNull(oldest.get(use)));
     }
 
     /**
@@ -144,22 +142,6 @@ public record UserLibrary(
 
     private String markerResource() {
         return markerClass.replace('.', '/') + ".class";
-    }
-
-    /** Compares the leading numbers only, so a snapshot or a fork counts as the release that it is named after. */
-    private static boolean isOlder(String version, String other) {
-        int[] numbers = numbersOf(version);
-        int[] otherNumbers = numbersOf(other);
-        return numbers.length > 0 && Arrays.compare(Arrays.copyOf(numbers, otherNumbers.length), otherNumbers) < 0;
-    }
-
-    private static int[] numbersOf(String version) {
-        Matcher numbers = NUMBERS.matcher(version);
-        return numbers.lookingAt()
-                ? Arrays.stream(numbers.group().split("\\.", -1))
-                        .mapToInt(Integer::parseInt)
-                        .toArray()
-                : new int[0];
     }
 
     private static String required(Properties values, String key) {
