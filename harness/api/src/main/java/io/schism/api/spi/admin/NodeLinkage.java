@@ -4,18 +4,18 @@ import io.schism.api.environment.Environment;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.Launcher;
 import io.schism.api.spi.library.JdkLoader;
+import io.schism.api.spi.process.JvmOptions;
 import io.schism.checkers.spi.linkage.LinkageLog;
 import io.schism.nemesis.control.Node;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Explains a linkage error in a node's log with the jars of that node, which may differ from the harness's. */
 public final class NodeLinkage {
@@ -65,21 +65,9 @@ public final class NodeLinkage {
 
     private static URL[] urls(String classPath) throws IOException {
         List<URL> urls = new ArrayList<>();
-        for (File entry : Stream.of(classPath.split(File.pathSeparator))
-                .filter(entry -> !entry.isEmpty())
-                .map(File::new)
-                .flatMap(NodeLinkage::expandWildcard)
-                .toList()) {
-            urls.add(entry.toURI().toURL());
+        for (Path entry : JvmOptions.classPathEntries(classPath)) {
+            urls.add(entry.toUri().toURL());
         }
         return urls.toArray(URL[]::new);
-    }
-
-    private static Stream<File> expandWildcard(File entry) {
-        if (!entry.getName().equals("*")) {
-            return Stream.of(entry);
-        }
-        File[] jars = entry.getAbsoluteFile().getParentFile().listFiles((directory, name) -> name.endsWith(".jar"));
-        return jars == null ? Stream.empty() : Stream.of(jars);
     }
 }

@@ -1,10 +1,12 @@
 package io.schism.api.spi.process;
 
+import java.io.File;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Options for every JVM that runs on Schism's class path. Netty, Protobuf and JNA load native code and use
@@ -62,5 +64,21 @@ public final class JvmOptions {
         List<String> shared = new ArrayList<>(command);
         shared.addAll(1, List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds=off"));
         return shared;
+    }
+
+    /** Returns the existing files and directories of a class path, with its wildcards expanded as the JVM does. */
+    public static List<Path> classPathEntries(String classPath) {
+        return Stream.of(classPath.split(File.pathSeparator))
+                .filter(entry -> !entry.isEmpty())
+                .map(File::new)
+                .flatMap(entry -> entry.getName().equals("*") ? jarsBeside(entry) : Stream.of(entry))
+                .filter(File::exists)
+                .map(File::toPath)
+                .toList();
+    }
+
+    private static Stream<File> jarsBeside(File wildcard) {
+        File[] jars = wildcard.getAbsoluteFile().getParentFile().listFiles((directory, name) -> name.endsWith(".jar"));
+        return jars == null ? Stream.empty() : Stream.of(jars);
     }
 }

@@ -256,21 +256,8 @@ public final class ImageSpec {
     /** An image has all jars in one directory, so the first with a name wins, as its classes would. */
     private static Stream<Path> entries(String classPath) {
         Set<Path> names = new HashSet<>();
-        return Stream.of(classPath.split(File.pathSeparator))
-                .flatMap(ImageSpec::expandWildcard)
+        return JvmOptions.classPathEntries(classPath).stream()
                 .filter(entry -> Files.isDirectory(entry) || names.add(entry.getFileName()));
-    }
-
-    private static Stream<Path> expandWildcard(String entry) {
-        if (!entry.endsWith("*")) {
-            Path path = Path.of(entry);
-            return Files.exists(path) ? Stream.of(path) : Stream.empty();
-        }
-        try (Stream<Path> jars = Files.list(Path.of(entry.substring(0, entry.length() - 1)))) {
-            return jars.filter(jar -> jar.toString().endsWith(".jar")).toList().stream();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     /** Translates a local class path to its location in an image that contains it. */
