@@ -8,7 +8,7 @@ import java.io.StringWriter;
 public final class AdapterException extends UsageException {
     private static final long serialVersionUID = 1;
 
-    AdapterException(String message) {
+    public AdapterException(String message) {
         super(message);
     }
 

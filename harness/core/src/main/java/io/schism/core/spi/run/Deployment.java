@@ -142,7 +142,7 @@ final class Deployment implements AutoCloseable {
         boolean assumedLeader = Leadership.of(system).findsLeader();
         boolean assumedMessages = messages().unsupportedReason().isEmpty();
         environment.start(system);
-        Node leader = Readiness.await(environment, system, configuration.readyTimeout());
+        Node leader = awaitReady();
         Lifecycle.of(system).setUp(environment, leader, configuration.readyTimeout());
         Optional<Node> onWire = protocol().awaitRecognition(progressLog);
         Optional<Node> known = Leadership.of(system).knowsLeader() ? Optional.of(leader) : onWire;
@@ -160,6 +160,25 @@ final class Deployment implements AutoCloseable {
         boolean noMessages = assumedMessages && messages().unsupportedReason().isPresent();
         if (otherTimeout || noLeader || noMessages) {
             faults = run.planning().prepare(controls(), directory.path(), progressLog);
+        }
+    }
+
+    /** Returns the leader. A client program that has never worked is the user's mistake, whatever the nodes do. */
+    private Node awaitReady() {
+        try {
+            return Readiness.await(environment(), system, configuration.readyTimeout());
+        } catch (EnvironmentException e) {
+            Lifecycle lifecycle = Lifecycle.of(system);
+            environment().nodes().stream()
+                    .filter(node -> lifecycle
+                            .clientFailure(node, configuration.readyTimeout())
+                            .isPresent())
+                    .flatMap(node -> lifecycle.fatalError(node).stream())
+                    .findFirst()
+                    .ifPresent(reason -> {
+                        throw new AdapterException(reason);
+                    });
+            throw e;
         }
     }
 
