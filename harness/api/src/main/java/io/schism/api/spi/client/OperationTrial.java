@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +36,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 
@@ -72,7 +72,7 @@ public final class OperationTrial {
     private final UserWorkload workload;
     private final Duration callTimeout;
     private final SessionFactory sessions;
-    private final Map<Integer, Client> clients = new ConcurrentHashMap<>();
+    private final Map<Integer, Client> clients = new HashMap<>();
     private final List<Candidate> candidates = new ArrayList<>();
     private final List<TrialCall> history = new ArrayList<>();
     private final long startedAt = System.nanoTime();
@@ -90,7 +90,7 @@ public final class OperationTrial {
             return calls.stream()
                     .filter(call -> call.symptom() == Symptom.CONCLUSIVE)
                     .findFirst()
-                    .map(call -> call.outcome().error());
+                    .map(call -> String.valueOf(call.outcome().error()));
         }
     }
 
@@ -237,9 +237,12 @@ public final class OperationTrial {
         } else {
             candidate.lastFailures.put(node, call);
             disconnect(node);
-            Lifecycle.of(system).clientFailure(nodeOf(call), elapsed()).ifPresent(reason -> {
-                throw new AdapterException(reason);
-            });
+            Lifecycle.of(system)
+                    .clientFailure(nodeOf(call), elapsed())
+                    .filter(reason -> allReady())
+                    .ifPresent(reason -> {
+                        throw new AdapterException(reason);
+                    });
         }
     }
 
@@ -324,6 +327,7 @@ public final class OperationTrial {
                 : new AdapterException(message, cause);
     }
 
+    /** Returns false if a node has stopped serving, which could have made a correct adapter fail too. */
     private boolean allReady() {
         return environment.nodes().stream()
                 .allMatch(node -> Readiness.isReady(system, ClientContext.of(environment, node, callTimeout)));

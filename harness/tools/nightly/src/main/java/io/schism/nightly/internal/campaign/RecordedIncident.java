@@ -162,7 +162,7 @@ final class RecordedIncident {
         CheckResult result = run.readVerdict().orElseGet(() -> CheckResult.unknown("run", "no verdict"));
         Optional<StatisticsMetrics> statistics = StatisticsMetrics.in(result);
         this.latency = statistics
-                .map(metrics -> metrics.all().latencyMs())
+                .flatMap(metrics -> Optional.ofNullable(metrics.all().latencyMs()))
                 .map(millis -> Duration.ofMillis(Math.round(millis.p90())))
                 .orElse(Duration.ZERO);
         Duration load = statistics
