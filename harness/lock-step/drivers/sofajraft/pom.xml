@@ -34,6 +34,10 @@
       <artifactId>schism-sofajraft</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.schism</groupId>
+      <artifactId>schism-wire</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.alipay.sofa</groupId>
       <artifactId>jraft-core</artifactId>
       <scope>provided</scope>

@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.util.Enumeration;
 
 /**
- * Starts a {@link JraftNode} in a class loader that lists {@link TracingRpc} as SOFAJRaft's only RPC factory. A service
- * file in the jar would also replace the factory in the user's other tests.
+ * Starts a {@link JraftNode} in a class loader that lists Bolt as SOFAJRaft's only RPC factory. If the gRPC extension is
+ * on the user's class path, it would take precedence, and its traffic is not decoded.
  */
 public final class JraftLauncher extends URLClassLoader {
     private static final String SERVICE = "META-INF/services/com.alipay.sofa.jraft.rpc.RaftRpcFactory";

@@ -1,5 +1,6 @@
 package io.schism.sofajraft.spi;
 
+import com.alipay.remoting.rpc.RpcServer;
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.JRaftUtils;
 import com.alipay.sofa.jraft.Node;
@@ -8,19 +9,16 @@ import com.alipay.sofa.jraft.closure.SynchronizedClosure;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.rpc.impl.BoltRpcServer;
 import com.alipay.sofa.jraft.util.Endpoint;
-import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import io.schism.api.application.Application;
 import io.schism.api.application.ApplicationCodec;
 import io.schism.api.spi.application.EventJournal;
-import io.schism.checkers.raft.Quorums;
-import io.schism.statemachine.SharedRaftTrace;
 import io.schism.statemachine.TcpServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -46,16 +44,14 @@ public final class JraftNode {
 
     /** Starts the node, whose threads keep the JVM alive. */
     public static void start() throws Exception {
-        TracingRpc.traceTo(SharedRaftTrace.open(
-                property("id"),
-                List.of(property("members").split(",")),
-                Quorums.majorities(Quorums.Changes.ON_APPEND)));
         Path data = Path.of(property("data"));
         // SOFAJRaft identifies a node by address, so bind the local port but use the advertised address as the ID.
         JraftServer<?> server = createServer(PeerId.parsePeer(property("id")), data);
         NodeOptions options = JraftOptions.of(server.settings(), data);
         options.setInitialConf(parse(property("members")));
-        server.start(options, RpcFactoryHelper.rpcFactory().createRpcServer(JRaftUtils.getEndPoint(property("peers"))));
+        // The server that SOFAJRaft creates would listen on every interface.
+        Endpoint peers = JRaftUtils.getEndPoint(property("peers"));
+        server.start(options, new BoltRpcServer(new RpcServer(peers.getIp(), peers.getPort(), true)));
 
         Node raft = server.raft();
         Endpoint clients = JRaftUtils.getEndPoint(property("clients"));

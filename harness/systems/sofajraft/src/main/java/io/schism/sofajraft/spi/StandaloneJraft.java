@@ -54,11 +54,11 @@ final class StandaloneJraft<S extends StateMachine> implements StandaloneReplica
     private StandaloneJraft(JraftLibrary<S> library, Application<S> application, int node, Path directory)
             throws Exception {
         this.library = library;
-        self = JraftMessages.peer(application.nodeId(node));
+        self = JraftPeers.id(application.nodeId(node));
         options = JraftOptions.of(application.settings(), directory);
         options.setInitialConf(new Configuration(IntStream.rangeClosed(1, Math.max(MEMBERS, node))
                 .mapToObj(application::nodeId)
-                .map(JraftMessages::peer)
+                .map(JraftPeers::id)
                 .toList()));
         stateMachine = application.create(directory);
         snapshots = new JraftSnapshots(stateMachine, options, this::fail);
@@ -127,7 +127,7 @@ final class StandaloneJraft<S extends StateMachine> implements StandaloneReplica
         checked(() -> {
             forgetLeader(RaftError.EHIGHERTERMREQUEST);
             term = newTerm;
-            leader = JraftMessages.peer(newLeader);
+            leader = JraftPeers.id(newLeader);
             if (leader.equals(self)) {
                 stateMachine.onLeaderStart(term);
             } else {

@@ -20,8 +20,8 @@ import io.schism.lockstep.EmbeddedNode;
 import io.schism.lockstep.LockStep.Request;
 import io.schism.lockstep.spi.application.ApplicationContext;
 import io.schism.sofajraft.spi.JraftKeyValue;
-import io.schism.sofajraft.spi.JraftMessages;
 import io.schism.sofajraft.spi.JraftOptions;
+import io.schism.sofajraft.spi.JraftPeers;
 import io.schism.sofajraft.spi.JraftServer;
 import java.util.Collection;
 import java.util.List;
@@ -96,7 +96,7 @@ public final class EmbeddedJraft implements EmbeddedNode {
     }
 
     private static PeerId peer(Object name) {
-        return JraftMessages.peer(name.toString());
+        return JraftPeers.id(name.toString());
     }
 
     @Override

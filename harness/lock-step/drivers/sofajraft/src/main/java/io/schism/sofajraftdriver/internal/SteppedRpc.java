@@ -10,14 +10,17 @@ import com.alipay.sofa.jraft.rpc.InvokeContext;
 import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
-import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.rpc.impl.ConnectionClosedEventListener;
 import com.alipay.sofa.jraft.util.Endpoint;
+import com.google.protobuf.MessageLite;
 import io.schism.checkers.raft.RaftMessage;
-import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.lockstep.EmbeddedNode;
-import io.schism.sofajraft.spi.JraftMessages;
+import io.schism.sofajraft.spi.JraftPeers;
+import io.schism.wire.spi.sofajraft.JraftMessages;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -36,9 +39,6 @@ final class SteppedRpc {
     private final EmbeddedNode.Context context;
     private final Map<String, RpcProcessor<Object>> processors = new HashMap<>();
 
-    /** Starts at the time, so that IDs stay unique across restarts. */
-    private long reads = System.nanoTime();
-
     SteppedRpc(EmbeddedNode.Context context) {
         this.context = context;
     }
@@ -49,19 +49,37 @@ final class SteppedRpc {
     }
 
     private CompletableFuture<Object> call(Endpoint to, Object request, long timeoutMs) {
-        // A ReadIndex request has no ID of its own, so the receiver relies on the sender's description.
-        Optional<RaftMessage> meaning = request instanceof ReadIndexRequest
-                ? Optional.of(RaftMessage.of(MessageType.READ_INDEX, context.name(), to.getIp(), 0)
-                        .withRequest(++reads))
-                : JraftMessages.describe(request);
+        Optional<RaftMessage> meaning = describeRequest(request, to);
         String kind = meaning.map(known -> known.type().id()).orElse("other");
         return context.call(to.getIp(), kind, request, meaning, Duration.ofMillis(timeoutMs));
+    }
+
+    private Optional<RaftMessage> describeRequest(Object request, Endpoint to) {
+        try {
+            String type = request.getClass().getName();
+            return JraftMessages.request(type, serialize(request), context.name(), to.getIp(), JraftPeers::name)
+                    .map(JraftMessages.Request::message);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static Optional<RaftMessage> describeResponse(Object response, RaftMessage request) {
+        try {
+            return JraftMessages.response(response.getClass().getName(), serialize(response), request);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static ByteBuffer serialize(Object message) {
+        return ByteBuffer.wrap(((MessageLite) message).toByteArray());
     }
 
     private record Responder(String from, EmbeddedNode.Call call) implements RpcContext {
         @Override
         public void sendResponse(Object response) {
-            call.respond(response, call.raft().flatMap(request -> JraftMessages.describe(response, request)));
+            call.respond(response, call.raft().flatMap(request -> describeResponse(response, request)));
         }
 
         @Override
@@ -134,7 +152,7 @@ final class SteppedRpc {
 
         @Override
         public int boundPort() {
-            return JraftMessages.NO_PORT;
+            return JraftPeers.NO_PORT;
         }
 
         @Override
