@@ -213,9 +213,9 @@ class CustomSystemIT {
                 .contains("--set read is not a setting");
     }
 
-    /** Covers only the usage error; {@code .ci/outside} tests tuning with a plug-in system that has elections. */
+    /** Covers only the usage error; {@link TuneProductIT} tunes a system that has elections. */
     @Test
-    void tuneRejectsUnknownSetting() throws IOException {
+    void tuneExplainsHowToNameTheTimeout() throws IOException {
         assertThat(ForkedJvm.output(
                         Map.of(),
                         "--plugin",
@@ -223,11 +223,9 @@ class CustomSystemIT {
                         "tune",
                         "--system",
                         "my-store",
-                        "--try",
-                        "ms=1,2",
                         "--runs",
                         runs.toString()))
-                .contains("--try ms is not a setting");
+                .contains("my-store names no timeout to tune");
     }
 
     private String verdict(Map<String, String> environment, String... options) throws Exception {

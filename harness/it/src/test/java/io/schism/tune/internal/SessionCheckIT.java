@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.linux.Requires;
+import io.schism.results.spi.spec.TestSpec;
 import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.tune.internal.KeepAliveClients.Disruption;
 import io.schism.tune.internal.KeepAliveClients.Expirations;
@@ -29,7 +30,7 @@ class SessionCheckIT {
             Duration.ZERO,
             false,
             Map.of(),
-            Optional.empty(),
+            TestSpec.EMPTY,
             Optional.empty(),
             Plugins.installed());
 

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
 import io.schism.simulation.FailoverStatistics.Way;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -73,7 +75,7 @@ class VirtualFailoversIT {
                 Duration.ZERO,
                 false,
                 Map.of(),
-                Optional.of("3.7").filter(any -> system.equals("etcd")),
+                system.equals("etcd") ? TestSpec.EMPTY.with(TestKey.BINARY, "3.7") : TestSpec.EMPTY,
                 Optional.empty(),
                 Plugins.installed());
     }

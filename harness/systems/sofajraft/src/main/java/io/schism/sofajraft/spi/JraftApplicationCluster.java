@@ -10,7 +10,6 @@ import io.schism.workloads.SessionWorkload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -70,11 +69,6 @@ final class JraftApplicationCluster extends JraftCluster implements ApplicationP
         }
         notes.add("Only Application.verify() reports a snapshot that the state machine declines or never finishes.");
         return notes;
-    }
-
-    @Override
-    public Map<String, String> timeoutSettings(Duration timeout) {
-        return Map.of("electionTimeoutMs", Long.toString(timeout.toMillis()));
     }
 
     @Override

@@ -32,8 +32,6 @@ public final class Advisor {
     /** Without a stated limit, a failover is long if it outlasts the lease of Kubernetes controllers. */
     private static final Duration LONG_OUTAGE = Duration.ofSeconds(15);
 
-    /** A timeout below this is advised only for a known round trip. */
-    private static final Duration ANY_NETWORK_TIMEOUT = Duration.ofSeconds(1);
     /** Fewer events per day than this are rare. */
     public static final double NEGLIGIBLE_ELECTIONS = 1 / 7.0;
     /** A faster setting is worth a change if its median failover time is at most this fraction of the current one. */
@@ -133,16 +131,15 @@ public final class Advisor {
 
     /** Returns whether a setting fails over so much faster than another that it is worth a change. */
     public static boolean isMuchFaster(Forecast setting, Forecast other) {
-        return setting.median().toNanos() <= other.median().toNanos() * WORTHWHILE_FAILOVER
-                && setting.p90().compareTo(other.p90()) <= 0;
+        return isMuchFaster(setting.median(), other.median()) && setting.p90().compareTo(other.p90()) <= 0;
     }
 
-    /** Returns whether a setting is safe without a guess at the stalls or the network. A longer timeout always is. */
+    static boolean isMuchFaster(Duration median, Duration other) {
+        return median.toNanos() <= other.toNanos() * WORTHWHILE_FAILOVER;
+    }
+
     private boolean needsNoAssumption(Forecast setting) {
-        Duration timeout = setting.timeouts().election();
-        return timeout.compareTo(deployment.current().election()) >= 0
-                || (deployment.knowsLongestStall()
-                        && (!conditions.roundTrip().isZero() || timeout.compareTo(ANY_NETWORK_TIMEOUT) >= 0));
+        return deployment.needsNoAssumption(setting.timeouts().election());
     }
 
     /** Chooses among the settings that pass, or else among those that a measurement may show to pass. */

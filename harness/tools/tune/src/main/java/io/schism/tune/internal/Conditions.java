@@ -1,6 +1,7 @@
 package io.schism.tune.internal;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.environment.provider.EnvironmentRequest.Compose;
 import io.schism.api.spi.admin.ImpairmentProbe;
 import io.schism.api.spi.admin.LatencyProbe;
 import io.schism.api.spi.file.ScratchFiles;
@@ -16,6 +17,8 @@ import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
 import io.schism.simulation.ClusterModel;
 import io.schism.simulation.Delay;
 import io.schism.simulation.FailoverStatistics.Way;
@@ -40,7 +43,7 @@ import java.util.function.Predicate;
  * @param diskDelay the additional fsync latency
  * @param fsyncStalls whether trials can block the fsyncs of a node
  * @param settings additional system settings, from {@code --set}
- * @param program the value of {@code --binary}; empty for the default binary
+ * @param options the options that tune passes on to each run, such as {@code --binary}
  * @param machines the remote hosts, if any; latency is then measured instead of imposed
  * @param plugins the registry that provides the system
  */
@@ -52,7 +55,7 @@ public record Conditions(
         Duration diskDelay,
         boolean fsyncStalls,
         Map<String, String> settings,
-        Optional<String> program,
+        TestSpec options,
         Optional<Machines> machines,
         Plugins plugins) {
 
@@ -78,15 +81,20 @@ public record Conditions(
                     + String.join(", ", tunableSystems(plugins).keySet()) + " or a system from --plugin");
         }
         system = provider.name();
+        if (provider instanceof Tunable && options.has(TestKey.COMPOSE)) {
+            throw new UsageException("--compose needs a system from --plugin; pass the file to --current instead");
+        }
         if (topology.nodes() < 3 || topology.nodes() > 9) {
             throw new UsageException("--nodes (" + topology.nodes() + ") must be 3 to 9");
         }
         if (!(loss >= 0 && loss < 0.5)) {
             throw new UsageException("--loss must be at least 0% and below 50%");
         }
-        program.flatMap(Binaries.of(provider)::unsupportedReason).ifPresent(reason -> {
-            throw new UsageException("--binary: " + reason);
-        });
+        options.find(TestKey.BINARY)
+                .flatMap(Binaries.of(provider)::unsupportedReason)
+                .ifPresent(reason -> {
+                    throw new UsageException("--binary: " + reason);
+                });
         settings = Collections.unmodifiableMap(new TreeMap<>(settings)); // sorted, for a stable plan.txt
         for (String tunedSetting : List.of("heartbeat", "election-timeout", "pre-vote")) {
             if (provider instanceof Tunable && settings.containsKey(tunedSetting)) {
@@ -113,7 +121,7 @@ public record Conditions(
                     Duration.ZERO,
                     false,
                     settings,
-                    program,
+                    options,
                     Optional.of(new Machines(hosts.subList(0, nodes()), speed.sync())),
                     plugins);
         } finally {
@@ -146,7 +154,7 @@ public record Conditions(
         if (plugins.system(system) instanceof Tunable tunable) {
             return tunable.timeoutModel();
         }
-        throw new UsageException(system + " does not implement Tunable; use --set or --try to measure it");
+        throw new UsageException(system + " does not implement Tunable, so it cannot be simulated");
     }
 
     /** Formats timeouts in the system's own terms. */
@@ -156,6 +164,18 @@ public record Conditions(
 
     public DatabaseProvider provider() {
         return plugins.system(system);
+    }
+
+    /** Returns the value of {@code --binary}; empty for the default binary. */
+    Optional<String> program() {
+        return options.find(TestKey.BINARY);
+    }
+
+    /** Reads the file of {@code --compose}, if there is one, with these settings. */
+    Optional<Compose> compose() {
+        return options.has(TestKey.COMPOSE)
+                ? runOptions(defaultTimeouts()).build().compose()
+                : Optional.empty();
     }
 
     public int nodes() {
@@ -194,7 +214,7 @@ public record Conditions(
 
     /** Returns a copy in which trials can block fsyncs. */
     public Conditions withFsyncStalls() {
-        return new Conditions(system, topology, jitter, loss, diskDelay, true, settings, program, machines, plugins);
+        return new Conditions(system, topology, jitter, loss, diskDelay, true, settings, options, machines, plugins);
     }
 
     /** Returns whether the test machine can block fsyncs. */
@@ -202,12 +222,12 @@ public record Conditions(
         return withFsyncStalls().supportedLocally().fsyncStalls();
     }
 
-    /** Returns a copy with one more setting. */
-    public Conditions with(String name, String value) {
+    /** Returns a copy with more settings. */
+    public Conditions with(Map<String, String> more) {
         Map<String, String> merged = new HashMap<>(settings);
-        merged.put(name, value);
+        merged.putAll(more);
         return new Conditions(
-                system, topology, jitter, loss, diskDelay, fsyncStalls, merged, program, machines, plugins);
+                system, topology, jitter, loss, diskDelay, fsyncStalls, merged, options, machines, plugins);
     }
 
     /** Describes where the nodes run: {@code this machine}, or a comma-separated list of SSH hosts. */
@@ -226,12 +246,12 @@ public record Conditions(
      */
     public String describeRequest() {
         return machines.isEmpty()
-                ? List.of(system, topology, jitter, loss, diskDelay, fsyncStalls, settings, program)
+                ? List.of(system, topology, jitter, loss, diskDelay, fsyncStalls, settings, options.toMap())
                         .toString()
-                : List.of(system, location(), settings, program).toString();
+                : List.of(system, location(), settings, options.toMap()).toString();
     }
 
-    /** Returns the system's default timeouts. Without a model, returns typical ones, which only pace measurements. */
+    /** Returns the system's default timeouts. Without a model, returns a placeholder that has no effect. */
     public Timeouts defaultTimeouts() {
         return isPlugin()
                 ? new Timeouts(Duration.ofMillis(75), Duration.ofMillis(300))
@@ -251,7 +271,7 @@ public record Conditions(
 
     /** Creates the system. Throws {@link UsageException} if it rejects a setting. */
     public Database create(Timeouts timeouts) {
-        return provider().create(SystemOptions.local(settings(timeouts), program));
+        return provider().create(SystemOptions.local(settings(timeouts), program()));
     }
 
     /** Returns these timeouts, unless this is a plugin system, and the user's settings, which take precedence. */
@@ -264,19 +284,21 @@ public record Conditions(
 
     /** Returns the options of a run that offers the faults that these conditions need. */
     RunOptions runOptions(Timeouts timeouts) {
-        RunOptions options = new RunOptions()
+        RunOptions run = new RunOptions()
+                .with(options)
                 .plugins(plugins)
                 .system(system)
                 .nodes(nodes())
                 .settings(settings(timeouts))
-                .faults("kill,terminate,pause,partition,retune" + (machines.isEmpty() ? ",packet" : "")
+                .faults("kill,terminate,pause,partition,retune" + (machines.isEmpty() ? ",packet:delay" : "")
+                        + (loss > 0 ? ",packet:loss" : "")
                         + (fsyncStalls || !diskDelay.isZero() ? ",disk:slow-fsync" : ""))
-                .protocol(ProtocolMode.OFF) // tracing would add to the measured times
+                // Tracing adds to the measured times, but a user's system may show its roles in no other way.
+                .protocol(isPlugin() ? ProtocolMode.ADVISORY : ProtocolMode.OFF)
                 .readyTimeout(Duration.ofMinutes(2));
-        program.ifPresent(options::program);
-        machines.ifPresent(remote ->
-                options.environment(plugins.environmentForHosts().name()).hosts(remote.hosts));
-        return options;
+        machines.ifPresent(
+                remote -> run.environment(plugins.environmentForHosts().name()).hosts(remote.hosts));
+        return run;
     }
 
     /**
@@ -292,7 +314,7 @@ public record Conditions(
                 !diskDelay.isZero() && Permitted.SLOW_SYNCS ? diskDelay : Duration.ZERO,
                 fsyncStalls && machines.isEmpty() && Permitted.SLOW_SYNCS,
                 settings,
-                program,
+                options,
                 machines,
                 plugins);
     }

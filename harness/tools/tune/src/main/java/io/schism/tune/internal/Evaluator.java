@@ -21,6 +21,7 @@ public final class Evaluator {
     /** The fewest failovers that show that a cluster recovers. A limit on their p90 takes many more. */
     static final int MIN_FAILOVERS = 5;
 
+    private static final String LINEARIZABLE = "linearizable";
     private static final String FAILOVER_TIME = "The p90 failover time";
 
     private final TunedDeployment deployment;
@@ -84,7 +85,9 @@ public final class Evaluator {
         }
         rows.addAll(zoneLosses.computeIfAbsent(setting, this::zoneLosses));
         deployment.leases(setting).ifPresent(check -> rows.add(check.evaluate(leases, seed)));
-        measured.ifPresent(trials -> rows.add(history("consistency", trials.consistency(), trials.problem())));
+        String guarantee = conditions.isPlugin() ? "as the workload requires" : LINEARIZABLE;
+        measured.ifPresent(
+                trials -> rows.add(history("consistency", guarantee, trials.consistency(), trials.problem())));
         leases.ifPresent(
                 trials -> rows.add(history("consistency with leases", trials.consistency(), trials.problem())));
         return new Evaluation(setting, rows);
@@ -254,6 +257,11 @@ public final class Evaluator {
 
     /** Returns the row for the verdict of a run with real servers. */
     static Requirement history(String name, Measurement.Consistency run, Optional<String> aborted) {
+        return history(name, LINEARIZABLE, run, aborted);
+    }
+
+    private static Requirement history(
+            String name, String guarantee, Measurement.Consistency run, Optional<String> aborted) {
         String finding =
                 switch (run.verdict()) {
                     case VALID -> "";
@@ -262,7 +270,7 @@ public final class Evaluator {
                 };
         Requirement row = new Requirement(
                 name,
-                "linearizable",
+                guarantee,
                 "",
                 "",
                 Formats.count(run.operations(), "operation") + " in real time",

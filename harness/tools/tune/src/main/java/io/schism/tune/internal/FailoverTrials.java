@@ -67,7 +67,7 @@ public record FailoverTrials(
             TrialRun.Leader before = run.awaitHealthy();
             if (!stalls.isEmpty() && before.term() == 0) {
                 throw new EnvironmentException(
-                        "cannot detect elections, because no term is logged; implement roles() or omit --pause");
+                        "cannot detect elections, because no term is known; implement roles() or omit --pause");
             }
             do {
                 for (Map.Entry<Kind, Duration> stall : stalls.entrySet()) {
@@ -152,7 +152,8 @@ public record FailoverTrials(
     /** Returns a random part of the followers' election timer cycle, so that faults hit every phase of the cycle. */
     private Duration randomPhase(SplittableRandom random) {
         // A ticking follower resets its timer on each heartbeat. A sleeping one checks for heartbeats only on waking.
-        Duration cycle = conditions.followersSleep() ? timeouts.election() : timeouts.heartbeat();
+        Duration cycle =
+                conditions.followersSleep() || conditions.isPlugin() ? timeouts.election() : timeouts.heartbeat();
         return Duration.ofNanos(random.nextLong(cycle.toNanos() + 1));
     }
 

@@ -79,7 +79,15 @@ final class NeedlessElections {
     /** Evaluates a system that cannot be simulated. */
     Requirement measuredOnly(Measurement measured) {
         Duration pause = deployment.mandatoryPause();
-        return pause.isZero() ? unchecked("no stall is known") : withTrials(afterPause("", "real time"), measured);
+        Requirement row =
+                pause.isZero() ? unchecked("no stall is known") : withTrials(afterPause("", "real time"), measured);
+        // Each failed leader may cause one more election when it returns.
+        return measured.spuriousElections() <= measured.lost().size()
+                ? row
+                : row.and(
+                        Verdict.UNKNOWN,
+                        Formats.count(measured.spuriousElections(), "election") + " occurred without a fault: the"
+                                + " timeout is too short for this machine, or the machine is overloaded.");
     }
 
     /** Aims the longest stalls at the leader, except those for which the limit allows an election. */

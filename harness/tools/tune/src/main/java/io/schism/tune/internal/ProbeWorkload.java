@@ -1,5 +1,9 @@
 package io.schism.tune.internal;
 
+import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.SystemWorkloads;
+import io.schism.api.system.TestDefaults;
+import io.schism.checkers.UsageException;
 import io.schism.checkers.history.Operation;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;
@@ -16,27 +20,38 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The system's {@code register} workload, with writes through each node in turn at a fixed rate (open loop), so that a
- * client blocked on a failed leader cannot hide the recovery. Every node is also asked for the latest key. Thread-safe.
+ * One of the system's workloads at a fixed rate (open loop), so that a client blocked on a failed leader cannot hide
+ * the recovery. With {@code register}, writes go through each node in turn, and every node is also asked for the latest
+ * key. Any other workload keeps its own operations, which go to random nodes. Thread-safe.
  */
 final class ProbeWorkload implements DerivedWorkload {
+    private static final String REGISTER = "register";
+
+    /** The built-in workloads whose clients keep no state, so that processes can share them. The first is preferred. */
+    private static final List<String> SUITABLE =
+            List.of(REGISTER, "counter", "unique-ids", "set", "append", "wr", "bank");
+
     /** Few enough keys at a time that reads soon expose a stale leader, yet a lost write is not overwritten at once. */
     private static final int KEYS = 20;
 
     private static final int WRITES_PER_KEY = 20;
     private static final Duration READ_INTERVAL = Duration.ofMillis(50);
 
-    private final SessionWorkload register;
+    private final SessionWorkload original;
     private final Duration interval;
     private final Map<Integer, Operation> invocations = new ConcurrentHashMap<>();
     private final Map<Integer, Queue<Client>> idleByNode = new ConcurrentHashMap<>();
     private volatile @Nullable Object latestKey = 0L;
+    private volatile @Nullable Client anyClient;
+    private volatile boolean succeeded;
     private volatile boolean finished;
 
     /** The acknowledged writes, in order of completion. The reader removes those that it no longer needs. */
@@ -44,29 +59,51 @@ final class ProbeWorkload implements DerivedWorkload {
 
     record Write(@Nullable String node, long sent, long completed) {}
 
-    ProbeWorkload(SessionWorkload register, Duration interval) {
-        this.register = register;
+    ProbeWorkload(SessionWorkload original, Duration interval) {
+        this.original = original;
         this.interval = interval;
+    }
+
+    /**
+     * Returns the workload for probes: the user's own if that is the system's default, or else a built-in one that the
+     * system supports.
+     *
+     * @throws UsageException if there is none
+     */
+    static SessionWorkload workloadOf(Conditions conditions) {
+        DatabaseProvider system = conditions.provider();
+        Stream<SessionWorkload> own = conditions.plugins().userWorkloads().stream()
+                .filter(workload -> TestDefaults.of(system)
+                        .defaultWorkload(conditions.settings())
+                        .equals(Optional.of(workload.name())));
+        List<SessionWorkload> supported = SystemWorkloads.of(system).nightlyWorkloads();
+        Stream<SessionWorkload> builtIn = SUITABLE.stream()
+                .flatMap(name ->
+                        supported.stream().filter(workload -> workload.name().equals(name)));
+        return Stream.concat(own, builtIn)
+                .findFirst()
+                .orElseThrow(() -> new UsageException("tune needs " + system.name() + " to have a ModelWorkload as its"
+                        + " default, or to support one of " + String.join(", ", SUITABLE)));
     }
 
     @Override
     public SessionWorkload original() {
-        return register;
+        return original;
     }
 
     @Override
     public String name() {
-        return register.name();
+        return original.name();
     }
 
     @Override
     public List<Class<?>> requiredCapabilities() {
-        return register.requiredCapabilities();
+        return original.requiredCapabilities();
     }
 
     @Override
     public Client client(Session session) {
-        return register.client(session);
+        return original.client(session);
     }
 
     /** Reuses connections after a timeout. Reconnecting for every write of an outage would prolong it. */
@@ -76,7 +113,8 @@ final class ProbeWorkload implements DerivedWorkload {
         return new Client() {
             @Override
             public Outcome invoke(Operation invocation) {
-                Client client = Objects.requireNonNullElseGet(idle.poll(), () -> register.open(stores, node));
+                Client client = Objects.requireNonNullElseGet(idle.poll(), () -> original.open(stores, node));
+                anyClient = client;
                 try {
                     return client.invoke(invocation);
                 } finally {
@@ -86,13 +124,24 @@ final class ProbeWorkload implements DerivedWorkload {
 
             @Override
             public boolean readOnly(Operation invocation) {
-                return invocation.f().equals("read");
+                return isRead(invocation);
             }
         };
     }
 
+    @Override
+    public void warmUp(SessionFactory stores) {
+        original.warmUp(stores);
+    }
+
     void disconnect() {
         idleByNode.values().forEach(idle -> idle.forEach(Client::close));
+    }
+
+    /** Returns enough processes for the reads, and for as many writes as can be pending until the first times out. */
+    long processesPerNode(long pendingWrites) {
+        // Workloads with independent keys need an even number.
+        return name().equals(REGISTER) ? pendingWrites + 3 : 2 * (pendingWrites + 2);
     }
 
     @Override
@@ -102,6 +151,11 @@ final class ProbeWorkload implements DerivedWorkload {
 
     @Override
     public Generator generator(WorkloadOptions options) {
+        if (!name().equals(REGISTER)) {
+            // Up to half of the operations are reads.
+            return Generators.until(
+                    any -> finished, Generators.delay(interval.dividedBy(2), original.generator(options)));
+        }
         Generator reads =
                 Generators.unfold("read", (f, random) -> finished ? null : new Task(f, latestKey, null).then(f));
         return Generators.reserve(
@@ -125,12 +179,27 @@ final class ProbeWorkload implements DerivedWorkload {
 
     void observe(Operation operation) {
         Operation invocation = invocations.remove(operation.process());
-        if (operation.type() == Operation.Type.INVOKE && operation.f().equals("write")) {
+        if (operation.type() == Operation.Type.INVOKE) {
             invocations.put(operation.process(), operation);
-        } else if (operation.type() == Operation.Type.OK && invocation != null) {
+        } else if (operation.type() == Operation.Type.OK && invocation != null && !isRead(invocation)) {
             writes.add(new Write(invocation.node(), invocation.time(), operation.time()));
             latestKey = invocation.key();
+            succeeded = true;
         }
+    }
+
+    /** The clients of built-in workloads declare no operation of a user's system read-only. */
+    private boolean isRead(Operation invocation) {
+        if (invocation.f().equals("txn") && invocation.value() instanceof List<?> steps) {
+            return steps.stream().allMatch(step -> step instanceof List<?> parts && "r".equals(parts.get(0)));
+        }
+        Client client = anyClient;
+        return invocation.f().equals("read") || (client != null && client.readOnly(invocation));
+    }
+
+    /** Returns whether any write has been acknowledged. */
+    boolean hasSucceeded() {
+        return succeeded;
     }
 
     void finish() {

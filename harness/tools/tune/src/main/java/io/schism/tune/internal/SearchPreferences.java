@@ -6,6 +6,7 @@ import io.schism.checkers.UsageException;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How the {@link Advisor} chooses among the settings that meet the requirements. Immutable.
@@ -29,10 +30,26 @@ public record SearchPreferences(double margin, Objective objective, List<Timeout
     static final Duration UNSEEN_STALL = Duration.ofMillis(500);
 
     public SearchPreferences {
-        if (!(margin >= 1 && margin <= 100)) {
+        choices = List.copyOf(choices);
+    }
+
+    /**
+     * Parses a factor such as {@code 1.5x}. Returns the default for null.
+     *
+     * @throws UsageException if it is malformed or out of range
+     */
+    public static double parseMargin(@Nullable String text) {
+        if (text == null) {
+            return DEFAULT_MARGIN;
+        }
+        if (!text.matches("\\d{1,3}(\\.\\d+)?x?")) {
+            throw new UsageException("--margin (" + text + ") must be a factor, such as 1.5x");
+        }
+        double margin = Double.parseDouble(text.replace("x", ""));
+        if (margin < 1 || margin > 100) {
             throw new UsageException("--margin must be a factor from 1x to 100x, such as 2x");
         }
-        choices = List.copyOf(choices);
+        return margin;
     }
 
     /** Returns the settings to evaluate, including the current one. */

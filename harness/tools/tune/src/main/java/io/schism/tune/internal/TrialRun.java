@@ -6,7 +6,7 @@ import io.schism.api.spi.admin.Readiness;
 import io.schism.api.spi.event.RunEvent;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.Leadership;
-import io.schism.api.system.SystemWorkloads;
+import io.schism.api.system.TestDefaults;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.run.LiveCluster;
@@ -19,8 +19,10 @@ import io.schism.nemesis.spi.lifecycle.FaultEvent;
 import io.schism.nemesis.spi.lifecycle.Problem;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.results.RoleChange;
+import io.schism.results.spi.spec.TestKey;
 import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.tune.internal.Measurement.Consistency;
+import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.spi.client.Replica;
 import io.schism.workloads.spi.client.Replica.NodeStatus;
@@ -29,7 +31,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -47,8 +48,12 @@ import java.util.stream.Collectors;
 final class TrialRun {
     private static final int MAX_PENDING_WRITES_PER_NODE = 9;
 
+    private static final Duration BUILT_IN_CALL_TIMEOUT = Duration.ofMillis(250);
+    private static final Duration PLUGIN_CALL_TIMEOUT = Duration.ofSeconds(2);
+
     private final Conditions conditions;
     private final Timeouts timeouts;
+    private final Duration callTimeout;
     private final ProbeWorkload probes;
     private final TestRun test;
     private final Map<Integer, Queue<FaultEvent>> faults = new ConcurrentHashMap<>();
@@ -68,18 +73,25 @@ final class TrialRun {
     TrialRun(Conditions conditions, Timeouts timeouts, Path directory, long seed) {
         this.conditions = conditions.supportedLocally();
         this.timeouts = timeouts;
-        Duration callTimeout = conditions.meanRoundTrip().multipliedBy(4).plusMillis(250);
+        SessionWorkload workload = ProbeWorkload.workloadOf(conditions);
+        Duration latency = conditions.meanRoundTrip().multipliedBy(4);
+        Duration usualTimeout = conditions.isPlugin()
+                ? Grid.max(
+                        PLUGIN_CALL_TIMEOUT,
+                        TestDefaults.of(conditions.provider()).defaultCallTimeout(workload, conditions.settings()))
+                : BUILT_IN_CALL_TIMEOUT;
+        callTimeout = conditions.options().find(TestKey.CALL_TIMEOUT).orElse(latency.plus(usualTimeout));
+        // This is the resolution of the measurement, so it must not grow with the call timeout.
         Duration nodeInterval = Grid.max(
                 Duration.ofMillis(Math.min(25, timeouts.election().toMillis() / 40) * conditions.nodes()),
-                callTimeout.dividedBy(MAX_PENDING_WRITES_PER_NODE));
-        probes = new ProbeWorkload(
-                SystemWorkloads.named(conditions.provider(), "register"), nodeInterval.dividedBy(conditions.nodes()));
+                (conditions.isPlugin() ? timeouts.election() : latency.plus(usualTimeout))
+                        .dividedBy(MAX_PENDING_WRITES_PER_NODE));
+        probes = new ProbeWorkload(workload, nodeInterval.dividedBy(conditions.nodes()));
         test = TestRun.interactive(
                 this.conditions
                         .runOptions(timeouts)
                         .workload(probes)
-                        // One reader, and enough writers that each has timed out before its next turn.
-                        .concurrency(callTimeout.dividedBy(nodeInterval) + 3 + "n")
+                        .concurrency(probes.processesPerNode(callTimeout.dividedBy(nodeInterval)) + "n")
                         .callTimeout(callTimeout)
                         .seed(seed)
                         .runs(directory)
@@ -284,10 +296,11 @@ final class TrialRun {
     /** Waits until the leader is stable and the nodes accept writes. */
     Leader awaitHealthy() {
         // Connections between followers may recover last, and their state cannot be queried.
+        // A node of a plugin system may count as ready long before it has rejoined.
         Duration settleTime = conditions
                 .meanRoundTrip()
                 .multipliedBy(2)
-                .plus(timeouts.heartbeat())
+                .plus(conditions.isPlugin() ? timeouts.election() : timeouts.heartbeat())
                 .plusMillis(200);
         // The followers of a plugin system may refuse writes.
         int writable = conditions.isPlugin() ? 1 : conditions.nodes();
@@ -309,24 +322,26 @@ final class TrialRun {
         return cluster().roles();
     }
 
-    /** Returns the leader of the highest term in the logs. Does not wait for a stalled node. */
-    private Optional<Leader> lastElected() {
-        return cluster().roles().stream()
-                .filter(change -> change.role() == RoleChange.Role.LEADER)
-                .max(Comparator.comparingLong(RoleChange::term))
-                .map(change -> new Leader(new Node(change.node()), change.term()));
+    /** Returns the term in which a node was last seen to become leader, or 0. */
+    private long lastTermOf(Node leader) {
+        return roles().stream()
+                .filter(change ->
+                        change.role() == RoleChange.Role.LEADER && change.node().equals(leader.name()))
+                .reduce((earlier, later) -> later)
+                .map(RoleChange::term)
+                .orElse(0L);
     }
 
     /** Returns the leader if all nodes agree on it and on the term or, for a plugin system, if all are ready. */
     private Optional<Leader> leader() {
         if (conditions.isPlugin()) {
-            if (!Leadership.of(cluster().system()).knowsLeader()) {
-                throw new EnvironmentException(
-                        "tune cannot identify the leader; implement roles() or LeaderQuery for " + conditions.system());
+            Optional<String> undecoded = cluster().messages().unsupportedReason();
+            if (!Leadership.of(cluster().system()).knowsLeader() && undecoded.isPresent()) {
+                throw new EnvironmentException("tune cannot identify the leader: " + undecoded.get()
+                        + "; implement roles() or LeaderQuery for " + conditions.system());
             }
-            Node leader = Readiness.await(cluster().environment(), cluster().system(), recoveryTimeout());
-            return Optional.of(
-                    new Leader(leader, lastElected().map(Leader::term).orElse(0L)));
+            var unused = Readiness.await(cluster().environment(), cluster().system(), recoveryTimeout());
+            return cluster().leader().map(leader -> new Leader(leader, lastTermOf(leader)));
         }
         Collection<Leader> views = NodePoll.query(nodes(), this::leaderSeenBy).values();
         return views.stream().findFirst().filter(view -> Collections.frequency(views, view) == conditions.nodes());
@@ -348,7 +363,14 @@ final class TrialRun {
                 .orElseThrow(() -> new EnvironmentException(
                         Thread.currentThread().isInterrupted()
                                 ? "interrupted"
-                                : failure + " within " + recoveryTimeout().toSeconds() + " s"));
+                                : failure + " within " + recoveryTimeout().toSeconds() + " s" + hint()));
+    }
+
+    private String hint() {
+        return probes.hasSucceeded()
+                ? ""
+                : "; no write ever succeeded, so run schism doctor, or raise --call-timeout ("
+                        + Durations.format(callTimeout) + ")";
     }
 
     static void sleep(Duration time) {

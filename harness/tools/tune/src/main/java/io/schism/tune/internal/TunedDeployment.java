@@ -25,6 +25,9 @@ public record TunedDeployment(
         Way way,
         Limits limits) {
 
+    /** A timeout below this is advised only for a known round trip. */
+    private static final Duration ANY_NETWORK_TIMEOUT = Duration.ofSeconds(1);
+
     /**
      * The requirements. A quantity without a limit is only reported.
      *
@@ -71,6 +74,13 @@ public record TunedDeployment(
     /** Returns whether a stall longer than the known ones is ruled out, by the user or by enough data. */
     public boolean knowsLongestStall() {
         return stalls.observed().isEmpty() ? pause.isPresent() : stalls.isExhaustive(conditions.nodes());
+    }
+
+    /** Returns whether an election timeout is safe without a guess at the stalls or the network. A longer one is. */
+    boolean needsNoAssumption(Duration timeout) {
+        return timeout.compareTo(current.election()) >= 0
+                || (knowsLongestStall()
+                        && (!conditions.roundTrip().isZero() || timeout.compareTo(ANY_NETWORK_TIMEOUT) >= 0));
     }
 
     /** Returns why even an election timeout this long may not help against the longest stalls; empty if it does. */

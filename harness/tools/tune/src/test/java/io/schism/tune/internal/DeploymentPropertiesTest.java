@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.results.spi.spec.TestSpec;
 import io.schism.simulation.ClusterModel;
 import io.schism.simulation.FailoverStatistics;
 import io.schism.simulation.Times;
@@ -45,7 +46,7 @@ class DeploymentPropertiesTest {
                             Duration.ofMillis(5),
                             false,
                             Map.of(),
-                            Optional.empty(),
+                            TestSpec.EMPTY,
                             Optional.empty(),
                             Plugins.installed())))
             .toList();

@@ -1,58 +1,193 @@
 package io.schism.tune.internal;
 
-import static io.schism.tune.internal.SampleDeployments.ETCD;
-import static io.schism.tune.internal.SampleDeployments.evaluator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Verdict;
+import io.schism.tune.internal.Advice.Decision;
+import io.schism.tune.internal.MeasuredComparison.Outcome;
 import io.schism.tune.internal.MeasuredComparison.Row;
+import io.schism.tune.internal.observation.Observations;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+/** The current timeout is 4 s. Unless a test says otherwise, a failover takes about as long as the timeout. */
 class MeasuredComparisonTest {
-    private final MeasuredComparison comparison = new MeasuredComparison(evaluator(ETCD, 500, 5000));
-    private final Row unstable = row(300, 60, 1, Verdict.VALID);
-    private final Row good = row(1000, 60, 0, Verdict.VALID);
-    private final Row slow = row(6000, 60, 0, Verdict.VALID);
-    private final Row tooFewFailovers = row(500, 4, 0, Verdict.VALID);
+    private static final Conditions PRODUCT = SampleProduct.conditions(new SampleProduct());
 
     @Test
-    void choosesFastestSettingThatMeetsRequirements() {
-        assertThat(MeasuredComparison.best(
-                        List.of(unstable, tooFewFailovers, row(2000, 60, 0, Verdict.VALID), good, slow)))
-                .contains(good);
-        assertThat(MeasuredComparison.verdict(List.of(unstable, good))).isEqualTo(Verdict.VALID);
-        assertThat(MeasuredComparison.verdict(List.of(unstable, slow))).isEqualTo(Verdict.INVALID);
+    void changesToFastestTimeoutThatToleratesThePause() {
+        Outcome outcome = decide(comparison(500, 0), healthy(4000), healthy(2000), healthy(1000), deposed(300));
+
+        assertDecides(outcome, Decision.CHANGE, 1000);
     }
 
     @Test
-    void reportsUnknownWhenMeasurementOrCheckIsInconclusive() {
-        assertThat(MeasuredComparison.verdict(List.of(unstable, tooFewFailovers)))
-                .isEqualTo(Verdict.UNKNOWN);
-        assertThat(MeasuredComparison.verdict(List.of(row(1000, 60, 0, Verdict.UNKNOWN))))
-                .isEqualTo(Verdict.UNKNOWN);
+    void keepsCurrentTimeoutIfNoOtherIsAThirdFaster() {
+        assertDecides(decide(comparison(500, 0), healthy(4000), healthy(3000), healthy(8000)), Decision.KEEP, 4000);
     }
 
     @Test
-    void reportsInvalidWhenAnySettingViolatesConsistency() {
-        assertThat(MeasuredComparison.verdict(List.of(good, row(2000, 60, 0, Verdict.INVALID))))
-                .isEqualTo(Verdict.INVALID);
+    void keepsCurrentTimeoutUnlessStallsAndRoundTripAreKnown() {
+        Outcome noPause = decide(comparison(0, 0), healthy(4000), healthy(2000));
+        Outcome noRoundTrip = decide(comparison(100, 0), healthy(4000), healthy(500));
+
+        assertDecides(noPause, Decision.KEEP, 4000);
+        assertThat(noPause.reason()).contains("2 s failed over faster", "--pause");
+        assertDecides(noRoundTrip, Decision.KEEP, 4000);
+        assertThat(noRoundTrip.reason()).contains("--rtt");
     }
 
-    private Row row(int outageMillis, int failovers, int elections, Verdict consistency) {
-        Duration outage = Duration.ofMillis(outageMillis);
-        return comparison.evaluate(
-                "ms=" + outageMillis,
-                new Measurement(
-                        ETCD.defaultTimeouts(),
-                        Collections.nCopies(
-                                failovers, new Measurement.Failover(outage, Optional.empty(), Optional.empty())),
-                        SampleDeployments.pauses(failovers, elections),
-                        0,
-                        Optional.empty(),
-                        new Measurement.Consistency(consistency, "reason", 100)));
+    @Test
+    void keepsCurrentTimeoutIfFasterOneLacksTheMargin() {
+        Outcome outcome = decide(comparison(1500, 0), healthy(4000), healthy(2000));
+
+        assertDecides(outcome, Decision.KEEP, 4000);
+        assertThat(outcome.reason()).contains("--margin");
+    }
+
+    @Test
+    void keepsCurrentTimeoutIfGainIsNotSignificant() {
+        Outcome outcome = decide(comparison(500, 0), healthy(4000), measured(2000, 2000, 5, 0, 0, Verdict.VALID));
+
+        assertDecides(outcome, Decision.KEEP, 4000);
+        assertThat(outcome.reason()).contains("--budget");
+    }
+
+    @Test
+    void keepsCurrentTimeoutIfFasterOneHasMoreElectionsWithoutFault() {
+        Outcome outcome = decide(comparison(500, 0), healthy(4000), measured(2000, 2000, 60, 0, 3, Verdict.VALID));
+
+        assertDecides(outcome, Decision.KEEP, 4000);
+    }
+
+    @Test
+    void replacesFailingTimeoutWithOneThatHasTheMargin() {
+        Outcome outcome = decide(comparison(5000, 0), deposed(4000), healthy(6000), healthy(10_000), healthy(20_000));
+
+        assertDecides(outcome, Decision.CHANGE, 10_000);
+        assertThat(outcome.reason()).contains("The current setting fails", "caused an election");
+    }
+
+    @Test
+    void shortensAsLittleAsTheLimitDemandsIfStallsAreUnknown() {
+        assertDecides(decide(comparison(0, 3000), healthy(4000), healthy(1000), healthy(2000)), Decision.CHANGE, 2000);
+    }
+
+    @Test
+    void asksForAFixIfEverySettingFails() {
+        Outcome outcome = decide(comparison(5000, 7000), deposed(4000), healthy(10_000));
+
+        assertThat(outcome.verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(outcome.decision()).contains(Decision.FIX);
+    }
+
+    @Test
+    void isUnknownIfEvidenceIsTooThin() {
+        MeasuredComparison comparison = comparison(500, 0);
+
+        assertUnknown(
+                decide(comparison, measured(4000, 4000, 4, 0, 0, Verdict.VALID), healthy(1000)), "Too few failovers");
+        assertUnknown(
+                decide(comparison, deposed(4000), measured(8000, 8000, 4, 0, 0, Verdict.VALID)), "No verdict on 8 s");
+        assertUnknown(decide(comparison, measured(4000, 4000, 60, 0, 0, Verdict.UNKNOWN)), "could not be checked");
+        assertUnknown(decide(comparison, measured(4000, 4000, 6, 0, 7, Verdict.VALID)), "without a fault");
+    }
+
+    @Test
+    void isUnknownIfTimeoutHasNoEffectOnFailover() {
+        Outcome outcome = decide(comparison(500, 0), healthy(4000), measured(1000, 4000, 12, 0, 0, Verdict.VALID));
+
+        assertUnknown(outcome, "Check that the settings reach the nodes");
+    }
+
+    @Test
+    void isInvalidIfAnySettingViolatesConsistency() {
+        Outcome outcome = decide(comparison(500, 0), healthy(4000), measured(2000, 2000, 60, 0, 0, Verdict.INVALID));
+
+        assertThat(outcome.verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(outcome.decision()).isEmpty();
+    }
+
+    @Test
+    void derivesCandidatesFromRequirements() {
+        assertThat(comparison(0, 0).candidates()).map(Duration::toMillis).containsExactly(2000L, 8000L);
+        assertThat(comparison(700, 0).candidates()).map(Duration::toMillis).containsExactly(1400L, 2800L);
+        assertThat(comparison(5000, 0).candidates()).map(Duration::toMillis).containsExactly(10_000L, 20_000L);
+        assertThat(comparison(0, 3000).candidates()).map(Duration::toMillis).containsExactly(1000L, 2000L);
+    }
+
+    @Test
+    void measuresLongerOnlyWhileTheLimitOnFailoverIsUndecided() {
+        Measurement twelve = measured(4000, 4000, 12, 0, 0, Verdict.VALID);
+
+        assertThat(comparison(500, 0).needsMore(setting(twelve), twelve)).isFalse();
+        assertThat(comparison(500, 9000).needsMore(setting(twelve), twelve)).isTrue();
+        assertThat(comparison(500, 2000).needsMore(setting(twelve), twelve)).isFalse();
+    }
+
+    private static void assertDecides(Outcome outcome, Decision decision, int timeoutMillis) {
+        assertThat(outcome.verdict()).isEqualTo(Verdict.VALID);
+        assertThat(outcome.decision()).contains(decision);
+        assertThat(outcome.chosen().map(row -> row.setting().election())).contains(Duration.ofMillis(timeoutMillis));
+    }
+
+    private static void assertUnknown(Outcome outcome, String reason) {
+        assertThat(outcome.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(outcome.chosen()).isEmpty();
+        assertThat(outcome.reason()).contains(reason);
+    }
+
+    /** Zero stands for no pause, or no limit on failover time. */
+    private static MeasuredComparison comparison(int pauseMillis, int maxOutageMillis) {
+        TunedDeployment deployment = TunedDeployment.of(
+                PRODUCT,
+                TimeoutSetting.current(PRODUCT).timeouts(),
+                Observations.NONE,
+                SampleDeployments.unlessZero(pauseMillis),
+                List.of(),
+                PRODUCT.defaultLeaderFault(),
+                SampleDeployments.evaluator(PRODUCT, pauseMillis, maxOutageMillis)
+                        .deployment()
+                        .limits());
+        return new MeasuredComparison(new Evaluator(deployment, 1), SearchPreferences.DEFAULT_MARGIN);
+    }
+
+    private static Outcome decide(MeasuredComparison comparison, Measurement... measurements) {
+        List<Row> rows = Stream.of(measurements)
+                .map(measured -> comparison.evaluate(setting(measured), measured))
+                .toList();
+        return comparison.decide(rows);
+    }
+
+    private static TimeoutSetting setting(Measurement measured) {
+        return new TimeoutSetting(measured.timeouts().election(), Map.of());
+    }
+
+    private static Measurement healthy(int timeoutMillis) {
+        return measured(timeoutMillis, timeoutMillis, 60, 0, 0, Verdict.VALID);
+    }
+
+    /** Returns trials in which a pause cost the leader its role. */
+    private static Measurement deposed(int timeoutMillis) {
+        return measured(timeoutMillis, timeoutMillis, 60, 1, 0, Verdict.VALID);
+    }
+
+    private static Measurement measured(
+            int timeoutMillis, int outageMillis, int failovers, int elections, int spurious, Verdict consistency) {
+        return new Measurement(
+                new TimeoutSetting(Duration.ofMillis(timeoutMillis), Map.of()).timeouts(),
+                IntStream.range(outageMillis, outageMillis + failovers)
+                        .mapToObj(each ->
+                                new Measurement.Failover(Duration.ofMillis(each), Optional.empty(), Optional.empty()))
+                        .toList(),
+                SampleDeployments.pauses(failovers, elections),
+                spurious,
+                Optional.empty(),
+                new Measurement.Consistency(consistency, "reason", 100));
     }
 }

@@ -1,6 +1,7 @@
 package io.schism.tune.internal;
 
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.results.spi.spec.TestSpec;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +21,7 @@ public final class SampleConditions {
                 diskDelay,
                 false,
                 Map.of(),
-                Optional.empty(),
+                TestSpec.EMPTY,
                 Optional.empty(),
                 Plugins.installed());
     }

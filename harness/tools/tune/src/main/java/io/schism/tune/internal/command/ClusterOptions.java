@@ -1,9 +1,13 @@
 package io.schism.tune.internal.command;
 
+import io.schism.api.system.timeouts.Tunable;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.options.RunConfiguration;
+import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
 import io.schism.tune.internal.Conditions;
 import io.schism.tune.internal.command.simulate.SimulateCommand;
 import io.schism.tune.internal.command.simulate.TopologyOptions;
@@ -23,9 +27,24 @@ final class ClusterOptions {
     @Option(
             names = "--binary",
             paramLabel = "PATH",
-            description = "etcd binary: a path, a name on the PATH, or a version such as 3.5 (default: etcd,"
-                    + " or the newest that was fetched).")
+            description = "The build to measure, as for schism test. For etcd: a path, a name on the PATH, or a version"
+                    + " such as 3.5 (default: etcd, or the newest that was fetched).")
     private @Nullable String binary;
+
+    @Option(
+            names = "--compose",
+            paramLabel = "FILE",
+            description =
+                    "The Compose file that starts a system from --plugin. It must use the variables of the timeout's"
+                            + " settings, such as $${SCHISM_ELECTION_MS}.")
+    private @Nullable String compose;
+
+    @Option(
+            names = "--call-timeout",
+            paramLabel = "TIME",
+            description = "Time limit of each request (default: four round trips plus 250ms, or plus at least 2s for a"
+                    + " system from --plugin).")
+    private @Nullable Duration callTimeout;
 
     @Option(
             names = "--env",
@@ -98,18 +117,32 @@ final class ClusterOptions {
         if (!List.of("local", "ssh").contains(environment)) {
             throw new UsageException("--env (" + environment + ") must be local or ssh");
         }
+        TestSpec options = TestSpec.EMPTY
+                .withOptional(TestKey.BINARY, Optional.ofNullable(binary))
+                .withOptional(TestKey.COMPOSE, Optional.ofNullable(compose))
+                .withOptional(TestKey.CALL_TIMEOUT, Optional.ofNullable(callTimeout));
+        if (compose != null && overSsh()) {
+            throw new UsageException("--compose defines the nodes; omit --env and --hosts");
+        }
+        // The adapter or its Compose file knows the size of a user's system better than any logs.
+        int size = plugins.system(name) instanceof Tunable || overSsh()
+                ? members.orElse(Math.max(3, hosts.size()))
+                : new RunOptions()
+                        .with(options)
+                        .plugins(plugins)
+                        .system(name)
+                        .settings(settings)
+                        .build()
+                        .nodes();
         Conditions requested = new Conditions(
                 name,
-                file.interpret(
-                        "rtt",
-                        () -> topology.resolve(
-                                nodes, members.orElse(Math.max(3, hosts.size())), roundTrip.orElse(Duration.ZERO))),
+                file.interpret("rtt", () -> topology.resolve(nodes, size, roundTrip.orElse(Duration.ZERO))),
                 jitter,
                 SimulateCommand.parsePercent(loss),
                 diskDelay,
                 false,
                 settings,
-                Optional.ofNullable(binary),
+                options,
                 Optional.empty(),
                 plugins);
         RunConfiguration.checkHosts(plugins, plugins.environment(environment), hosts, requested.nodes());

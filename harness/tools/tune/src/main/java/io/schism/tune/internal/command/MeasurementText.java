@@ -3,6 +3,7 @@ package io.schism.tune.internal.command;
 import static io.schism.api.system.timeouts.Timeouts.format;
 
 import io.schism.checkers.spi.Formats;
+import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.tune.internal.Distribution;
 import io.schism.tune.internal.Measurement;
 import io.schism.tune.internal.Recommendation;
@@ -15,6 +16,8 @@ import java.util.stream.Stream;
 
 /** Describes the trials with real servers. */
 record MeasurementText(TunedDeployment deployment, Recommendation result) {
+    static final List<String> COLUMNS = List.of("failovers", "p50 (95% interval)", "p90", "stalls with an election");
+
     /** The p90 of fewer failovers is merely their maximum. */
     private static final int MIN_FAILOVERS_FOR_P90 = 10;
 
@@ -51,22 +54,10 @@ record MeasurementText(TunedDeployment deployment, Recommendation result) {
 
     /** Returns a row for each setting and clock; empty if no failover was measured. */
     Optional<Table> table() {
-        String fault =
-                switch (deployment.way()) {
-                    case KILL -> "killed";
-                    case PARTITION -> "isolated";
-                    case PAUSE -> "paused";
-                    case TERMINATE -> "stopped gracefully";
-                };
         return Optional.of(Table.of(
-                        "Measured failovers (leader " + fault + ")",
-                        List.of(
-                                "setting",
-                                "clock",
-                                "failovers",
-                                "p50 (95% interval)",
-                                "p90",
-                                "stalls with an election"),
+                        title(deployment.way()),
+                        Stream.concat(Stream.of("setting", "clock"), COLUMNS.stream())
+                                .toList(),
                         measurements().stream()
                                 .flatMap(real -> Stream.concat(
                                         real.virtual().stream()
@@ -77,10 +68,29 @@ record MeasurementText(TunedDeployment deployment, Recommendation result) {
     }
 
     private List<String> row(Measurement measured, String clock) {
+        String setting = deployment.conditions().describe(measured.timeouts());
+        return Stream.concat(Stream.of(setting, clock), cells(measured).stream())
+                .toList();
+    }
+
+    static String title(Way way) {
+        String fault =
+                switch (way) {
+                    case KILL -> "killed";
+                    case PARTITION -> "isolated";
+                    case PAUSE -> "paused";
+                    case TERMINATE -> "stopped gracefully";
+                };
+        return "Measured failovers (leader " + fault + ")";
+    }
+
+    /** Returns the values of the {@link #COLUMNS}. */
+    static List<String> cells(Measurement measured) {
+        if (measured.isEmpty()) {
+            return List.of("0", "-", "-", "-");
+        }
         Distribution outages = measured.outages();
         return List.of(
-                deployment.conditions().describe(measured.timeouts()),
-                clock,
                 Formats.count(outages.count()),
                 format(outages.median()) + " (" + outages.interval(50) + ")",
                 outages.count() < MIN_FAILOVERS_FOR_P90

@@ -27,9 +27,9 @@ record ServerConfiguration(Conditions conditions, List<String> ignored) {
                     .timeouts()
                     .settingFor(entry.getKey())
                     .filter(name -> !requested.settings().containsKey(name)
-                            && isAccepted(requested.with(name, entry.getValue())));
+                            && isAccepted(requested.with(Map.of(name, entry.getValue()))));
             if (setting.isPresent()) {
-                conditions = conditions.with(setting.get(), entry.getValue());
+                conditions = conditions.with(Map.of(setting.get(), entry.getValue()));
             } else {
                 ignored.add(entry.getKey());
             }

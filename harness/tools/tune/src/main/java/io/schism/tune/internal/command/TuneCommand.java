@@ -7,10 +7,8 @@ import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
-import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.results.spi.report.CommandLine;
-import io.schism.results.spi.store.Json;
 import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.tune.internal.Advisor;
 import io.schism.tune.internal.Conditions;
@@ -18,6 +16,7 @@ import io.schism.tune.internal.Evaluator;
 import io.schism.tune.internal.MeasuredComparison;
 import io.schism.tune.internal.SearchPreferences;
 import io.schism.tune.internal.Spike;
+import io.schism.tune.internal.TimeoutSetting;
 import io.schism.tune.internal.TunedDeployment;
 import io.schism.tune.internal.command.simulate.TimeoutArguments;
 import io.schism.tune.internal.configuration.Configuration;
@@ -78,8 +77,6 @@ public final class TuneCommand extends Subcommand {
 
     private static final String DEFAULT_SYSTEM = "etcd";
 
-    private static final List<Integer> LARGER_SIZES = List.of(5, 7);
-
     /** The longest plausible round trip, about that across a continent. */
     private static final Duration LONG_ROUND_TRIP = Duration.ofMillis(100);
 
@@ -117,7 +114,7 @@ public final class TuneCommand extends Subcommand {
             paramLabel = "SETTING",
             description =
                     "The setting in use: 100ms/1s, flags, variables, properties or a configuration file (default: as"
-                            + " your data shows).")
+                            + " your data shows). For a system from --plugin, an election timeout.")
     private @Nullable String current;
 
     @Option(
@@ -149,7 +146,7 @@ public final class TuneCommand extends Subcommand {
     @Option(
             names = "--system",
             paramLabel = "NAME",
-            description = "etcd (default, unless the logs are another system's), ratis, or your own (see --try).")
+            description = "etcd (default, unless the logs are another system's), ratis, or one from --plugin.")
     private @Nullable String system;
 
     @Mixin
@@ -174,9 +171,8 @@ public final class TuneCommand extends Subcommand {
     @Option(
             names = "--try",
             paramLabel = "LIST",
-            description =
-                    "Compare only these settings, such as 250ms/2500ms,500ms/5s. For a system from --plugin, measure"
-                            + " the values of one setting, such as election-ms=500,1000,2000.")
+            description = "Compare only these settings, such as 250ms/2500ms,500ms/5s. For a system from --plugin, list"
+                    + " election timeouts, such as 500ms,2s.")
     private @Nullable String candidates;
 
     @Mixin
@@ -274,7 +270,7 @@ public final class TuneCommand extends Subcommand {
             return print(HealthReport.withoutFailover(diagnosis));
         }
         GivenSettings given = model == null ? GivenSettings.NONE : readSettings(model, name, observed);
-        Optional<Integer> members = shownSize(observed, given).filter(size -> size >= 3 && size <= 9);
+        Optional<Integer> members = size(observed, given).shown().filter(size -> size >= 3 && size <= 9);
         Conditions conditions = cluster.measured(cluster.conditions(
                 plugins(), keys, name, observed.metrics().flatMap(ClusterMetrics::roundTrip), members));
 
@@ -299,10 +295,8 @@ public final class TuneCommand extends Subcommand {
 
     private int compare(Conditions conditions, Diagnosis diagnosis, Path directory) {
         rejectOptions(
-                "needs a system that implements Tunable; use --set or --try for " + conditions.system(),
+                "needs a simulation model, which " + conditions.system() + " lacks; omit it",
                 "--check",
-                "--current",
-                "--margin",
                 "--minimize",
                 "--confirm",
                 "--deployment",
@@ -310,31 +304,15 @@ public final class TuneCommand extends Subcommand {
                 "--max-elections",
                 "--max-write-latency",
                 "--survive-zone-loss");
+        TimeoutSetting setting = keys.interpret("current", () -> TuneComparison.current(conditions, current));
+        MeasuredComparison comparison = new MeasuredComparison(
+                evaluator(conditions, setting.timeouts(), diagnosis.observed(), limits.limits(Optional.empty(), false)),
+                keys.interpret("margin", () -> SearchPreferences.parseMargin(margin)));
+        List<TimeoutSetting> settings = TuneComparison.settings(comparison, setting, candidates);
         diagnosis.input().forEach(progress()::println);
         diagnosis.sentences().forEach(progress()::println);
-        Observations observed = diagnosis.observed();
-        Optional<String> objection = observed.logs().stream()
-                .flatMap(logs -> Objection.toLogs(observed, logs, pause != null).stream())
-                .map(found -> "No setting can be approved: " + found.text())
-                .findFirst();
-        if (objection.isPresent()) {
-            record Refusal(Verdict verdict, String reason) {}
-            return print(
-                    Verdict.UNKNOWN,
-                    json ? Json.line(new Refusal(Verdict.UNKNOWN, objection.get())) : "\nUNKNOWN  " + objection.get());
-        }
-        Evaluator evaluator =
-                evaluator(conditions, conditions.defaultTimeouts(), observed, limits.limits(Optional.empty(), false));
-        TuneComparison comparison = new TuneComparison(
-                new MeasuredComparison(evaluator),
-                TuneComparison.settings(conditions, candidates),
-                budget,
-                directory,
-                ClusterOptions.machineNote(conditions));
-        try (Interrupts interrupts = Interrupts.handledBy(Thread.currentThread()::interrupt)) {
-            List<MeasuredComparison.Row> rows = comparison.run(progress());
-            return print(MeasuredComparison.verdict(rows), json ? TuneComparison.json(rows) : comparison.text(rows));
-        }
+        TuneComparison result = TuneComparison.run(comparison, settings, budget, directory, progress());
+        return print(result.outcome().verdict(), json ? result.json() : result.text());
     }
 
     private GivenSettings readSettings(TimeoutModel model, String name, Observations observed) {
@@ -370,7 +348,9 @@ public final class TuneCommand extends Subcommand {
         }
         List<Timeouts> choices = TimeoutArguments.choices(candidates, model, setting.deployment());
         SearchPreferences preferences = keys.interpret(
-                "margin", () -> new SearchPreferences(margin(), objective, choices, setting.deployment()));
+                "margin",
+                () -> new SearchPreferences(
+                        SearchPreferences.parseMargin(margin), objective, choices, setting.deployment()));
         return new TuneRequest(
                 new Advisor(evaluator, preferences),
                 setting,
@@ -380,21 +360,18 @@ public final class TuneCommand extends Subcommand {
                 seed,
                 this::isGiven,
                 servers.ignored(),
-                sizeSource(conditions.nodes(), observed, given),
-                assumptions(evaluator.deployment(), observed, given),
+                size(observed, given).source(conditions.nodes()),
+                assumptions(evaluator.deployment(), size(observed, given)),
                 commandWithoutStalls(conditions, setting));
     }
 
-    private List<Assumption> assumptions(TunedDeployment deployment, Observations observed, GivenSettings given) {
+    private List<Assumption> assumptions(TunedDeployment deployment, ClusterSize size) {
         int nodes = deployment.conditions().nodes();
         Duration roundTrip = deployment.conditions().roundTrip();
         List<Assumption> assumptions = new ArrayList<>();
-        if (!isSizeStated(nodes, observed) && !given.members().equals(Optional.of(nodes))) {
-            // Any other size that the input shows is too small or too large to simulate.
-            boolean simulated = shownSize(observed, given).orElse(nodes) == nodes;
-            List<Evaluator> larger = LARGER_SIZES.stream()
-                    .filter(size -> simulated && size > nodes)
-                    .map(size -> alternative(deployment, size, roundTrip))
+        if (size.isAssumed(nodes)) {
+            List<Evaluator> larger = size.alternatives(nodes).stream()
+                    .map(other -> alternative(deployment, other, roundTrip))
                     .toList();
             assumptions.add(new Assumption("the size of the cluster", "--nodes", larger));
         }
@@ -411,26 +388,10 @@ public final class TuneCommand extends Subcommand {
         return evaluator(conditions, base.current(), base.stalls().observed(), base.limits());
     }
 
-    /** Returns the size that a member reports, or else the larger of the configured one and that of the data. */
-    private static Optional<Integer> shownSize(Observations observed, GivenSettings given) {
-        return observed.reportedSize()
-                .or(() -> Stream.concat(given.members().stream(), observed.clusterSize().stream())
-                        .max(Integer::compare));
-    }
-
-    private boolean isSizeStated(int nodes, Observations observed) {
-        return Stream.of("--nodes", "--zones", "--topology", "--hosts").anyMatch(this::isGiven)
-                || observed.clusterSize().equals(Optional.of(nodes));
-    }
-
-    /** Returns how the size of the cluster is known; empty if the options or the data state it. */
-    private String sizeSource(int nodes, Observations observed, GivenSettings given) {
-        boolean stated = isSizeStated(nodes, observed);
-        return given.members()
-                .map(size -> size == nodes
-                        ? "as configured"
-                        : (stated ? "" : "assumed, ") + "but the configuration has " + size + "; see --nodes")
-                .orElse(stated ? "" : "assumed; see --nodes");
+    private ClusterSize size(Observations observed, GivenSettings given) {
+        boolean inOptions =
+                Stream.of("--nodes", "--zones", "--topology", "--hosts").anyMatch(this::isGiven);
+        return new ClusterSize(observed, given.members(), inOptions);
     }
 
     private Evaluator evaluator(
@@ -489,13 +450,6 @@ public final class TuneCommand extends Subcommand {
 
     private Way leaderFault(Conditions conditions) {
         return way == null ? conditions.defaultLeaderFault() : way;
-    }
-
-    private double margin() {
-        if (margin != null && !margin.matches("\\d{1,3}(\\.\\d+)?x?")) {
-            throw new UsageException("--margin (" + margin + ") must be a factor, such as 1.5x");
-        }
-        return margin == null ? SearchPreferences.DEFAULT_MARGIN : Double.parseDouble(margin.replace("x", ""));
     }
 
     /** Throws a usage error, which consists of the option and the reason, if any of the options was given. */

@@ -4,11 +4,18 @@ import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.Formats;
+import io.schism.cli.spi.console.Interrupts;
+import io.schism.nemesis.spi.input.Durations;
 import io.schism.results.spi.store.Json;
+import io.schism.tune.internal.Advice;
 import io.schism.tune.internal.Conditions;
 import io.schism.tune.internal.MeasuredComparison;
+import io.schism.tune.internal.MeasuredComparison.Outcome;
 import io.schism.tune.internal.MeasuredComparison.Row;
+import io.schism.tune.internal.Measurement;
+import io.schism.tune.internal.TimeoutSetting;
+import io.schism.tune.internal.TunedDeployment;
+import io.schism.tune.internal.observation.Observations;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,129 +23,197 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonUnwrapped;
 
 /**
- * {@code schism tune} for a plugin system: measures failovers with each value listed in {@code --try} and reports the
- * best value.
+ * {@code schism tune} for a user's system: measures the current election timeout and some others, and decides.
  *
- * @param budget the total time limit for all values
+ * @param rows the current setting, followed by the others that were measured
  * @param machine a note about the test machine, or empty
  */
-record TuneComparison(
-        MeasuredComparison comparison,
-        Map<String, Conditions> settings,
-        Duration budget,
-        Path outputDirectory,
-        String machine) {
-    /**
-     * Parses {@code --try NAME=A,B,C} and returns the conditions for each value, keyed by {@code NAME=VALUE}. Without
-     * {@code --try}, returns only the given conditions, keyed by the system's name.
-     */
-    static Map<String, Conditions> settings(Conditions conditions, @Nullable String candidates) {
+record TuneComparison(TunedDeployment deployment, List<Row> rows, Outcome outcome, String machine) {
+    /** Returns the setting of {@code --current}, or else that of {@code --set} and the adapter's defaults. */
+    static TimeoutSetting current(Conditions conditions, @Nullable String stated) {
         if (conditions.provider() instanceof OwnEnvironment) {
             throw new UsageException(conditions.system() + " starts its nodes itself; tune needs a ProcessCluster");
         }
         if (conditions.lossIsSimulated() || conditions.diskIsSimulated()) {
-            throw new UsageException(
-                    "--loss needs root and nft, and --disk-delay needs FUSE; omit the option that this machine does not support");
+            throw new UsageException("--loss needs root and nft, and --disk-delay needs FUSE; omit the option that"
+                    + " this machine does not support");
         }
-        if (candidates == null) {
-            return Map.of(conditions.system(), conditions);
+        TimeoutSetting configured = TimeoutSetting.current(conditions);
+        if (stated != null && !configured.values().isEmpty()) {
+            throw new UsageException("--current and " + configured.arguments() + " both state the timeout; omit one");
         }
-        if (!candidates.matches("[^=,]+=[^=,]+(,[^=,]+)*")) {
-            throw new UsageException("--try (" + candidates + ") must look like election-ms=500,1000,2000");
-        }
-        String[] sides = candidates.split("=", 2);
-        Map<String, Conditions> settings = new LinkedHashMap<>();
-        for (String value : sides[1].split(",")) {
-            Conditions candidate = conditions.with(sides[0], value);
-            try {
-                var unused = candidate.create(candidate.defaultTimeouts());
-            } catch (UsageException e) {
-                throw new UsageException(String.valueOf(e.getMessage()).replaceFirst("^--set ", "--try "));
-            }
-            settings.put(sides[0] + "=" + value, candidate);
-        }
-        return settings;
+        return stated == null ? configured : parse("--current", stated, conditions);
     }
 
-    /** Measures the settings until all are done or the thread is interrupted. */
-    List<Row> run(PrintWriter progress) {
-        Duration budgetPerSetting = budget.dividedBy(settings.size());
+    private static TimeoutSetting parse(String option, String text, Conditions conditions) {
+        Duration timeout = Durations.parse(text)
+                .filter(time -> time.toMillis() >= 10)
+                .orElseThrow(() -> new UsageException(
+                        option + " (" + text + ") must be an election timeout of at least 10ms, such as 1500ms"));
+        TimeoutSetting setting = TimeoutSetting.near(timeout, conditions);
+        if (!setting.election().equals(timeout)) {
+            throw new UsageException(option + " (" + text + ") cannot be configured: with " + setting.arguments()
+                    + ", the adapter's electionTimeout() is " + setting);
+        }
+        return setting;
+    }
+
+    /**
+     * Returns the settings to measure, beginning with the current one.
+     *
+     * @param listed the value of {@code --try}
+     */
+    static List<TimeoutSetting> settings(
+            MeasuredComparison comparison, TimeoutSetting current, @Nullable String listed) {
+        Conditions conditions = comparison.evaluator().deployment().conditions();
+        Stream<TimeoutSetting> others = listed == null
+                ? comparison.candidates().stream()
+                        .map(timeout -> TimeoutSetting.near(timeout, conditions))
+                        .filter(setting -> setting.election().toMillis() > 0)
+                : Stream.of(listed.split(",", -1)).map(text -> parse("--try", text, conditions));
+        Map<Duration, TimeoutSetting> distinct = new LinkedHashMap<>(Map.of(current.election(), current));
+        others.forEach(setting -> distinct.putIfAbsent(setting.election(), setting));
+        if (listed == null && distinct.size() == 1) {
+            throw new UsageException("timeoutSettings() of " + conditions.system() + " yields no other timeout near "
+                    + current + "; let electionTimeout() read those settings, or list timeouts with --try");
+        }
+        // A setting that is measured alone must reach the nodes too.
+        TimeoutSetting.near(current.election().multipliedBy(2), conditions)
+                .requireEffectOn(conditions.with(current.values()));
+        return List.copyOf(distinct.values());
+    }
+
+    /** Measures the settings, until all are done, the thread is interrupted, or no decision is possible any more. */
+    static TuneComparison run(
+            MeasuredComparison comparison,
+            List<TimeoutSetting> settings,
+            Duration budget,
+            Path directory,
+            PrintWriter progress) {
+        TunedDeployment deployment = comparison.evaluator().deployment();
+        Observations observed = deployment.stalls().observed();
+        Optional<Objection> objection = observed.logs().stream()
+                .flatMap(logs ->
+                        Objection.toLogs(observed, logs, deployment.pause().isPresent()).stream())
+                .findFirst();
+        if (objection.isPresent()) {
+            String reason = "No setting can be approved: " + objection.get().text();
+            return new TuneComparison(deployment, List.of(), Outcome.undecided(Verdict.UNKNOWN, reason), "");
+        }
+        String machine = ClusterOptions.machineNote(deployment.conditions());
+        Duration share = budget.dividedBy(settings.size());
         List<Row> rows = new ArrayList<>();
-
-        for (Map.Entry<String, Conditions> setting : settings.entrySet()) {
-            Path directory = outputDirectory.resolve("setting-" + (rows.size() + 1));
-            progress.println(setting.getKey() + ": measuring failovers for " + Timeouts.format(budgetPerSetting) + "; "
-                    + directory);
-            progress.flush();
-            rows.add(comparison.measure(setting.getKey(), setting.getValue(), budgetPerSetting, directory));
-            if (Thread.currentThread().isInterrupted()) {
-                break;
+        try (Interrupts interrupts = Interrupts.handledBy(Thread.currentThread()::interrupt)) {
+            for (TimeoutSetting setting : settings) {
+                Path trials = directory.resolve(Durations.format(setting.election()));
+                progress.println(
+                        setting + ": measuring failovers with a budget of " + Timeouts.format(share) + "; " + trials);
+                progress.flush();
+                Row row = comparison.measure(setting, share, trials);
+                rows.add(row);
+                if (rows.get(0).measured().isEmpty() || row.measured().violatesConsistency()) {
+                    break;
+                }
+                if (Thread.interrupted() && rows.size() < settings.size()) {
+                    Outcome outcome = Outcome.undecided(Verdict.UNKNOWN, "The comparison was interrupted.");
+                    return new TuneComparison(deployment, rows, outcome, machine);
+                }
             }
         }
-        return rows;
+        return new TuneComparison(deployment, rows, comparison.decide(rows), machine);
     }
 
-    String text(List<Row> rows) {
+    String text() {
         List<String> lines = new ArrayList<>();
-        lines.add("\n" + MeasuredComparison.verdict(rows) + "  "
-                + MeasuredComparison.best(rows)
-                        .map(best -> "With " + best.setting() + ", failover takes about " + outage(best, 50) + ".")
-                        .orElse("No setting can be recommended.")
-                + "\n");
-        lines.add(Formats.table(
-                List.of("setting", "verdict", "failovers", "p50", "max", "pauses with election"),
-                rows,
-                List.of(
-                        Row::setting,
-                        row -> row.result().verdict().id(),
-                        row -> Integer.toString(row.measured().lost().size()),
-                        row -> outage(row, 50),
-                        row -> outage(row, 100),
-                        row -> row.measured().pauses() == 0
-                                ? "not tested"
-                                : row.measured().pausesWithElection() + " of "
-                                        + row.measured().pauses())));
-        for (Row row : rows) {
-            row.result().findings().forEach(finding -> lines.add(row.setting() + ": " + finding));
-            if (row.measured().spuriousElections() > 0) {
-                lines.add(row.setting() + ": " + Formats.count(row.measured().spuriousElections(), "spurious election")
-                        + " occurred without a fault.");
-            }
+        String label =
+                outcome.decision().map(Enum::name).orElse(outcome.verdict().name());
+        lines.add("\n" + label + "  " + outcome.decision().map(this::headline).orElse("") + outcome.reason() + "\n");
+        if (outcome.decision().equals(Optional.of(Advice.Decision.CHANGE))) {
+            lines.add("  " + outcome.chosen().orElseThrow().setting().arguments() + "\n");
         }
-        lines.add("Failover times are measured through your client and include its timeouts. Nothing was simulated.");
-        lines.add(machine);
-        return String.join("\n", lines).stripTrailing();
+        if (!rows.isEmpty()) {
+            lines.add(table().text());
+            for (Row row : rows) {
+                row.result().findings().stream()
+                        .filter(finding -> !outcome.reason().contains(finding))
+                        .forEach(finding -> lines.add(row.setting() + ": " + finding));
+            }
+            lines.add("A failover ends with the first acknowledged write, and includes your client's retries. Nothing"
+                    + " was simulated.");
+            lines.add(machine);
+        }
+        return String.join("\n", lines);
     }
 
-    private static String outage(Row row, int percent) {
-        return row.measured().isEmpty()
-                ? "-"
-                : Timeouts.format(row.measured().outages().percentile(percent));
+    private String headline(Advice.Decision decision) {
+        return switch (decision) {
+            case KEEP -> "Keep the election timeout of " + rows.get(0).setting() + ". ";
+            case CHANGE ->
+                "Change the election timeout from " + rows.get(0).setting() + " to "
+                        + outcome.chosen().orElseThrow().setting() + ". ";
+            case FIX -> "No measured setting meets every requirement. ";
+        };
     }
 
-    private record Result(Verdict verdict, @Nullable String best, List<Setting> settings) {}
+    private Table table() {
+        return Table.of(
+                MeasurementText.title(deployment.way()),
+                Stream.of(List.of("timeout", "result"), MeasurementText.COLUMNS, List.of("other elections"))
+                        .flatMap(List::stream)
+                        .toList(),
+                rows.stream()
+                        .map(row -> Stream.of(
+                                        List.of(
+                                                row.setting() + (row.equals(rows.get(0)) ? " (current)" : ""),
+                                                row.result().verdict().id()),
+                                        MeasurementText.cells(row.measured()),
+                                        List.of(otherElections(row.measured())))
+                                .flatMap(List::stream)
+                                .toList()));
+    }
+
+    /** Without roles, not even the elections after a failure are seen. */
+    private static String otherElections(Measurement measured) {
+        return measured.spuriousElections() > 0
+                        || measured.median(Measurement.Failover::elected).isPresent()
+                ? Integer.toString(measured.spuriousElections())
+                : "not observed";
+    }
+
+    private record Result(
+            Verdict verdict,
+            @Nullable String decision,
+            String reason,
+            @Nullable Map<String, String> set,
+            List<Setting> settings) {}
 
     private record Setting(
-            String setting,
+            double electionTimeoutMs,
+            Map<String, String> set,
             Verdict verdict,
-            List<String> findings,
             List<TuneJson.Row> requirements,
             @JsonUnwrapped TuneJson.Metrics metrics) {}
 
-    static String json(List<Row> rows) {
+    String json() {
         List<Setting> settings = rows.stream()
                 .map(row -> new Setting(
-                        row.setting(),
+                        TuneJson.millis(row.setting().election()),
+                        row.setting().values(),
                         row.result().verdict(),
-                        row.result().findings(),
                         row.result().rows().stream().map(TuneJson::of).toList(),
                         TuneJson.metrics(row.measured())))
                 .toList();
-        String best = MeasuredComparison.best(rows).map(Row::setting).orElse(null);
-        return Json.line(new Result(MeasuredComparison.verdict(rows), best, settings));
+        return Json.line(new Result(
+                outcome.verdict(),
+                outcome.decision().map(TuneJson::id).orElse(null),
+                outcome.reason(),
+                outcome.chosen().map(row -> row.setting().values()).orElse(null),
+                settings));
     }
 }

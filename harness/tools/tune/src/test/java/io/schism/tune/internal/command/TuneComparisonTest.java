@@ -1,0 +1,66 @@
+package io.schism.tune.internal.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.schism.checkers.UsageException;
+import io.schism.tune.internal.Conditions;
+import io.schism.tune.internal.MeasuredComparison;
+import io.schism.tune.internal.SampleDeployments;
+import io.schism.tune.internal.SampleProduct;
+import io.schism.tune.internal.TimeoutSetting;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class TuneComparisonTest {
+    private final Conditions product = SampleProduct.conditions(new SampleProduct());
+
+    @Test
+    void takesCurrentTimeoutFromAdapterSetOrCurrent() {
+        Conditions stated = product.with(Map.of("election-s", "7"));
+
+        assertThat(TuneComparison.current(product, null)).hasToString("4 s");
+        assertThat(TuneComparison.current(stated, null)).hasToString("7 s");
+        assertThat(TuneComparison.current(product, "2s").arguments())
+                .isEqualTo("--set election-s=2 --set heartbeat-ms=200");
+        assertThatThrownBy(() -> TuneComparison.current(stated, "2s"))
+                .isInstanceOf(UsageException.class)
+                .hasMessage("--current and --set election-s=7 both state the timeout; omit one");
+    }
+
+    @Test
+    void measuresCurrentTimeoutFirstAndOnlyOnce() {
+        assertThat(settings("2s,4s,8s")).map(TimeoutSetting::toString).containsExactly("4 s", "2 s", "8 s");
+    }
+
+    @Test
+    void rejectsTimeoutThatAdapterCannotConfigure() {
+        assertThatThrownBy(() -> settings("1500ms"))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContainingAll("--try (1500ms) cannot be configured", "is 1 s");
+        assertThatThrownBy(() -> settings("election-s=2"))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContaining("must be an election timeout");
+    }
+
+    @Test
+    void explainsHowToNameTheTimeout() {
+        Conditions unnamed = SampleProduct.conditions(new SampleProduct() {
+            @Override
+            public Map<String, String> timeoutSettings(Duration timeout) {
+                return Map.of();
+            }
+        });
+
+        assertThatThrownBy(() -> TuneComparison.current(unnamed, null))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContainingAll("product names no timeout", "timeoutSettings");
+    }
+
+    private List<TimeoutSetting> settings(String listed) {
+        MeasuredComparison comparison = new MeasuredComparison(SampleDeployments.evaluator(product, 0, 0), 2);
+        return TuneComparison.settings(comparison, TuneComparison.current(product, null), listed);
+    }
+}
