@@ -343,7 +343,12 @@ public abstract class ProcessCluster
 
     @Override
     public final boolean ready(ClientContext context) {
-        return UserCalls.call(() -> ready(context.node().name()), context.timeout());
+        return UserCalls.call(
+                () -> {
+                    UserCalls.useLoaderOf(this);
+                    return ready(context.node().name());
+                },
+                context.timeout());
     }
 
     @Override
@@ -351,6 +356,7 @@ public abstract class ProcessCluster
         List<Replica> replica = this instanceof ReplicaState state
                 ? List.of(new HashedReplica(state, context.node(), context.timeout()))
                 : List.of();
+        UserCalls.useLoaderOf(this);
         return UserCalls.session(client(), context, replica);
     }
 
@@ -389,7 +395,14 @@ public abstract class ProcessCluster
 
     @Override
     public final void setUp(Environment environment, Node leader, Duration timeout) {
-        ClientSetUp.run(this::setUp, environment.nodes(), leader, timeout);
+        ClientSetUp.run(
+                node -> {
+                    UserCalls.useLoaderOf(this);
+                    setUp(node);
+                },
+                environment.nodes(),
+                leader,
+                timeout);
     }
 
     @Override

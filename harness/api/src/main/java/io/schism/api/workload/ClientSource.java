@@ -1,5 +1,6 @@
 package io.schism.api.workload;
 
+import io.schism.api.spi.client.UserCalls;
 import io.schism.api.system.ClientContext;
 import io.schism.workloads.client.Session;
 import java.util.List;
@@ -25,8 +26,7 @@ sealed interface ClientSource<C> {
 
         @Override
         public Opened<C> open(ClientContext node, Supplier<Session> sessions) throws Exception {
-            // Client libraries find their own services through the thread, which serves only this client.
-            Thread.currentThread().setContextClassLoader(connector.getClass().getClassLoader());
+            UserCalls.useLoaderOf(connector);
             C client = connector.connect(node);
             return new Opened<>(client, client instanceof AutoCloseable resource ? resource : () -> {});
         }

@@ -1,6 +1,7 @@
 package io.schism.api.workload;
 
 import io.schism.api.cluster.NotAppliedException;
+import io.schism.api.spi.client.UserCalls;
 import io.schism.api.workload.ClientSource.Opened;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.history.ErrorKind;
@@ -148,10 +149,7 @@ final class ModelClient<C> implements Client {
         } else if (thrown instanceof StoreException || thrown instanceof AssertionError) {
             return Outcome.of(thrown, readOnly(invocation));
         }
-        return unanswered(
-                invocation,
-                thrown instanceof TimeoutException ? ErrorKind.TIMEOUT : ErrorKind.UNCLASSIFIED,
-                thrown.toString());
+        return unanswered(invocation, UserCalls.kindOf(thrown), thrown.toString());
     }
 
     /** Returns whether an error stems from a timeout or a broken connection, whatever class wraps it. */

@@ -31,6 +31,7 @@ final class ClientOutcomes {
             String operation,
             List<Object> arguments,
             Function<@Nullable Object, Outcome> toOutcome) {
+        UserCalls.useLoaderOf(client); // another thread may have opened it
         try {
             return toOutcome.apply(normalize(client.invoke(operation, arguments)));
         } catch (NotAppliedException e) {
@@ -42,7 +43,7 @@ final class ClientOutcomes {
         } catch (Exception e) {
             Outcome outcome = Linkage.caused(e) || (e instanceof StoreException store && !store.definite())
                     ? Outcome.of(e, false)
-                    : Outcome.info(e.toString());
+                    : Outcome.info(UserCalls.kindOf(e), e.toString());
             return outcome.causedBy(e);
         }
     }

@@ -5,13 +5,8 @@ import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.linkage.CauseChain;
 import io.schism.workloads.client.Outcome;
-import java.io.EOFException;
-import java.io.InterruptedIOException;
-import java.net.SocketException;
-import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.NoSuchElementException;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /**
@@ -22,13 +17,6 @@ import java.util.stream.Stream;
  * @param slow whether the call took about as long as its timeout allows
  */
 public record TrialCall(int node, Operation invocation, Outcome outcome, boolean readOnly, boolean slow) {
-    private static final List<Class<? extends Exception>> CONNECTION_ERRORS = List.of(
-            TimeoutException.class,
-            InterruptedIOException.class,
-            SocketException.class,
-            EOFException.class,
-            ClosedChannelException.class);
-
     private static final List<Class<? extends Exception>> PROGRAMMING_ERRORS = List.of(
             NullPointerException.class,
             ClassCastException.class,
@@ -68,7 +56,7 @@ public record TrialCall(int node, Operation invocation, Outcome outcome, boolean
     }
 
     private Symptom symptomOfException() {
-        if (slow || causes().anyMatch(cause -> isAny(cause, CONNECTION_ERRORS))) {
+        if (slow || causes().anyMatch(cause -> UserCalls.kindOf(cause) != ErrorKind.UNCLASSIFIED)) {
             return Symptom.UNREACHABLE;
         }
         if (causes().anyMatch(NotAppliedException.class::isInstance)

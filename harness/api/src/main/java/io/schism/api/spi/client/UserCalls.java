@@ -4,12 +4,18 @@ import io.schism.api.cluster.ClusterClient;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.CompositeSession;
+import io.schism.checkers.history.ErrorKind;
+import io.schism.checkers.spi.linkage.CauseChain;
 import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
+import java.io.EOFException;
+import java.io.InterruptedIOException;
+import java.net.SocketException;
+import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -80,14 +86,34 @@ public final class UserCalls {
         }
     }
 
+    /** Tells a timeout and a lost connection, which faults are expected to cause, from a client's other exceptions. */
+    public static ErrorKind kindOf(Throwable thrown) {
+        if (CauseChain.of(thrown)
+                .anyMatch(cause -> cause instanceof TimeoutException || cause instanceof InterruptedIOException)) {
+            return ErrorKind.TIMEOUT;
+        }
+        boolean disconnected = CauseChain.of(thrown)
+                .anyMatch(cause -> cause instanceof SocketException
+                        || cause instanceof EOFException
+                        || cause instanceof ClosedChannelException);
+        return disconnected ? ErrorKind.UNAVAILABLE : ErrorKind.UNCLASSIFIED;
+    }
+
+    /**
+     * Makes the class loader of a user's object the context class loader of this thread, through which client libraries
+     * such as SLF4J and JDBC find their services.
+     */
+    public static void useLoaderOf(Object userCode) {
+        Thread.currentThread().setContextClassLoader(userCode.getClass().getClassLoader());
+    }
+
     /**
      * Opens a client and wraps it in a session, which offers every interface that the client implements.
      *
      * @param others further capabilities of the session
      */
     public static Session session(ClusterClient client, ClientContext context, List<?> others) {
-        // Client libraries, such as SLF4J and JDBC, find their services through the thread that uses them.
-        Thread.currentThread().setContextClassLoader(client.getClass().getClassLoader());
+        useLoaderOf(client);
         try {
             client.open(context);
         } catch (Exception e) {

@@ -4,9 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.cluster.NotAppliedException;
 import io.schism.checkers.history.ErrorKind;
+import io.schism.checkers.history.Operation;
 import io.schism.workloads.client.Outcome;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ClientOutcomesTest {
@@ -51,6 +56,27 @@ class ClientOutcomesTest {
                 .usingRecursiveComparison()
                 .ignoringFields("cause")
                 .isEqualTo(Outcome.refused(ErrorKind.NOT_LEADER, "not-leader: ask n2"));
+    }
+
+    @Test
+    void expectsTimeoutsAndLostConnectionsButLeavesThemIndeterminate() {
+        Map<Exception, ErrorKind> kinds = Map.of(
+                new SocketTimeoutException(), ErrorKind.TIMEOUT,
+                new IOException(new EOFException()), ErrorKind.UNAVAILABLE,
+                new IOException("disk full"), ErrorKind.UNCLASSIFIED);
+
+        kinds.forEach((thrown, kind) -> {
+            Outcome outcome = ClientOutcomes.of(
+                    (operation, arguments) -> {
+                        throw thrown;
+                    },
+                    "write",
+                    List.of(),
+                    Outcome::ok);
+
+            assertThat(outcome.type()).isEqualTo(Operation.Type.INFO);
+            assertThat(outcome.errorKind()).isEqualTo(kind);
+        });
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.schism.api.spi.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.cluster.ClusterClient;
+import io.schism.workloads.client.Outcome;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,10 +20,15 @@ class UserCallsTest {
                     return null;
                 });
 
-        Thread process = new Thread(() -> UserCalls.session(client, null, List.of()));
-        process.start();
-        process.join();
+        runInNewThread(() -> UserCalls.session(client, null, List.of()));
+        runInNewThread(() -> ClientOutcomes.of(client, "read", List.of(), Outcome::ok));
 
-        assertThat(seen).containsExactly(plugin);
+        assertThat(seen).containsExactly(plugin, plugin);
+    }
+
+    private static void runInNewThread(Runnable task) throws InterruptedException {
+        Thread thread = new Thread(task);
+        thread.start();
+        thread.join();
     }
 }
