@@ -38,6 +38,11 @@ case $name in
     "$home/bin/jlink" --add-modules java.se,jdk.management,jdk.unsupported --output "$root/jre"
     changes=(--change 'ENV PATH=/jre/bin')
     ;;
+  etcdctl) # an image for a whole stack, in which "start" hides that it starts etcd
+    add "$(command -v etcd)" /bin/{sh,sleep}
+    ln -s "$(command -v etcd)" "$root/bin/start"
+    mkdir -p "$root/opt/store/data"
+    ;;
   kine) changes+=(--change 'ENTRYPOINT ["kine"]' --change 'USER 65534') ;;
   nats-server) changes+=(--change 'ENTRYPOINT ["nats-server"]') ;;
   redis-check-rdb) ln -s "$program" "$root/bin/redis-server" ;; # Debian's redis-server is a link to it

@@ -50,7 +50,7 @@ public interface NodeRequirements {
 
     /**
      * Returns the data directory of a container that the user has defined, if its command or variables tell. A relative
-     * path starts at the working directory. Empty by default, which makes Schism find it with a trial start.
+     * path starts at the working directory. Empty by default. What a trial start shows takes precedence.
      */
     default Optional<String> dataDirectory(LaunchSpec container) {
         return Optional.empty();

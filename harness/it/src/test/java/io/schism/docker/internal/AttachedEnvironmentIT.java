@@ -26,7 +26,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -67,11 +66,13 @@ class AttachedEnvironmentIT {
     static void start() throws IOException {
         StandInImages.requireCompose();
         Path file = Files.writeString(directory.resolve("compose.yaml"), FILE.formatted(StandInImages.of("etcd")));
-        Compose compose = ComposeProject.resolve(file, List.of("a", "b"), "etcd", OptionalInt.of(2379), Map.of());
+        // As etcd, these separate servers would be refused.
+        Compose compose = ComposeProject.resolve(
+                file, List.of("a", "b"), Plugins.installed().system("etcd-api"), Optional.empty(), Map.of());
         Database etcd = Plugins.installed().system("etcd").create();
         List<Node> nodes = List.of(ONE, TWO);
-        cluster = AttachedEnvironment.create(
-                new EnvironmentRequest(
+        cluster = (AttachedEnvironment) compose.instance()
+                .createEnvironment(new EnvironmentRequest(
                         etcd,
                         nodes,
                         directory,
@@ -81,8 +82,7 @@ class AttachedEnvironmentIT {
                         false,
                         false,
                         false,
-                        line -> {}),
-                new ComposeProject(compose, nodes, line -> {}));
+                        line -> {}));
         cluster.start(etcd);
     }
 

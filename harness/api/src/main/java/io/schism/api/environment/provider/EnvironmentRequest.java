@@ -74,9 +74,16 @@ public record EnvironmentRequest(
      * @param image the image of the first node
      * @param variables the variables that Schism adds for the interpolation of the file
      * @param contentHash a hash code of the file after interpolation
+     * @param instance creates a new instance of the file for each run
      */
     public record Compose(
-            Path file, List<String> services, int nodes, String image, Map<String, String> variables, int contentHash) {
+            Path file,
+            List<String> services,
+            int nodes,
+            String image,
+            Map<String, String> variables,
+            int contentHash,
+            OwnEnvironment instance) {
         /** Returns the variable that holds a setting, such as {@code SCHISM_ELECTION_MS} for {@code election-ms}. */
         public static String variableFor(String setting) {
             return "SCHISM_" + setting.toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "_");

@@ -1,12 +1,13 @@
 package io.schism.api.spi.image;
 
 import io.schism.api.environment.provider.EnvironmentRequest.Compose;
+import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.Packaging;
 import io.schism.checkers.UsageException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The images that Schism builds from local programs, as {@code doctor --images} manages them. Thread-safe. */
@@ -22,17 +23,22 @@ public interface ImageStore {
         ImageStore images(Consumer<String> progress);
 
         /**
-         * Checks a Compose file, finds its nodes, and builds or pulls its images. Starts nothing.
+         * Checks a Compose file, builds or pulls its images, and finds its nodes with a trial start. A process makes
+         * that start only once for the same file, images and arguments.
          *
          * @param nodes the value of {@code --compose-nodes}; empty to infer them
-         * @param system the name of the system under test
-         * @param defaultPort the port on which that system usually serves clients
+         * @param helperImage the value of {@code --helper-image}
          * @param variables variables for the interpolation of the file, which override those of the environment
-         * @throws UsageException if the file is invalid, unsafe or ambiguous
-         * @throws io.schism.api.environment.EnvironmentException if Compose, the engine or an image is unavailable
+         * @throws UsageException if the file is invalid or ambiguous, or its nodes are unsafe
+         * @throws io.schism.api.environment.EnvironmentException if Compose or the engine is unavailable, or the nodes
+         *     do not start
          */
         Compose readCompose(
-                Path file, List<String> nodes, String system, OptionalInt defaultPort, Map<String, String> variables);
+                Path file,
+                List<String> nodes,
+                DatabaseProvider system,
+                Optional<String> helperImage,
+                Map<String, String> variables);
     }
 
     /**

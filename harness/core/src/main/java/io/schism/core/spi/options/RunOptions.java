@@ -89,8 +89,8 @@ public final class RunOptions {
         Compose compose = reader.readCompose(
                 file,
                 test.get(TestKey.COMPOSE_NODES),
-                system.name(),
-                TestDefaults.of(system).defaultClientPort(),
+                system,
+                test.find(TestKey.HELPER_IMAGE),
                 composeVariables(system));
         int nodes = test.find(TestKey.NODES).orElse(compose.nodes());
         if (nodes != compose.nodes()) {

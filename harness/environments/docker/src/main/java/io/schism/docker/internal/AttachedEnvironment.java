@@ -8,6 +8,8 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.Launcher;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.environment.provider.EnvironmentRequest;
+import io.schism.api.system.DataFiles;
+import io.schism.api.system.DataLayout;
 import io.schism.api.system.NodeRequirements;
 import io.schism.docker.internal.sidecar.Sidecar;
 import io.schism.nemesis.FaultException;
@@ -98,10 +100,10 @@ public final class AttachedEnvironment extends ContainerEnvironment {
         NodeRequirements system = NodeRequirements.of(request.database());
         Map<Node, NodeDefinition> definitions = containers.definitions();
         Map<Node, String> data = new HashMap<>();
-        definitions.forEach((node, definition) -> definition.data(system).ifPresent(path -> data.put(node, path)));
-        if (request.disks() && !Instrumentation.isConfined(request) && data.size() < definitions.size()) {
-            containers.findData(run).forEach(data::putIfAbsent);
-        }
+        DataFiles layout = DataLayout.of(request.database());
+        definitions.forEach((node, definition) ->
+                definition.data(containers.observedData(node, layout), system).ifPresent(path -> data.put(node, path)));
+        containers.notes().forEach(request.progress());
         Setup setup = new Setup(
                 run,
                 request.nodes(),
@@ -143,6 +145,12 @@ public final class AttachedEnvironment extends ContainerEnvironment {
             }
         }
         return Optional.empty();
+    }
+
+    @Override
+    public void attach(Run started) {
+        super.attach(started);
+        containers.notes().forEach(notes);
     }
 
     @Override
@@ -427,7 +435,15 @@ public final class AttachedEnvironment extends ContainerEnvironment {
 
     @Override
     public boolean completed(ProcessExit exit) {
-        return services().contains(exit.node()) && Objects.equals(exit.status(), 0);
+        if (!services().contains(exit.node())) {
+            return false;
+        }
+        boolean failed = !Objects.equals(exit.status(), 0);
+        if (failed && !containers.isNeeded(exit.node())) {
+            notes.accept("service " + exit.node() + " exited; that is no crash, because the nodes do not use it");
+            return true;
+        }
+        return !failed;
     }
 
     @Override

@@ -4,11 +4,15 @@ import com.github.dockerjava.api.DockerClient;
 import io.schism.checkers.UsageException;
 import io.schism.linux.spi.image.ImageSpec;
 import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,10 +20,12 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.com.fasterxml.jackson.databind.node.ArrayNode;
 import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
 /** A Compose file as {@code docker compose config} prints it, with variables, includes and short forms resolved. */
@@ -34,20 +40,21 @@ final class ComposeModel {
     private static final List<Path> ENGINE_SOCKETS =
             List.of(Path.of("/run/docker.sock"), Path.of("/var/run/docker.sock"));
 
+    /** The largest directory that is copied. Configuration is smaller, and the data of an earlier start larger. */
+    private static final long MAX_COPIED_BYTES = 50_000_000;
+
+    private static final int MAX_COPIED_FILES = 10_000;
+
     private final Path file;
     private final ObjectNode root;
-
-    /** A service whose containers are nodes, and the port on which they serve clients. */
-    record NodeService(String name, int port) {
-        @Override
-        public String toString() {
-            return name + ":" + port;
-        }
-    }
 
     ComposeModel(Path file, ObjectNode root) {
         this.file = file;
         this.root = root;
+    }
+
+    Path file() {
+        return file;
     }
 
     List<String> services() {
@@ -84,22 +91,62 @@ final class ComposeModel {
     boolean canBeTarget(String name) {
         return !service(name).has("network_mode")
                 && !service(name).has("pid")
-                && services().stream()
-                        .noneMatch(other -> service(other)
-                                .path("depends_on")
-                                .path(name)
-                                .path("condition")
-                                .asText()
-                                .equals("service_completed_successfully"));
+                && waitingFor(name, "service_completed_successfully").isEmpty();
+    }
+
+    /** Returns the services that start only when a service meets a condition of {@code depends_on}. */
+    List<String> waitingFor(String name, String condition) {
+        return services().stream()
+                .filter(other -> service(other)
+                        .path("depends_on")
+                        .path(name)
+                        .path("condition")
+                        .asText()
+                        .equals(condition))
+                .toList();
+    }
+
+    /** Returns the given services and all that they require, directly or not. */
+    Set<String> withDependencies(Collection<String> names) {
+        Set<String> all = new TreeSet<>(names);
+        for (String name : names) {
+            service(name).path("depends_on").forEachEntry((other, dependency) -> {
+                if (dependency.path("required").asBoolean(true) && !all.contains(other)) {
+                    all.addAll(withDependencies(List.of(other)));
+                }
+            });
+        }
+        return all;
+    }
+
+    /** Returns a copy without some services and their networks. Those that require them must be among them. */
+    ComposeModel without(Collection<String> names) {
+        ObjectNode copy = root.deepCopy();
+        for (JsonNode service : copy.withObjectProperty("services").remove(names)) {
+            if (service.path("depends_on") instanceof ObjectNode dependencies) {
+                dependencies.remove(names);
+            }
+        }
+        if (copy.path("networks") instanceof ObjectNode networks) {
+            networks.retain(copy.path("services")
+                    .valueStream()
+                    .flatMap(service -> service.path("networks").propertyStream())
+                    .map(Map.Entry::getKey)
+                    .toList());
+        }
+        return new ComposeModel(file, copy);
+    }
+
+    List<String> profiles(String name) {
+        return words(service(name), "profiles");
     }
 
     /**
-     * Selects the nodes: those named, or else those in {@code x-schism}, or else the largest group with the same image.
+     * Returns the nodes that the user has named, or else those in {@code x-schism}, with their ports if given.
      *
-     * @param named each {@code SERVICE} or {@code SERVICE:PORT}
-     * @param system the system under test; images that have its name are preferred
+     * @param option each {@code SERVICE} or {@code SERVICE:PORT}
      */
-    List<NodeService> nodes(List<String> named, String system, OptionalInt defaultPort) {
+    Map<String, OptionalInt> namedNodes(List<String> option) {
         JsonNode extension = root.path("x-schism");
         boolean wellFormed = extension.isObject()
                 && extension.properties().stream()
@@ -109,55 +156,78 @@ final class ComposeModel {
         refuseIf(
                 !extension.isMissingNode() && !wellFormed,
                 "x-schism is malformed; write it as {nodes: [a, b], port: 2379, data: /data}");
-        List<String> entries = new ArrayList<>(named);
-        if (entries.isEmpty()) {
-            extension.path("nodes").forEach(node -> entries.add(node.asText()));
-        }
-        List<NodeService> nodes = new ArrayList<>();
-        for (String entry : entries.isEmpty() ? inferNodes(system) : entries) {
+        Map<String, OptionalInt> nodes = new LinkedHashMap<>();
+        for (String entry : option.isEmpty() ? words(extension, "nodes") : option) {
             String[] parts = entry.split(":", 2);
-            String name = parts[0];
-            refuseIf(
-                    !services().contains(name),
-                    "there is no service " + name + "; choose from " + String.join(", ", services()));
-            refuseIf(
-                    nodes.stream().anyMatch(node -> node.name.equals(name)),
-                    "service " + name + " is named twice; list each once");
-            refuseIf(
-                    !canBeTarget(name),
-                    "service " + name + " is a job, or sets network_mode or pid; choose other nodes");
-            refuseIf(replicas(name) == 0, "service " + name + " has no replicas; scale it up, or choose other nodes");
-            String port = parts.length > 1
-                    ? parts[1]
-                    : extension.has("port") ? extension.path("port").asText() : inferPort(name, defaultPort);
-            refuseIf(
-                    !port.matches("[1-9]\\d{0,4}") || Integer.parseInt(port) > 65_535,
-                    "the port of " + name + " (" + port + ") must be between 1 and 65535");
-            nodes.add(new NodeService(name, Integer.parseInt(port)));
+            refuseIf(nodes.containsKey(parts[0]), "service " + parts[0] + " is named twice; list each once");
+            nodes.put(parts[0], parts.length > 1 ? port(parts[0], parts[1]) : OptionalInt.empty());
         }
         return nodes;
     }
 
-    private List<String> inferNodes(String system) {
-        List<String> all = services().stream().filter(this::canBeTarget).toList();
-        List<String> matching = all.stream()
-                .filter(name -> image(name).matches("(.*/)?" + Pattern.quote(system) + "([:@].*)?"))
-                .toList();
-        List<List<String>> groups = (matching.isEmpty() ? all : matching)
-                .stream()
-                        .collect(Collectors.groupingBy(
-                                name -> service(name).path(service(name).has("image") ? "image" : "build")))
-                        .values()
-                        .stream()
-                        .sorted(Comparator.comparingInt(this::containers).reversed())
-                        .toList();
+    /** Throws {@link UsageException} unless a service exists and its containers can be nodes. */
+    void requireTarget(String name) {
         refuseIf(
-                groups.isEmpty()
-                        || (groups.size() > 1
-                                && (!matching.isEmpty() || containers(groups.get(0)) == containers(groups.get(1)))),
-                "cannot tell which of " + services()
-                        + " are the nodes; name them with --compose-nodes or x-schism: {nodes: [a, b]}");
-        return groups.get(0);
+                !services().contains(name),
+                "there is no service " + name + "; choose from " + String.join(", ", services()));
+        refuseIf(!canBeTarget(name), "service " + name + " is a job, or sets network_mode or pid; choose other nodes");
+        refuseIf(replicas(name) == 0, "service " + name + " has no replicas; scale it up, or choose other nodes");
+    }
+
+    /** Returns the client port in {@code x-schism}. */
+    OptionalInt clientPort() {
+        JsonNode port = root.at("/x-schism/port");
+        return port.isMissingNode() ? OptionalInt.empty() : port("x-schism", port.asText());
+    }
+
+    private OptionalInt port(String owner, String text) {
+        refuseIf(
+                !text.matches("[1-9]\\d{0,4}") || Integer.parseInt(text) > 65_535,
+                "the port of " + owner + " (" + text + ") must be between 1 and 65535");
+        return OptionalInt.of(Integer.parseInt(text));
+    }
+
+    /** Returns the container ports that a service publishes, or else exposes, in ascending order. */
+    List<Integer> declaredPorts(String name) {
+        List<String> published = service(name).path("ports").findValuesAsText("target");
+        return (published.isEmpty() ? words(service(name), "expose") : published)
+                .stream()
+                        .map(port -> port.replace("/tcp", ""))
+                        .filter(port -> port.matches("\\d{1,5}"))
+                        .map(Integer::valueOf)
+                        .distinct()
+                        .sorted()
+                        .toList();
+    }
+
+    /** Returns the services whose command starts a program with the system's name, or whose image has that name. */
+    List<String> namedAfter(String system) {
+        Pattern starts = Pattern.compile("(^|-c |[;&\\n] *|exec )(\\S*/)?" + Pattern.quote(system) + "(\\s|$)");
+        Predicate<String> hasImage = name -> repository(name).matches("(.*/)?" + Pattern.quote(system));
+        List<String> running = services().stream()
+                .filter(name -> starts.matcher(commandLine(name)).find()
+                        || (hasImage.test(name) && program(name).isEmpty()))
+                .toList();
+        return running.isEmpty() ? services().stream().filter(hasImage).toList() : running;
+    }
+
+    /** Returns a service's image without its tag, or else what the image is built from. */
+    String repository(String name) {
+        return service(name).has("image")
+                ? image(name).replaceFirst("(:[^/@]*)?(@.*)?$", "")
+                : service(name).path("build").toString();
+    }
+
+    /** Returns the program that the file starts in a service, or an empty string if it leaves that to the image. */
+    String program(String name) {
+        String first = commandLine(name).split(" ", 2)[0];
+        return first.matches("[a-zA-Z./][\\w./-]*") ? first : "";
+    }
+
+    private String commandLine(String name) {
+        return Stream.of("entrypoint", "command")
+                .flatMap(key -> words(service(name), key).stream())
+                .collect(Collectors.joining(" "));
     }
 
     /** Returns how the containers of a service are started. The engine must have its image. */
@@ -169,15 +239,15 @@ final class ComposeModel {
                 client,
                 image(name),
                 new NodeDefinition.Overrides(
-                        words(service.path("entrypoint")),
-                        words(service.path("command")),
+                        service.hasNonNull("entrypoint") ? words(service, "entrypoint") : null,
+                        service.hasNonNull("command") ? words(service, "command") : null,
                         variables,
                         service.path("working_dir").textValue()),
                 Optional.ofNullable(root.at("/x-schism/data").textValue()));
     }
 
-    private static @Nullable List<String> words(JsonNode list) {
-        return list.isArray() ? list.valueStream().map(JsonNode::asText).toList() : null;
+    private static List<String> words(JsonNode parent, String key) {
+        return parent.path(key).valueStream().map(JsonNode::asText).toList();
     }
 
     /** Returns a service that has {@code links}, which name containers instead of network aliases. */
@@ -213,83 +283,150 @@ final class ComposeModel {
         return Optional.empty();
     }
 
-    int containers(List<String> names) {
+    int containers(Collection<String> names) {
         return names.stream().mapToInt(this::replicas).sum();
     }
 
-    private String inferPort(String name, OptionalInt defaultPort) {
-        Set<String> ports = new TreeSet<>(service(name).path("ports").findValuesAsText("target"));
-        if (ports.isEmpty()) {
-            service(name).path("expose").forEach(port -> ports.add(port.asText().replace("/tcp", "")));
+    /** Returns every reason why a service must not be started, each as a predicate such as "has privileged". */
+    List<String> obstacles(String name) {
+        JsonNode service = service(name);
+        List<String> obstacles = new ArrayList<>();
+        for (String key : List.of("network_mode", "pid", "ipc", "uts", "cgroup", "userns_mode")) {
+            String mode = service.path(key).asText();
+            if (!mode.matches("|none|private|shareable|keep-id.*|service:.*")) {
+                obstacles.add("has " + key + ": " + mode);
+            }
         }
-        String usual = Integer.toString(defaultPort.orElse(0));
-        if (defaultPort.isPresent() && (ports.isEmpty() || ports.contains(usual))) {
-            return usual;
+        Stream.of("privileged", "devices", "device_cgroup_rules", "external_links", "provider", "use_api_socket")
+                .filter(service::has)
+                .forEach(key -> obstacles.add("has " + key));
+        words(service, "cap_add").stream()
+                .filter(HOST_CAPABILITY.asMatchPredicate())
+                .forEach(capability -> obstacles.add("has cap_add: " + capability));
+        if (service.path("post_start")
+                .valueStream()
+                .anyMatch(hook -> hook.path("privileged").asBoolean())) {
+            obstacles.add("has a privileged post_start hook");
         }
-        refuseIf(
-                ports.size() != 1,
-                "cannot tell the client port of " + name + "; name it with --compose-nodes " + name
-                        + ":PORT or x-schism: {port: PORT}");
-        return ports.iterator().next();
+        words(service, "volumes_from").stream()
+                .filter(source -> source.startsWith("container:"))
+                .forEach(source -> obstacles.add("uses the volumes of " + source));
+        for (JsonNode mount : binds(service)) {
+            File source = source(mount);
+            if (source.getName().endsWith(".sock") || (source.exists() && !source.isFile() && !source.isDirectory())) {
+                obstacles.add("mounts " + source + " (a socket or device)");
+            } else if (ENGINE_SOCKETS.stream()
+                    .anyMatch(socket -> socket.startsWith(source.toPath().normalize()))) {
+                obstacles.add("mounts " + source + " (which contains the engine's socket)");
+            }
+        }
+        service.path("networks").forEachEntry((key, unused) -> {
+            JsonNode network = root.path("networks").path(key);
+            if (network.path("driver").asText().endsWith("vlan")
+                    && !network.path("ipam").isEmpty()) {
+                obstacles.add("is on network " + key + " (whose copy would hide a physical network from this machine)");
+            }
+            if (network.path("enable_ipv6").asBoolean()) {
+                obstacles.add("is on network " + key + " with enable_ipv6 (faults do not affect IPv6)");
+            }
+        });
+        return obstacles;
+    }
+
+    /** Returns the files that a service requires with {@code env_file}, but that do not exist. */
+    List<String> missingVariableFiles(String name) {
+        return service(name)
+                .path("env_file")
+                .valueStream()
+                .filter(entry -> entry.path("required").asBoolean(true))
+                .map(entry -> entry.path("path").asText(entry.asText()))
+                .filter(path -> !new File(path).exists())
+                .toList();
+    }
+
+    /** Returns the subnets that the file assigns to its networks. */
+    List<String> subnets() {
+        return root.path("networks").findValuesAsText("subnet");
+    }
+
+    private static List<JsonNode> binds(JsonNode service) {
+        return service.path("volumes")
+                .valueStream()
+                .filter(mount -> mount.path("type").asText().equals("bind"))
+                .toList();
+    }
+
+    private static File source(JsonNode mount) {
+        return new File(mount.path("source").asText());
+    }
+
+    /** What a service gets in place of a directory that it mounts writable. */
+    enum Substitute {
+        /** The directory has no files. */
+        EMPTY,
+        COPY,
+        /** The directory is too large or cannot be read, so the service gets an empty one. */
+        NOT_COPIED;
+
+        static Substitute of(File directory) {
+            if (!directory.exists()) {
+                return EMPTY;
+            }
+            try (Stream<Path> tree = Files.walk(directory.toPath().toRealPath())) {
+                List<File> files =
+                        tree.limit(MAX_COPIED_FILES).map(Path::toFile).toList();
+                if (files.size() == MAX_COPIED_FILES
+                        || files.stream().mapToLong(File::length).sum() > MAX_COPIED_BYTES) {
+                    return NOT_COPIED;
+                }
+                // A placeholder only keeps the directory in Git.
+                return files.stream().skip(1).allMatch(file -> file.getName().matches("\\.(git)?keep|\\.gitignore"))
+                        ? EMPTY
+                        : COPY;
+            } catch (IOException | UncheckedIOException unreadable) {
+                return NOT_COPIED;
+            }
+        }
+    }
+
+    /** Returns the targets of the writable bind mounts of a service that get a given substitute. */
+    List<String> mounts(String name, Substitute substitute) {
+        return binds(service(name)).stream()
+                .filter(mount -> isReplaced(mount) && Substitute.of(source(mount)) == substitute)
+                .map(mount -> mount.path("target").asText())
+                .toList();
+    }
+
+    private static boolean isReplaced(JsonNode bind) {
+        return !source(bind).isFile() && !bind.path("read_only").asBoolean();
     }
 
     /**
      * Returns a copy that shares nothing with the machine or with another instance of the file: it publishes no ports,
      * has no fixed names, and uses only new volumes and networks. Everything in it has the given labels.
      *
-     * @throws UsageException if a service cannot be isolated
+     * @param helperImage the image that copies directories into volumes
+     * @throws IllegalStateException if a service has {@link #obstacles}
      */
-    ObjectNode isolated(Map<String, String> labels) {
+    ObjectNode isolated(Map<String, String> labels, String helperImage) {
         ObjectNode copy = root.deepCopy();
         copy.remove("name");
-        services().forEach(name -> isolate(name, copy));
+        services().forEach(name -> isolate(name, copy, helperImage));
         for (String section : List.of("services", "volumes", "networks")) {
             for (var entry : copy.path(section).properties()) {
                 ObjectNode resource = copy.withObjectProperty(section).withObjectProperty(entry.getKey());
-                refuseIf(
-                        resource.path("driver").asText().endsWith("vlan")
-                                && !resource.path("ipam").isEmpty(),
-                        "network " + entry.getKey()
-                                + " has the addresses of a physical network, which its copy would hide from this machine; use a bridge network");
                 resource.remove(List.of("name", "external", "driver", "driver_opts"));
-                refuseIf(
-                        resource.path("enable_ipv6").asBoolean(),
-                        "network " + entry.getKey() + " uses IPv6, which faults do not affect; remove enable_ipv6");
                 labels.forEach(resource.withObjectProperty("labels")::put);
             }
         }
         return copy;
     }
 
-    private void isolate(String name, ObjectNode project) {
+    private void isolate(String name, ObjectNode project, String helperImage) {
+        if (!obstacles(name).isEmpty()) {
+            throw new IllegalStateException("service " + name + " must be left out: " + obstacles(name));
+        }
         ObjectNode service = project.withObjectProperty("services").withObjectProperty(name);
-        for (String key : List.of("network_mode", "pid", "ipc", "uts", "cgroup", "userns_mode")) {
-            String mode = service.path(key).asText();
-            refuseIf(
-                    !mode.matches("|none|private|shareable|keep-id.*|service:.*"),
-                    "service " + name + " has " + key + ": " + mode
-                            + ", so faults would reach beyond the test; remove it");
-        }
-        for (String key : List.of(
-                "privileged", "devices", "device_cgroup_rules", "external_links", "provider", "use_api_socket")) {
-            refuseIf(
-                    service.has(key), "service " + name + " has " + key + ", which reaches beyond the test; remove it");
-        }
-        for (JsonNode capability : service.path("cap_add")) {
-            refuseIf(
-                    HOST_CAPABILITY.matcher(capability.asText()).matches(),
-                    "service " + name + " has cap_add: " + capability.asText()
-                            + ", which reaches beyond the test; remove it");
-        }
-        for (JsonNode hook : service.path("post_start")) {
-            refuseIf(
-                    hook.path("privileged").asBoolean(),
-                    "service " + name + " has a privileged post_start hook, which reaches beyond the test; remove it");
-        }
-        service.path("volumes_from")
-                .forEach(source -> refuseIf(
-                        source.asText().startsWith("container:"),
-                        "service " + name + " uses the volumes of " + source.asText() + "; use a named volume"));
         if (service.has("container_name")) { // peers may use it as a host name
             for (var network : service.path("networks").properties()) {
                 service.withObjectProperty("networks")
@@ -299,40 +436,43 @@ final class ComposeModel {
             }
         }
         // A proxy such as Traefik finds its backends by label, and would send real requests to the copy.
-        service.remove(List.of("container_name", "ports", "logging", "labels", "label_file"));
+        service.remove(List.of("container_name", "ports", "logging", "labels", "label_file", "profiles"));
         service.put("image", image(name));
-        for (JsonNode mount : service.path("volumes")) {
-            if (mount.path("type").asText().equals("bind")) {
-                isolateBind(name, (ObjectNode) mount, project);
+        for (JsonNode bind : binds(service)) {
+            ObjectNode mount = (ObjectNode) bind;
+            if (!isReplaced(mount)) {
+                mount.put("read_only", true).withObjectProperty("bind").put("create_host_path", false);
+                continue;
+            }
+            File source = source(mount);
+            String volume = "scratch-" + UUID.nameUUIDFromBytes(source.getPath().getBytes(StandardCharsets.UTF_8));
+            project.withObjectProperty("volumes").putObject(volume);
+            mount.put("type", "volume").put("source", volume).remove("bind");
+            if (Substitute.of(source) == Substitute.COPY) {
+                addCopier(project, source, volume, helperImage);
+                service.withObjectProperty("depends_on")
+                        .putObject(volume)
+                        .put("condition", "service_completed_successfully");
             }
         }
     }
 
-    /** Makes a file read-only, and replaces a directory that has no content with a scratch volume. */
-    private void isolateBind(String name, ObjectNode mount, ObjectNode project) {
-        File source = new File(mount.path("source").asText());
-        String subject = "service " + name + " mounts " + source;
-        refuseIf(
-                source.getName().endsWith(".sock") || (source.exists() && !source.isFile() && !source.isDirectory()),
-                subject + ", a socket or device that reaches beyond the test; remove it");
-        refuseIf(
-                ENGINE_SOCKETS.stream()
-                        .anyMatch(socket -> socket.startsWith(source.toPath().normalize())),
-                subject + ", which contains the engine's socket; remove it");
-        if (source.isFile() || mount.path("read_only").asBoolean()) {
-            mount.put("read_only", true).withObjectProperty("bind").put("create_host_path", false);
-            return;
-        }
-        String[] content = source.list();
-        refuseIf(
-                source.exists() && (content == null || content.length > 0),
-                subject + " writable, and the test could damage its files; add :ro, or use a named volume");
-        String volume = "scratch-" + UUID.nameUUIDFromBytes(source.getPath().getBytes(StandardCharsets.UTF_8));
-        project.withObjectProperty("volumes").putObject(volume);
-        mount.put("type", "volume").put("source", volume).remove("bind");
+    /** Adds a job, named after a volume, that copies a directory into that volume. */
+    private static void addCopier(ObjectNode project, File source, String volume, String image) {
+        ObjectNode job = project.withObjectProperty("services").putObject(volume);
+        job.put("image", image).put("network_mode", "none").putArray("cap_drop").add("MKNOD");
+        job.putArray("entrypoint").add("cp").add("--archive").add("/from/.").add("/to");
+        ArrayNode mounts = job.putArray("volumes");
+        mounts.addObject()
+                .put("type", "bind")
+                .put("source", source.getPath())
+                .put("target", "/from")
+                .put("read_only", true);
+        mounts.addObject().put("type", "volume").put("source", volume).put("target", "/to");
     }
 
-    private void refuseIf(boolean condition, String reason) {
+    /** Throws a {@link UsageException} about the file if the condition holds. */
+    void refuseIf(boolean condition, String reason) {
         if (condition) {
             throw new UsageException(file + ": " + reason);
         }

@@ -3,18 +3,34 @@ package io.schism.docker.internal;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.model.ChangeLog;
+import io.schism.api.system.DataFiles;
 import java.io.IOException;
+import java.nio.file.FileSystems;
 import java.nio.file.Path;
+import java.nio.file.PathMatcher;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import shaded.schism.org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
-/** Finds the directory in which a running container stores its data. Needs no program in the image. */
-final class DataFinder {
+/**
+ * Finds the directory in which a container stores its data, from the files that it has created. Needs no program in the
+ * image.
+ *
+ * @param added the new files and directories
+ * @param likeliest the volume, or else the directory, with the most new files
+ */
+record DataFinder(List<String> added, Optional<String> likeliest) {
+    static final DataFinder NOTHING = new DataFinder(List.of(), Optional.empty());
+
     private static final int ADDED = 1;
 
     /** Directories that are written to, but hold no data, and those that a disk must not replace. */
@@ -22,28 +38,53 @@ final class DataFinder {
             Pattern.compile("/(tmp|var|var/lib|opt|usr|home|root)?|/(dev|etc|proc|run|sys|var/(cache|log|run))(/.*)?"
                     + "|.*/(hsperfdata_[^/]*|logs?|\\.cache)");
 
-    private DataFinder() {}
-
-    /** Returns the volume with the most files, or else the directory with the most new ones. Empty if none has any. */
-    static Optional<String> find(DockerClient client, String container) {
-        List<String> volumes = Objects.requireNonNullElse(
-                        client.inspectContainerCmd(container).exec().getMounts(),
-                        List.<InspectContainerResponse.Mount>of())
-                .stream()
-                .filter(mount -> Boolean.TRUE.equals(mount.getRW()) && mount.getDestination() != null)
-                .map(mount -> String.valueOf(mount.getDestination()))
-                .toList();
+    /** Lists what a container has created so far, in its volumes and in its own layer. */
+    static DataFinder inspect(DockerClient client, String container) {
+        InspectContainerResponse details = client.inspectContainerCmd(container).exec();
+        Instant created = Instant.parse(details.getCreated()).truncatedTo(ChronoUnit.SECONDS);
+        List<String> volumes =
+                Objects.requireNonNullElse(details.getMounts(), List.<InspectContainerResponse.Mount>of()).stream()
+                        .filter(mount -> Boolean.TRUE.equals(mount.getRW()) && mount.getDestination() != null)
+                        .map(mount -> String.valueOf(mount.getDestination()))
+                        .toList();
+        List<String> inLayer =
+                Objects.requireNonNullElse(client.containerDiffCmd(container).exec(), List.<ChangeLog>of()).stream()
+                        .filter(change -> Objects.equals(change.getKind(), ADDED))
+                        .map(ChangeLog::getPath)
+                        .filter(path -> volumes.stream()
+                                .noneMatch(volume -> Path.of(volume).startsWith(path)))
+                        .toList();
+        List<String> added = new ArrayList<>(inLayer);
         Map<String, Long> files = new TreeMap<>();
-        volumes.forEach(volume -> files.put(volume, entries(client, container, volume)));
-        return largest(files).or(() -> {
-            List<ChangeLog> changes = client.containerDiffCmd(container).exec();
-            return amongAdded(Objects.requireNonNullElse(changes, List.<ChangeLog>of()).stream()
-                    .filter(change -> Objects.equals(change.getKind(), ADDED))
-                    .map(ChangeLog::getPath)
-                    .filter(path ->
-                            volumes.stream().noneMatch(volume -> Path.of(volume).startsWith(path)))
-                    .toList());
-        });
+        for (String volume : volumes) {
+            List<String> inVolume = addedTo(client, container, Path.of(volume), created);
+            added.addAll(inVolume);
+            (inVolume.contains(volume) ? Optional.of(volume) : amongAdded(inVolume))
+                    .ifPresent(directory -> files.put(directory, inVolume.size() - 1L));
+        }
+        return new DataFinder(added, largest(files).or(() -> amongAdded(inLayer)));
+    }
+
+    /**
+     * Returns the directory that has the system's log files, or else the {@link #likeliest}. Empty if several have
+     * them, as in a volume that the nodes share.
+     */
+    Optional<String> directory(DataFiles layout) {
+        Set<String> matching = new HashSet<>();
+        for (String pattern : layout.log()) {
+            PathMatcher matcher = FileSystems.getDefault().getPathMatcher(pattern);
+            for (String name : added) {
+                Path file = Path.of(name);
+                for (Path parent = file.getParent(); parent != null; parent = parent.getParent()) {
+                    if (matcher.matches(parent.relativize(file))) {
+                        matching.add(parent.toString());
+                    }
+                }
+            }
+        }
+        return matching.size() == 1
+                ? matching.stream().findFirst()
+                : likeliest.filter(directory -> matching.isEmpty() || matching.contains(directory));
     }
 
     /** Counts each new path for its outermost new directory, or else for the directory that holds it. */
@@ -70,16 +111,27 @@ final class DataFinder {
                 .map(Map.Entry::getKey);
     }
 
-    private static long entries(DockerClient client, String container, String directory) {
-        long count = -1; // the archive starts with the directory itself
+    /** Returns the paths in a volume, including its own, that neither are nor contain an older file. */
+    private static List<String> addedTo(DockerClient client, String container, Path volume, Instant since) {
+        List<Path> all = new ArrayList<>();
+        Set<Path> old = new HashSet<>();
         try (TarArchiveInputStream archive = new TarArchiveInputStream(
-                client.copyArchiveFromContainerCmd(container, directory).exec())) {
-            while (archive.getNextEntry() != null) {
-                count++;
+                client.copyArchiveFromContainerCmd(container, volume.toString()).exec())) {
+            for (var entry = archive.getNextEntry(); entry != null; entry = archive.getNextEntry()) {
+                Path path = volume.resolveSibling(entry.getName());
+                all.add(path);
+                if (!entry.isDirectory() && entry.getModTime().toInstant().isBefore(since)) {
+                    for (Path holder = path; holder != null; holder = holder.getParent()) {
+                        old.add(holder);
+                    }
+                }
             }
         } catch (IOException changing) {
             // The files so far suffice.
         }
-        return count;
+        return all.stream()
+                .filter(path -> !old.contains(path))
+                .map(Path::toString)
+                .toList();
     }
 }

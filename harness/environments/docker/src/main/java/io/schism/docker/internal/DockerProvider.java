@@ -10,6 +10,7 @@ import io.schism.api.spi.environment.Placement;
 import io.schism.api.spi.image.ImageStore;
 import io.schism.api.spi.process.SearchPath;
 import io.schism.api.system.Database;
+import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.NodeRequirements;
 import io.schism.api.system.Packaged;
 import io.schism.docker.internal.image.LocalImages;
@@ -19,7 +20,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /**
@@ -41,9 +41,13 @@ public final class DockerProvider implements EnvironmentProvider, ContainerImage
 
     @Override
     public Compose readCompose(
-            Path file, List<String> nodes, String system, OptionalInt defaultPort, Map<String, String> variables) {
+            Path file,
+            List<String> nodes,
+            DatabaseProvider system,
+            Optional<String> helperImage,
+            Map<String, String> variables) {
         TestcontainersLibrary.require();
-        return ComposeProject.resolve(file, nodes, system, defaultPort, variables);
+        return ComposeProject.resolve(file, nodes, system, helperImage, variables);
     }
 
     @Override
@@ -54,8 +58,7 @@ public final class DockerProvider implements EnvironmentProvider, ContainerImage
         }
         Optional<Compose> compose = request.containers().compose();
         if (compose.isPresent()) {
-            return AttachedEnvironment.create(
-                    request, new ComposeProject(compose.get(), request.nodes(), request.progress()));
+            return compose.get().instance().createEnvironment(request);
         }
         Database database = request.database();
         DockerEngine engine = DockerEngine.connect();

@@ -57,9 +57,10 @@ public record NodeDefinition(LaunchSpec launch, String workingDirectory, Optiona
         return own != null ? own : Objects.requireNonNullElse(ofImage, "");
     }
 
-    /** Returns the absolute data directory that the user has named, or else the one that the system recognizes. */
-    Optional<String> data(NodeRequirements system) {
-        return data.or(() -> system.dataDirectory(launch))
+    /** Returns the absolute data directory: the one named, or else observed, or else recognized by the system. */
+    Optional<String> data(Optional<String> observed, NodeRequirements system) {
+        return data.or(() -> observed)
+                .or(() -> system.dataDirectory(launch))
                 .map(path -> Path.of("/")
                         .resolve(workingDirectory)
                         .resolve(path)

@@ -1,5 +1,6 @@
 package io.schism.docker.internal;
 
+import io.schism.api.system.DataFiles;
 import io.schism.nemesis.control.Node;
 import java.util.List;
 import java.util.Map;
@@ -34,9 +35,19 @@ public interface UserContainers {
     /** Says how to name the data directory, as the end of a sentence. */
     String dataHint();
 
-    /** Finds the data directories that it can with a trial start, whose resources are labeled with the run's name. */
-    default Map<Node, String> findData(String run) {
-        return Map.of();
+    /** Returns the data directory that a node used in a trial start, if there was one and it has shown that. */
+    default Optional<String> observedData(Node node, DataFiles layout) {
+        return Optional.empty();
+    }
+
+    /** Returns whether the nodes need one of the {@link #services}, so that its exit is a crash. */
+    default boolean isNeeded(Node service) {
+        return true;
+    }
+
+    /** Says what was inferred about the containers, and which were left out, in one line each. */
+    default List<String> notes() {
+        return List.of();
     }
 
     /** Schism's side of the nodes, which is put in place before they start. */

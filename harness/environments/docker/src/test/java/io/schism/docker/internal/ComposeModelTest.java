@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -26,30 +26,6 @@ class ComposeModelTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            {services: {a: {image: "x/etcd:1"}, b: {image: "web"}, c: {image: "web"}}}         | [a:2379]
-            {services: {a: {image: "db"}, b: {image: "x", scale: 2, ports: [{target: 80}]}}}   | [b:80]
-            {services: {a: {image: "x", ports: [{target: 2380}, {target: 2379}]}}}             | [a:2379]
-            {services: {a: {image: "x"}, b: {image: "y"}}, "x-schism": {nodes: ["b", "a:7"], port: 9}} | [b:9, a:7]
-            """)
-    void findsNodesAndPorts(String json, String expected) throws IOException {
-        assertThat(model(json).nodes(List.of(), "etcd", OptionalInt.of(2379))).hasToString(expected);
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            {services: {a: {image: "x"}, b: {image: "y"}}}               | cannot tell which
-            {services: {a: {image: "x", scale: 0}}}                      | has no replicas
-            {services: {a: {image: "x", expose: ["1", "2"]}}}            | cannot tell the client port
-            {services: {a: {image: "x"}}, "x-schism": {nodes: ["z"]}}    | there is no service z
-            {services: {a: {image: "x"}}, "x-schism": {node: ["a"]}}     | x-schism is malformed
-            """)
-    void refusesToGuess(String json, String expected) {
-        assertThatThrownBy(() -> model(json).nodes(List.of(), "etcd", OptionalInt.empty()))
-                .hasMessageContaining(expected);
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
             network_mode: "host"                                                | network_mode: host
             pid: "container:other"                                              | pid: container:other
             privileged: true                                                    | privileged
@@ -58,27 +34,44 @@ class ComposeModelTest {
             post_start: [{privileged: true}]                                    | post_start
             volumes: [{type: "bind", source: "/var/run", read_only: true}]      | socket
             volumes_from: ["container:other"]                                   | volumes of container:other
-            volumes: [{type: "bind", source: "DIR"}]                            | writable
             volumes: [{type: "bind", source: "DIR/a.sock", read_only: true}]    | a socket
             """)
     void refusesServiceThatReachesBeyondTheTest(String setting, String expected) throws IOException {
-        Files.createFile(directory.resolve("data"));
+        ComposeModel model = model("{services: {a: {" + setting + "}}}");
 
-        assertThatThrownBy(() -> model("{services: {a: {" + setting + "}}}").isolated(Map.of()))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining(expected);
+        assertThat(model.obstacles("a")).singleElement().asString().contains(expected);
+        assertThatThrownBy(() -> model.isolated(Map.of(), "helper")).isInstanceOf(IllegalStateException.class);
     }
 
     @Test
     void refusesSubnetOfPhysicalNetwork() throws IOException {
         String file = """
-                {networks: {lan: {driver: "%s", ipam: {config: [{subnet: "192.0.2.0/24"}]}}}}
+                {services: {a: {networks: {lan: null}}},
+                 networks: {lan: {driver: "%s", ipam: {config: [{subnet: "192.0.2.0/24"}]}}}}
                 """;
+        ComposeModel physical = model(file.formatted("macvlan"));
 
-        assertThatThrownBy(() -> model(file.formatted("macvlan")).isolated(Map.of()))
-                .hasMessageContaining("physical network");
-        assertThat(model(file.formatted("bridge")).isolated(Map.of()).toString())
+        assertThat(physical.obstacles("a")).singleElement().asString().contains("physical network");
+        assertThat(physical.without(List.of("a")).isolated(Map.of(), "helper").toString())
+                .doesNotContain("192.0.2.0");
+        assertThat(model(file.formatted("bridge")).isolated(Map.of(), "helper").toString())
                 .contains("192.0.2.0/24");
+    }
+
+    @ParameterizedTest
+    @CsvSource({".gitkeep, 0, EMPTY", "config, 10, COPY", "wal, 64000000, NOT_COPIED"})
+    void neverMountsDirectoryWritable(String name, long bytes, ComposeModel.Substitute expected) throws IOException {
+        try (RandomAccessFile file =
+                new RandomAccessFile(directory.resolve(name).toFile(), "rw")) {
+            file.setLength(bytes);
+        }
+        ComposeModel model = model("{services: {a: {volumes: [{type: \"bind\", source: \"DIR\", target: \"/x\"}]}}}");
+
+        assertThat(model.mounts("a", expected)).containsExactly("/x");
+        assertThat(model.isolated(Map.of(), "helper").findParents("source"))
+                .filteredOn(mount -> mount.path("type").asText().equals("bind"))
+                .hasSize(expected == ComposeModel.Substitute.COPY ? 1 : 0)
+                .allMatch(mount -> mount.path("read_only").asBoolean());
     }
 
     @Test
@@ -91,7 +84,7 @@ class ComposeModelTest {
                    volumes: [{type: "bind", source: "DIR/absent"}, {type: "bind", source: "DIR/config"}]}},
                  volumes: {data: {name: "production", external: true}, nfs: {driver_opts: {device: "production"}}},
                  networks: {net: {name: "production", external: true}}}
-                """).isolated(Map.of("run", "1"));
+                """).isolated(Map.of("run", "1"), "helper");
 
         assertThat(isolated.toString()).doesNotContain("production", "external", "ports", "container_name", "absent");
         assertThat(isolated.at("/services/a/networks/net/aliases/0").asText()).isEqualTo("db");

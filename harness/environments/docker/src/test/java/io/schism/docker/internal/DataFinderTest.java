@@ -2,6 +2,7 @@ package io.schism.docker.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.system.DataFiles;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,5 +18,19 @@ class DataFinderTest {
             """)
     void findsTheDirectoryWithTheMostNewFiles(String added, String expected) {
         assertThat(DataFinder.amongAdded(List.of(added.split(" ")))).isEqualTo(Optional.ofNullable(expected));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            /volume/data/member/wal/0.wal                       | /volume             | /volume/data
+            /data/member/wal/0.wal                              | /data/member        | /data
+            /volume/other/0.log                                 | /volume             | /volume
+            /shared/a/member/wal/0.wal /shared/b/member/wal/0.wal | /shared           |
+            """)
+    void prefersTheDirectoryThatHasTheSystemsLog(String added, String likeliest, String expected) {
+        DataFinder found = new DataFinder(List.of(added.split(" ")), Optional.of(likeliest));
+
+        assertThat(found.directory(new DataFiles(List.of("glob:member/wal/*.wal"), List.of())))
+                .isEqualTo(Optional.ofNullable(expected));
     }
 }

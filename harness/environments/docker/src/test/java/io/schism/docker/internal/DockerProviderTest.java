@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
@@ -62,8 +61,7 @@ class DockerProviderTest {
                         () -> engine.pullIfMissing("etcd", Duration.ofSeconds(1)),
                         () -> engine.run("etcd", List.of()),
                         () -> store.images(line -> {}),
-                        () -> store.readCompose(
-                                Path.of("compose.yaml"), List.of(), "etcd", OptionalInt.empty(), Map.of()))
+                        () -> store.readCompose(Path.of("compose.yaml"), List.of(), null, Optional.empty(), Map.of()))
                 .forEach(use -> assertThatThrownBy(use)
                         .isInstanceOf(UsageException.class)
                         .hasMessage(HINT));

@@ -7,6 +7,7 @@ import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.spi.bugs.Violation;
 import io.schism.api.spi.process.SearchPath;
 import io.schism.api.spi.system.Attachable;
+import io.schism.api.spi.system.ClusterIdentity;
 import io.schism.api.spi.system.Documented;
 import io.schism.api.spi.system.VariedSettings;
 import io.schism.api.system.Binaries;
@@ -43,6 +44,7 @@ import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.Workload;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,6 +66,7 @@ import java.util.stream.Stream;
 public final class EtcdProvider
         implements DatabaseProvider,
                 Attachable,
+                ClusterIdentity,
                 Tunable,
                 Documented,
                 TestDefaults,
@@ -228,6 +231,11 @@ public final class EtcdProvider
     public Database createForCompose(SystemOptions options) {
         EtcdSettings.requireOnly(EtcdSettings.OF_CLIENTS, options);
         return EtcdSystem.configuredByUser(EtcdRelease.of(options), EtcdSettings.of(options.settings()));
+    }
+
+    @Override
+    public Optional<Member> identify(InetSocketAddress address, Duration timeout) {
+        return UserMember.identify(address, timeout);
     }
 
     @Override

@@ -1,26 +1,60 @@
 package io.schism.etcd.internal;
 
 import io.schism.api.environment.LaunchSpec;
+import io.schism.api.spi.system.ClusterIdentity;
+import io.schism.etcd.spi.client.EtcdErrors;
+import io.schism.etcd.spi.client.EtcdMembers;
+import io.schism.grpc.spi.PinnedChannel;
+import io.schism.workloads.client.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import shaded.schism.io.etcd.jetcd.api.Member;
+import shaded.schism.io.etcd.jetcd.api.ResponseHeader;
 
-/** Reads the configuration of a member that the user has defined, from its container and its log. */
+/** Reads the configuration of a member that the user has defined, from its container, its API and its log. */
 final class UserMember {
+    private static final Pattern PLAIN_URL = Pattern.compile("http://.+:(\\d{1,5})/?");
 
     /** The first form is zap's, the second that of capnslog in 3.4. */
     private static final Pattern ELECTION_TIMEOUT =
             Pattern.compile("\"election-timeout\":\"([\\d.]+)(m?s)\"|: election = (\\d+)ms");
 
     private UserMember() {}
+
+    /** Implements {@link ClusterIdentity#identify}. */
+    static Optional<ClusterIdentity.Member> identify(InetSocketAddress address, Duration timeout) {
+        try (PinnedChannel channel = PinnedChannel.open(address, timeout, EtcdErrors::kindOf)) {
+            ResponseHeader header = EtcdMembers.status(channel).getHeader();
+            List<Member> members = EtcdMembers.list(channel);
+            return Optional.of(new ClusterIdentity.Member(
+                    Long.toHexString(header.getClusterId()),
+                    Long.toHexString(header.getMemberId()),
+                    (int) members.stream()
+                            .filter(member -> !member.getIsLearner())
+                            .count(),
+                    members.stream()
+                            .filter(member -> member.getID() == header.getMemberId())
+                            .flatMap(member -> member.getPeerURLsList().stream())
+                            .map(PLAIN_URL::matcher)
+                            .filter(Matcher::matches)
+                            .map(url -> Integer.valueOf(url.group(1)))
+                            .collect(Collectors.toSet())));
+        } catch (StoreException notReady) {
+            return Optional.empty();
+        }
+    }
 
     /** Returns empty if a script or a file may name the directory. */
     static Optional<String> dataDirectory(LaunchSpec member) {

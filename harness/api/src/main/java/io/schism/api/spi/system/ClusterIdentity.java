@@ -1,0 +1,27 @@
+package io.schism.api.spi.system;
+
+import io.schism.api.system.DatabaseProvider;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A {@link DatabaseProvider} whose servers report the cluster that they belong to. Schism asks them to find the nodes
+ * among the services of a Compose file. Implementations must be thread-safe.
+ */
+@FunctionalInterface
+public interface ClusterIdentity {
+    /**
+     * What a server reports about itself.
+     *
+     * @param cluster the ID of its cluster. Separate clusters with the same configuration may share it.
+     * @param id its ID within the cluster
+     * @param clusterSize the number of voting members, whether or not they are running
+     * @param peerPorts the ports that it advertises to its peers
+     */
+    record Member(String cluster, String id, int clusterSize, Set<Integer> peerPorts) {}
+
+    /** Asks the server at an address, and changes nothing. Empty if it is not ready, or is not of this system. */
+    Optional<Member> identify(InetSocketAddress address, Duration timeout);
+}

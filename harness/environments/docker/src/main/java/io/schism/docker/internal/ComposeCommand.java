@@ -1,0 +1,180 @@
+package io.schism.docker.internal;
+
+import com.github.dockerjava.api.model.Container;
+import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.file.ScratchFiles;
+import io.schism.api.spi.process.SearchPath;
+import io.schism.api.spi.process.Subprocess;
+import io.schism.checkers.UsageException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.testcontainers.DockerClientFactory;
+import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+
+/** Runs the user's Compose on a project with a new name. Thread-safe. */
+final class ComposeCommand {
+    static final Duration TIMEOUT = Duration.ofMinutes(10);
+    private static final String LABEL = "com.docker.compose.";
+
+    private final Path file;
+    private final String project = "schism-" + UUID.randomUUID().toString().substring(0, 8);
+
+    ComposeCommand(Path file) {
+        this.file = file;
+    }
+
+    /**
+     * Reads a file. If it lacks the services that are wanted, enables their profiles.
+     *
+     * @param wanted returns the services that are looked for, whether or not the model has them
+     */
+    static ComposeModel read(
+            Path file, Map<String, String> variables, Function<ComposeModel, Collection<String>> wanted) {
+        if (!Files.isRegularFile(file)) {
+            throw new UsageException("--compose (" + file + ") is not a file; check the path");
+        }
+        ComposeModel model = config(file, variables, List.of());
+        Collection<String> names = wanted.apply(model);
+        if (!names.isEmpty() && model.services().containsAll(names)) {
+            return model;
+        }
+        ComposeModel whole;
+        try {
+            whole = config(file, variables, List.of("*"));
+        } catch (UsageException profilesConflict) {
+            return model;
+        }
+        List<String> profiles = whole.withDependencies(wanted.apply(whole)).stream()
+                .flatMap(name -> whole.profiles(name).stream().limit(1))
+                .toList();
+        return profiles.isEmpty() ? model : config(file, variables, profiles);
+    }
+
+    private static ComposeModel config(Path file, Map<String, String> variables, List<String> profiles) {
+        try {
+            ProcessBuilder command = command("--file", file.toAbsolutePath().toString());
+            command.environment().putAll(variables);
+            profiles.forEach(profile -> command.command().add("--profile=" + profile));
+            command.command().addAll(List.of("config", "--format", "json"));
+            Subprocess.Result result = Subprocess.run(TIMEOUT, command);
+            String error = lastLine(result);
+            if (result.exitCode() != 0) {
+                // A missing env_file should stop only its own service. Older versions of Compose lack this option.
+                command.command().add("--no-env-resolution");
+                result = Subprocess.run(TIMEOUT, command);
+            }
+            int json = ("\n" + result.output()).indexOf("\n{"); // warnings come first
+            if (result.exitCode() != 0 || json < 0) {
+                throw new UsageException(file + " is not a valid Compose file: " + error);
+            }
+            return new ComposeModel(
+                    file, new ObjectMapper().readValue(result.output().substring(json), ObjectNode.class));
+        } catch (IOException e) {
+            throw new EnvironmentException("cannot read " + file + " with Compose: " + e.getMessage(), e);
+        }
+    }
+
+    /** Starts the given services, or all if none is given. Returns the error, or empty if there is none. */
+    Optional<String> up(ObjectNode model, Duration timeout, Collection<String> services) {
+        return run(
+                model,
+                timeout,
+                Stream.concat(Stream.of("up", "--detach", "--no-build", "--no-recreate"), services.stream())
+                        .toArray(String[]::new));
+    }
+
+    /**
+     * Runs a command, and returns its error, or empty if there is none. The model may contain secrets, so it stays out
+     * of the run directory.
+     */
+    Optional<String> run(ObjectNode model, Duration timeout, String... arguments) {
+        try {
+            Path copy = ScratchFiles.file("compose", ".json");
+            try {
+                Files.writeString(copy, model.toString());
+                ProcessBuilder command = command(
+                        "--file",
+                        copy.toString(),
+                        "--project-name",
+                        project,
+                        "--project-directory",
+                        String.valueOf(file.toAbsolutePath().getParent()));
+                command.command().addAll(List.of(arguments));
+                Subprocess.Result result = Subprocess.run(timeout, DockerEngine.selectFor(command));
+                return result.exitCode() == 0 ? Optional.empty() : Optional.of(lastLine(result));
+            } finally {
+                Files.deleteIfExists(copy);
+            }
+        } catch (Subprocess.TimedOutException e) {
+            return Optional.of(timeoutError(timeout));
+        } catch (IOException e) {
+            throw new EnvironmentException("cannot run Compose on " + file + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns the error of a command that has timed out. */
+    static String timeoutError(Duration timeout) {
+        return "Compose did not finish within " + timeout.toSeconds() + " s";
+    }
+
+    /** Returns the exception for an error of {@link #up}, with the log of the container that it names. */
+    EnvironmentException cannotStart(String error) {
+        return new EnvironmentException(file + ": cannot start the services: " + error
+                + list(Map.of(LABEL + "project", project)).stream()
+                        .filter(container -> error.contains(container.getNames()[0].substring(1)))
+                        .findFirst()
+                        .map(container -> ContainerLogs.forError(DockerClientFactory.lazyClient(), container.getId()))
+                        .orElse(""));
+    }
+
+    /** Returns the IDs of a service's containers, in the order of their numbers. */
+    List<String> containers(String service) {
+        return list(Map.of(LABEL + "project", project, LABEL + "service", service)).stream()
+                .sorted(Comparator.comparing(container ->
+                        Integer.valueOf(container.getLabels().getOrDefault(LABEL + "container-number", "1"))))
+                .map(Container::getId)
+                .toList();
+    }
+
+    private static List<Container> list(Map<String, String> labels) {
+        return DockerClientFactory.lazyClient()
+                .listContainersCmd()
+                .withShowAll(true)
+                .withLabelFilter(labels)
+                .exec();
+    }
+
+    private static ProcessBuilder command(String... arguments) throws IOException {
+        List<String> command = new ArrayList<>();
+        if (SearchPath.find("docker").isPresent()
+                && Subprocess.run(TIMEOUT, "docker", "compose", "version").exitCode() == 0) {
+            command.addAll(List.of("docker", "compose"));
+        } else {
+            command.add(SearchPath.find("docker-compose")
+                    .orElseThrow(() -> new EnvironmentException(
+                            "--compose needs Docker Compose 2 or later; install docker compose or docker-compose"))
+                    .toString());
+        }
+        command.addAll(List.of(arguments));
+        return new ProcessBuilder(command).redirectErrorStream(true);
+    }
+
+    private static String lastLine(Subprocess.Result result) {
+        String output = result.output().strip();
+        return output.substring(output.lastIndexOf('\n') + 1)
+                .replaceAll("\\p{Cntrl}", " ")
+                .strip();
+    }
+}

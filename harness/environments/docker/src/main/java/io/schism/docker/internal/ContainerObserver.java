@@ -1,0 +1,136 @@
+package io.schism.docker.internal;
+
+import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.command.InspectContainerResponse.ContainerState;
+import io.schism.api.spi.system.ClusterIdentity;
+import io.schism.docker.internal.Observation.Connection;
+import io.schism.docker.internal.Observation.Identity;
+import io.schism.docker.internal.Observation.Replica;
+import io.schism.docker.internal.image.LocalImages;
+import io.schism.docker.internal.sidecar.PortForwarder;
+import io.schism.docker.internal.sidecar.Sidecar;
+import io.schism.nemesis.FaultException;
+import io.schism.nemesis.control.Node;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+
+/** Reads the sockets of containers from sidecars, and asks those that listen who they are. Not thread-safe. */
+final class ContainerObserver implements AutoCloseable {
+    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
+
+    private final DockerClient client;
+    private final Helpers helpers;
+    private final Map<Replica, String> containers;
+    private final BiFunction<String, Set<Integer>, List<Integer>> clientPorts;
+    private final Optional<Asker> asker;
+
+    /** By container and start time, because a restart creates a new network namespace. */
+    private final Map<String, Sidecar> sidecars = new HashMap<>();
+
+    private final Map<Replica, Set<Connection>> connections = new HashMap<>();
+    private final Map<Replica, Identity> identities = new HashMap<>();
+
+    private record Asker(ClusterIdentity system, Sidecar clients, PortForwarder tunnel) {}
+
+    /**
+     * Starts the helper that asks, if the system can be asked.
+     *
+     * @param containers the ID of each container
+     * @param clientPorts see {@link NodeSelection#ports}
+     */
+    ContainerObserver(
+            DockerClient client,
+            Helpers helpers,
+            Map<Replica, String> containers,
+            Optional<ClusterIdentity> system,
+            BiFunction<String, Set<Integer>, List<Integer>> clientPorts) {
+        this.client = client;
+        this.helpers = helpers;
+        this.containers = containers;
+        this.clientPorts = clientPorts;
+        this.asker = system.map(identity -> {
+            Sidecar clients = helpers.sidecar(Node.CLIENTS, () -> {});
+            PortForwarder tunnel = new PortForwarder(clients, LocalImages.tunnel(), () -> {});
+            tunnel.awaitStart();
+            return new Asker(identity, clients, tunnel);
+        });
+    }
+
+    /** Looks at every container once. Connections and identities accumulate over the calls. */
+    List<Observation> observe() {
+        Map<String, Replica> byAddress = new HashMap<>();
+        containers.forEach((replica, id) -> helpers.addresses(id).values().forEach(at -> byAddress.put(at, replica)));
+        List<Observation> seen = new ArrayList<>();
+        containers.forEach((replica, id) -> {
+            ContainerState state = client.inspectContainerCmd(id).exec().getState();
+            SocketTable sockets = "running".equals(state.getStatus())
+                    ? sockets(replica, id, id + state.getStartedAt())
+                    : SocketTable.EMPTY;
+            Set<Connection> opened = connections.computeIfAbsent(replica, any -> new HashSet<>());
+            for (InetSocketAddress remote : sockets.outgoing()) {
+                Replica to = byAddress.get(remote.getAddress().getHostAddress());
+                if (to != null && !to.equals(replica)) {
+                    opened.add(new Connection(to, remote.getPort()));
+                }
+            }
+            for (int port : clientPorts.apply(replica.service(), sockets.listening())) {
+                if (asker.isPresent()
+                        && !identities.containsKey(replica)
+                        && sockets.listening().contains(port)) {
+                    ask(asker.get(), replica, id, port);
+                }
+            }
+            seen.add(new Observation(
+                    replica,
+                    Boolean.TRUE.equals(state.getRunning()),
+                    sockets.listening(),
+                    Set.copyOf(opened),
+                    Optional.ofNullable(identities.get(replica)),
+                    DataFinder.NOTHING));
+        });
+        return seen;
+    }
+
+    private SocketTable sockets(Replica replica, String container, String start) {
+        try {
+            Sidecar sidecar =
+                    sidecars.computeIfAbsent(start, any -> helpers.attach(node(replica), container, List.of()));
+            return SocketTable.parse(sidecar.shell().run(SocketTable.COMMAND));
+        } catch (FaultException exitedMeanwhile) {
+            return SocketTable.EMPTY;
+        }
+    }
+
+    private void ask(Asker through, Replica replica, String container, int port) {
+        helpers.addresses(container).entrySet().stream().findFirst().ifPresent(network -> {
+            helpers.join(through.clients.sidecarId(), Set.of(network.getKey()));
+            through.tunnel.route(node(replica), network.getValue());
+            through.system
+                    .identify(through.tunnel.address(node(replica), port), ASK_TIMEOUT)
+                    // A server may also respond on its peer port.
+                    .filter(member -> !member.peerPorts().contains(port))
+                    .ifPresent(member -> identities.put(replica, new Identity(port, member)));
+        });
+    }
+
+    private static Node node(Replica replica) {
+        return UserContainers.serviceName(replica.service() + "-" + replica.number());
+    }
+
+    @Override
+    public void close() {
+        asker.ifPresent(helper -> {
+            helper.tunnel.close();
+            helper.clients.shell().close();
+        });
+        sidecars.values().forEach(sidecar -> sidecar.shell().close());
+    }
+}

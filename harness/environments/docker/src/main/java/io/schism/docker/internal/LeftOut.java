@@ -1,0 +1,110 @@
+package io.schism.docker.internal;
+
+import io.schism.api.environment.EnvironmentException;
+import io.schism.checkers.UsageException;
+import io.schism.docker.internal.ComposeModel.Substitute;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The services of a Compose file that a run does not start, and why. Not thread-safe. */
+final class LeftOut {
+    private final ComposeModel model;
+    private final Map<String, String> reasons = new TreeMap<>();
+    private final Map<String, String> logs = new HashMap<>();
+
+    /** The services that the file itself rules out. */
+    private final Set<String> refused;
+
+    /** Starts with the services that have {@linkplain ComposeModel#obstacles obstacles}. */
+    LeftOut(ComposeModel model) {
+        this.model = model;
+        for (String service : model.services()) {
+            List<String> obstacles = new ArrayList<>(model.obstacles(service));
+            model.missingVariableFiles(service).forEach(path -> obstacles.add("lacks its env_file " + path));
+            if (!obstacles.isEmpty()) {
+                reasons.put(service, String.join(" and ", obstacles));
+            }
+        }
+        refused = Set.copyOf(reasons.keySet());
+        reasons.keySet().stream().toList().forEach(this::addDependents);
+    }
+
+    /**
+     * Leaves out a service and all that require it. Keeps an earlier reason.
+     *
+     * @param reason a predicate, such as "exits with status 1"
+     * @param log the result of {@link ContainerLogs#forError}, or an empty string
+     */
+    void add(String service, String reason, String log) {
+        List<String> emptied = log.isEmpty() ? List.of() : model.mounts(service, Substitute.NOT_COPIED);
+        String hint = emptied.isEmpty()
+                ? ""
+                : " (its " + String.join(", ", emptied)
+                        + " is too large to copy and therefore empty; mount it with :ro)";
+        reasons.putIfAbsent(service, reason + hint);
+        logs.putIfAbsent(service, log);
+        addDependents(service);
+    }
+
+    private void addDependents(String service) {
+        model.services().stream()
+                .filter(other -> model.withDependencies(List.of(other)).contains(service))
+                .forEach(other -> reasons.putIfAbsent(other, "depends on " + service));
+    }
+
+    boolean contains(String service) {
+        return reasons.containsKey(service);
+    }
+
+    /** Returns the file with only the other services. */
+    ComposeModel rest() {
+        return model.without(reasons.keySet());
+    }
+
+    List<String> notes() {
+        return describe(reasons.keySet()).stream()
+                .map(reason -> "left out: " + reason)
+                .toList();
+    }
+
+    /** Throws one exception with everything that keeps any of the given services from starting, if anything does. */
+    void requireNoneOf(Collection<String> nodes) {
+        Set<String> needed = model.withDependencies(nodes);
+        needed.retainAll(reasons.keySet());
+        if (needed.isEmpty()) {
+            return;
+        }
+        String message = model.file() + ": " + String.join("; ", describe(needed));
+        if (needed.stream().anyMatch(refused::contains)) {
+            throw new UsageException(
+                    message
+                            + "; change that, because the nodes must run in isolation from this machine, or name others with --compose-nodes");
+        }
+        throw new EnvironmentException(message
+                + needed.stream()
+                        .map(service -> logs.getOrDefault(service, ""))
+                        .filter(log -> !log.isEmpty())
+                        .findFirst()
+                        .orElse(""));
+    }
+
+    /** Returns one clause for each reason. */
+    private List<String> describe(Set<String> services) {
+        Map<String, List<String>> byReason = new LinkedHashMap<>();
+        reasons.forEach((service, reason) -> {
+            if (services.contains(service)) {
+                byReason.computeIfAbsent(reason, any -> new ArrayList<>()).add(service);
+            }
+        });
+        return byReason.entrySet().stream()
+                .map(entry -> (entry.getValue().size() == 1 ? "service " : "each of ")
+                        + String.join(", ", entry.getValue()) + " " + entry.getKey())
+                .toList();
+    }
+}

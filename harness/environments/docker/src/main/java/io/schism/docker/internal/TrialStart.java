@@ -1,0 +1,239 @@
+package io.schism.docker.internal;
+
+import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.command.InspectContainerResponse;
+import com.github.dockerjava.api.command.InspectContainerResponse.ContainerState;
+import com.github.dockerjava.api.exception.DockerException;
+import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.system.ClusterIdentity;
+import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.TestDefaults;
+import io.schism.docker.internal.Observation.Replica;
+import io.schism.nemesis.FaultException;
+import io.schism.nemesis.Polling;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+
+/**
+ * Starts a Compose file once before the first run, to find out which services can start, which are the nodes, and where
+ * those keep their data. Not thread-safe.
+ */
+final class TrialStart {
+    /** Covers a health check that fails with Docker's default interval and retries. */
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
+
+    private static final Duration SERVE_TIMEOUT = Duration.ofMinutes(2);
+
+    /** How long to wait for further servers and connections after the last. */
+    private static final Duration QUIET_TIME = Duration.ofSeconds(30);
+
+    private static final Duration DATA_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+
+    /** Campaigns and shrinking configure many runs from one file. */
+    private static final Map<List<?>, NodeSelection.Result> RESULTS = new ConcurrentHashMap<>();
+
+    private final String run = "trial-" + UUID.randomUUID().toString().substring(0, 8);
+    private final DockerEngine engine = DockerEngine.connect();
+    private final DockerClient client = engine.client();
+    private final NodeSelection selection;
+    private final LeftOut leftOut;
+    private final ComposeCommand compose;
+    private final String helperImage;
+
+    private TrialStart(ComposeModel model, NodeSelection selection, Optional<String> helperBase) {
+        this.selection = selection;
+        this.leftOut = selection.leftOut;
+        this.compose = new ComposeCommand(model.file());
+        this.helperImage = engine.sidecarImage(helperBase, line -> {});
+    }
+
+    /** See {@link io.schism.api.spi.image.ImageStore.Provider#readCompose}. Thread-safe. */
+    static synchronized NodeSelection.Result select(
+            ComposeModel model, List<String> named, DatabaseProvider system, Optional<String> helperBase) {
+        Optional<ClusterIdentity> identity =
+                system instanceof ClusterIdentity askable ? Optional.of(askable) : Optional.empty();
+        NodeSelection selection = new NodeSelection(
+                model, named, system.name(), TestDefaults.of(system).defaultClientPort(), identity.isPresent());
+        TrialStart trial = new TrialStart(model, selection, helperBase);
+        List<String> images = trial.provideImages();
+        ObjectNode content = trial.leftOut.rest().isolated(Map.of(), trial.helperImage);
+        return RESULTS.computeIfAbsent(
+                List.of(model.file(), content, images, named, system.name()), key -> trial.run(identity));
+    }
+
+    /** Builds or pulls the images, and returns their IDs. Compose pulls with the user's registry credentials. */
+    private List<String> provideImages() {
+        ComposeModel model = leftOut.rest();
+        ObjectNode project = isolated();
+        for (String service : model.services().stream().filter(model::isBuilt).toList()) {
+            compose.run(project, ComposeCommand.TIMEOUT, "build", service)
+                    .ifPresent(error -> leftOut.add(service, "cannot be built (" + error + ")", ""));
+        }
+        Map<String, Optional<String>> pulls = new HashMap<>();
+        for (String service : model.services()) {
+            String image = model.image(service);
+            if (!leftOut.contains(service) && !engine.contains(image)) {
+                pulls.computeIfAbsent(
+                                image, any -> compose.run(project, ComposeCommand.TIMEOUT, "pull", "--quiet", service))
+                        .ifPresent(
+                                error -> leftOut.add(service, "cannot pull image " + image + " (" + error + ")", ""));
+            }
+        }
+        selection.requireExpected();
+        return leftOut.rest().services().stream()
+                .map(service -> String.valueOf(
+                        client.inspectImageCmd(model.image(service)).exec().getId()))
+                .toList();
+    }
+
+    private ObjectNode isolated() {
+        return leftOut.rest().isolated(DockerCleanup.labels(run), helperImage);
+    }
+
+    private NodeSelection.Result run(Optional<ClusterIdentity> identity) {
+        Thread cleanup = new Thread(() -> new DockerCleanup(engine).removeOwn(run), "schism-trial-cleanup");
+        Runtime.getRuntime().addShutdownHook(cleanup);
+        try {
+            startServices();
+            Map<Replica, String> containers = containers();
+            try (ContainerObserver observer = new ContainerObserver(
+                    client, new Helpers(client, run, helperImage), containers, identity, selection::ports)) {
+                List<Observation> seen = awaitServers(observer).stream()
+                        .map(it -> withData(it, containers))
+                        .toList();
+                containers.forEach((replica, id) -> leaveOutIfFailed(replica.service(), id));
+                return selection.decide(
+                        seen, replica -> ContainerLogs.forError(client, containers.getOrDefault(replica, "")));
+            }
+        } catch (DockerException | FaultException e) {
+            throw new EnvironmentException(
+                    "cannot observe the services: "
+                            + String.valueOf(e.getMessage()).strip(),
+                    e);
+        } finally {
+            new DockerCleanup(engine).removeOwn(run);
+            Runtime.getRuntime().removeShutdownHook(cleanup);
+        }
+    }
+
+    /** Compose gives up at the first failure, so repeats the start without the services that have caused it. */
+    private void startServices() {
+        while (true) {
+            Optional<String> error = compose.up(isolated(), START_TIMEOUT, List.of());
+            if (error.isEmpty()) {
+                return;
+            }
+            ComposeModel model = leftOut.rest();
+            ObjectNode project = isolated();
+            model.services().forEach(service -> leaveOutIfBlocked(model, project, service, error.get()));
+            selection.requireExpected();
+            List<String> failed =
+                    model.services().stream().filter(leftOut::contains).toList();
+            if (failed.isEmpty()) {
+                throw compose.cannotStart(error.get());
+            }
+            failed.stream()
+                    .flatMap(service -> compose.containers(service).stream())
+                    .forEach(container -> OneShotContainers.removeIfExists(client, container));
+        }
+    }
+
+    /**
+     * Leaves out a service that cannot start, or those that wait for it in vain. A service with a broken health check
+     * stays, because it may be a node.
+     */
+    private void leaveOutIfBlocked(ComposeModel model, ObjectNode project, String service, String error) {
+        List<String> containers = compose.containers(service);
+        if (containers.isEmpty() && model.replicas(service) > 0) {
+            compose.run(project, START_TIMEOUT, "create", "--no-build", "--no-recreate", service)
+                    .ifPresent(reason -> leftOut.add(service, "cannot be created (" + reason + ")", ""));
+        }
+        boolean timedOut = error.equals(ComposeCommand.timeoutError(START_TIMEOUT));
+        for (String container : containers) {
+            InspectContainerResponse details =
+                    client.inspectContainerCmd(container).exec();
+            ContainerState state = details.getState();
+            String health = state.getHealth() == null ? "" : state.getHealth().getStatus();
+            boolean blamed = error.contains(details.getName().substring(1) + " ")
+                    || (timedOut && Boolean.TRUE.equals(state.getRunning()));
+            String log = ContainerLogs.forError(client, container);
+            leaveOutIfFailed(service, container);
+            if (blamed && !"healthy".equals(health)) {
+                model.waitingFor(service, "service_healthy")
+                        .forEach(waiting ->
+                                leftOut.add(waiting, "waits for " + service + ", which does not become healthy", log));
+            }
+            if (blamed || error.contains("\"" + service + "\"")) {
+                model.waitingFor(service, "service_completed_successfully")
+                        .forEach(waiting ->
+                                leftOut.add(waiting, "waits for " + service + ", which does not complete", log));
+            }
+        }
+    }
+
+    private void leaveOutIfFailed(String service, String container) {
+        ContainerState state = client.inspectContainerCmd(container).exec().getState();
+        String error = Objects.requireNonNullElse(state.getError(), "").strip();
+        if (!error.isEmpty()) {
+            leftOut.add(service, "cannot start (" + error + ")", "");
+        } else if ("exited".equals(state.getStatus()) && !Objects.equals(state.getExitCodeLong(), 0L)) {
+            leftOut.add(
+                    service, "exits with status " + state.getExitCodeLong(), ContainerLogs.forError(client, container));
+        }
+    }
+
+    /** Returns the containers that can be nodes or the targets of faults. */
+    private Map<Replica, String> containers() {
+        ComposeModel model = leftOut.rest();
+        Map<Replica, String> containers = new LinkedHashMap<>();
+        for (String service :
+                model.services().stream().filter(model::canBeTarget).toList()) {
+            List<String> ids = compose.containers(service);
+            for (int i = 0; i < ids.size(); i++) {
+                containers.put(new Replica(service, i + 1), ids.get(i));
+            }
+        }
+        return containers;
+    }
+
+    private List<Observation> awaitServers(ContainerObserver observer) {
+        long deadline = System.nanoTime() + SERVE_TIMEOUT.toNanos();
+        long changed = System.nanoTime();
+        List<Observation> seen = observer.observe();
+        while (!selection.isSettled(seen) && System.nanoTime() - deadline < 0) {
+            if (selection.hasCandidates(seen) && System.nanoTime() - changed > QUIET_TIME.toNanos()) {
+                break;
+            }
+            if (!Polling.sleep(POLL_INTERVAL)) {
+                throw new EnvironmentException("the trial start was interrupted");
+            }
+            List<Observation> next = observer.observe();
+            if (!next.equals(seen)) {
+                changed = System.nanoTime();
+            }
+            seen = next;
+        }
+        return observer.observe(); // asking a proxy makes it connect
+    }
+
+    private Observation withData(Observation container, Map<Replica, String> ids) {
+        if (selection.clientPort(container).isEmpty()) {
+            return container;
+        }
+        String id = Objects.requireNonNull(ids.get(container.replica()));
+        return container.withData(Polling.until(
+                found -> found.likeliest().isPresent(),
+                () -> DataFinder.inspect(client, id),
+                POLL_INTERVAL,
+                DATA_TIMEOUT));
+    }
+}

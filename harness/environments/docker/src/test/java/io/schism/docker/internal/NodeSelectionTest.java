@@ -1,0 +1,199 @@
+package io.schism.docker.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.system.ClusterIdentity.Member;
+import io.schism.checkers.UsageException;
+import io.schism.docker.internal.Observation.Connection;
+import io.schism.docker.internal.Observation.Identity;
+import io.schism.docker.internal.Observation.Replica;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import shaded.schism.com.fasterxml.jackson.core.json.JsonReadFeature;
+import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+
+class NodeSelectionTest {
+    private static final int PORT = 7000;
+    private static final String FOUR = """
+            {services: {a: {image: "store"}, b: {image: "store"}, c: {image: "store"}, d: {image: "store"}, db: {image: "db"}}}
+            """;
+
+    @Test
+    void choosesLargestClusterThatServersReport() throws IOException {
+        NodeSelection.Result result =
+                decide(askable(FOUR), member("a", "x", 2), member("b", "y", 1), member("c", "x", 2));
+
+        assertThat(result.ports()).containsOnlyKeys("a", "c");
+        assertThat(result.notes()).singleElement().asString().contains("[a, c] and [b]");
+    }
+
+    @Test
+    void asksIfClustersAreEquallyLarge() {
+        assertThatThrownBy(() -> decide(askable(FOUR), member("a", "x", 1), member("b", "y", 1)))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContaining("[a] and [b] are separate clusters");
+    }
+
+    @Test
+    void separatesServersThatDeriveTheSameIds() {
+        Member same = new Member("x", "1", 1, Set.of());
+
+        assertThatThrownBy(() -> decide(askable(FOUR), identified("a", same), identified("b", same)))
+                .hasMessageContaining("[a] and [b] are separate clusters");
+    }
+
+    @Test
+    void doesNotTakeProxyForMember() throws IOException {
+        Member same = new Member("x", "1", 1, Set.of(7001));
+        Member ofProxy = new Member("x", "1", 1, Set.of());
+
+        assertThat(decide(askable(FOUR), identified("a", ofProxy, "b"), identified("b", same))
+                        .ports())
+                .containsOnlyKeys("b");
+    }
+
+    @Test
+    void waitsForEveryMemberAndRefusesPartOfCluster() throws IOException {
+        NodeSelection selection = askable(FOUR);
+        Observation[] two = {member("a", "x", 3), member("b", "x", 3)};
+
+        assertThat(selection.isSettled(List.of(two))).isFalse();
+        assertThatThrownBy(() -> decide(selection, two)).hasMessageContaining("has 3 members, but [a, b]");
+        selection.leftOut.add("c", "exits with status 1", "");
+        assertThatThrownBy(() -> decide(selection, two))
+                .isInstanceOf(EnvironmentException.class)
+                .hasMessageContaining("service c exits with status 1");
+    }
+
+    @Test
+    void infersClusterFromConnectionsAndSaysSo() throws IOException {
+        NodeSelection.Result result = decide(
+                silent(FOUR), server("a", "b", "db"), server("b"), server("c", "b"), server("d", "db"), other("db"));
+
+        assertThat(result.ports()).containsOnlyKeys("a", "b", "c");
+        assertThat(result.needed()).containsExactly("a", "b", "c", "db");
+        assertThat(result.notes()).anyMatch(note -> note.startsWith("inferred that [a, b, c]"));
+    }
+
+    @Test
+    void findsNodesThatDoNotPublishTheirPort() throws IOException {
+        ComposeModel model = model("{services: {a: {image: \"x\", ports: [{target: 7000}]}, b: {image: \"x\"}}}");
+        NodeSelection selection = new NodeSelection(model, List.of(), "store", OptionalInt.empty(), false);
+
+        assertThat(decide(selection, server("a"), server("b", "a")).ports()).containsOnlyKeys("a", "b");
+    }
+
+    @Test
+    void joinsServersThatShareBackend() throws IOException {
+        assertThat(decide(silent(FOUR), server("a", "db"), server("b", "db"), other("c", "a"), other("db"))
+                        .ports())
+                .containsOnlyKeys("a", "b");
+    }
+
+    @Test
+    void commonClientDoesNotJoinServers() throws IOException {
+        NodeSelection selection = silent(FOUR);
+        Observation[] seen = {server("a"), server("b"), other("db", "a", "b")};
+
+        assertThat(selection.isSettled(List.of(seen))).isFalse();
+        assertThatThrownBy(() -> decide(selection, seen))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContaining("[a] and [b] do not connect to each other");
+    }
+
+    @Test
+    void trustsNamedNodesThatCannotBeAsked() throws IOException {
+        NodeSelection selection =
+                new NodeSelection(model(FOUR), List.of("b:7000", "a"), "store", OptionalInt.of(PORT), false);
+
+        assertThat(decide(selection, server("a"), server("b"), server("c", "a"))
+                        .ports()
+                        .keySet())
+                .containsExactly("b", "a");
+    }
+
+    @Test
+    void listsEveryObstacleOfNodesAndOfWhatTheyNeed() {
+        assertThatThrownBy(() -> askable("""
+                        {services: {a: {image: "store", privileged: true, network_mode: "host"},
+                          b: {image: "store", depends_on: {setup: {}}}, setup: {image: "x", pid: "host"},
+                          monitor: {image: "x", privileged: true}}}
+                        """))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContainingAll(
+                        "a has network_mode: host and has privileged", "b depends on setup", "setup has pid: host")
+                .hasMessageNotContaining("monitor");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {services: {a: {image: "x"}, b: {image: "y"}}}               | cannot tell which
+            {services: {a: {image: "x", scale: 0}}}                      | no service can be a node
+            {services: {a: {image: "x", expose: ["1", "2"]}}}            | cannot tell the client port
+            {services: {a: {image: "x"}}, "x-schism": {nodes: ["z"]}}    | there is no service z
+            {services: {a: {image: "x"}}, "x-schism": {node: ["a"]}}     | x-schism is malformed
+            {services: {a: {image: "x"}}, "x-schism": {port: 0}}         | between 1 and 65535
+            """)
+    void refusesToGuess(String json, String expected) {
+        assertThatThrownBy(() -> new NodeSelection(model(json), List.of(), "store", OptionalInt.empty(), false))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContaining(expected);
+    }
+
+    private static NodeSelection.Result decide(NodeSelection selection, Observation... seen) {
+        return selection.decide(List.of(seen), replica -> "");
+    }
+
+    private static NodeSelection askable(String json) throws IOException {
+        return new NodeSelection(model(json), List.of(), "store", OptionalInt.of(PORT), true);
+    }
+
+    private static NodeSelection silent(String json) throws IOException {
+        return new NodeSelection(model(json), List.of(), "store", OptionalInt.of(PORT), false);
+    }
+
+    private static Observation member(String service, String cluster, int size) {
+        return identified(service, new Member(cluster, service, size, Set.of()));
+    }
+
+    private static Observation identified(String service, Member member, String... connectsTo) {
+        return observation(service, Set.of(PORT), Optional.of(new Identity(PORT, member)), connectsTo);
+    }
+
+    private static Observation server(String service, String... connectsTo) {
+        return observation(service, Set.of(PORT), Optional.empty(), connectsTo);
+    }
+
+    private static Observation other(String service, String... connectsTo) {
+        return observation(service, Set.of(), Optional.empty(), connectsTo);
+    }
+
+    private static Observation observation(
+            String service, Set<Integer> listening, Optional<Identity> identity, String... connectsTo) {
+        Set<Connection> connections = Stream.of(connectsTo)
+                .map(to -> new Connection(new Replica(to, 1), PORT))
+                .collect(Collectors.toSet());
+        return new Observation(new Replica(service, 1), true, listening, connections, identity, DataFinder.NOTHING);
+    }
+
+    private static ComposeModel model(String json) throws IOException {
+        return new ComposeModel(
+                Path.of("compose.yaml"),
+                new ObjectMapper()
+                        .readerFor(ObjectNode.class)
+                        .with(JsonReadFeature.ALLOW_UNQUOTED_FIELD_NAMES)
+                        .readValue(json));
+    }
+}
