@@ -56,6 +56,7 @@ step_install() {
   if [ ${#packages[@]} -gt 0 ]; then install_packages "${packages[@]}"; fi
   # From Debian 13 on, Docker's client has a package of its own.
   has docker || install_packages docker-cli
+  install_from_conda compose docker-compose=5
 }
 
 step_lint() {
@@ -80,6 +81,7 @@ step_etcd() {
 }
 
 step_smoke() {
+  PATH=$PATH:$conda/compose/bin
   integration_tests smoke
 }
 
@@ -99,12 +101,12 @@ step_fetch() {
   # The cluster of the tests is made for Kubernetes 1.34.
   has kube-apiserver || install_from_conda kubernetes kubernetes-server=1.34 kubernetes-client=1.34 || status=1
   # PostgreSQL and Redis go into the images of examples.
-  install_from_conda compose docker-compose=5 postgresql=18 redis-server=8 || status=1
+  install_from_conda stores postgresql=18 redis-server=8 || status=1
   return $status
 }
 
 step_integration() {
-  PATH=$PATH:$conda/kubernetes/bin:$conda/compose/bin:$conda/nats
+  PATH=$PATH:$conda/kubernetes/bin:$conda/compose/bin:$conda/stores/bin:$conda/nats
   integration_tests '!smoke'
 }
 
