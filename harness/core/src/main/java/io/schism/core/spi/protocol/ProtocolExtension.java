@@ -218,7 +218,7 @@ public final class ProtocolExtension implements RunExtension {
         CompletableFuture<Void> done = CompletableFuture.runAsync(
                 () -> {
                     try {
-                        follow(tap, assembler, groups);
+                        follow(tap, assembler, groups, new BypassGuard(environment::bypasses, POLL_INTERVAL));
                     } finally {
                         groups.close(roles.followedGroup());
                     }
@@ -245,7 +245,7 @@ public final class ProtocolExtension implements RunExtension {
                 .collect(Collectors.joining("|")));
     }
 
-    private void follow(DecodingTap tap, TraceAssembler assembler, RaftGroups groups) {
+    private void follow(DecodingTap tap, TraceAssembler assembler, RaftGroups groups, BypassGuard guard) {
         long reported = System.nanoTime();
         boolean last;
         do {
@@ -257,9 +257,10 @@ public final class ProtocolExtension implements RunExtension {
             }
             if (last || System.nanoTime() - reported >= INTERVAL.toNanos()) {
                 groupCount = groups.count();
-                report = traffic.library().isPresent()
-                        ? excuse(groups.report())
-                        : ProtocolReport.notChecked(assembler.failure().orElseGet(this::whyUnrecognized));
+                report = guard.filter(
+                        traffic.library().isPresent()
+                                ? excuse(groups.report())
+                                : ProtocolReport.notChecked(assembler.failure().orElseGet(this::whyUnrecognized)));
                 reported = System.nanoTime();
             }
         } while (!last);
