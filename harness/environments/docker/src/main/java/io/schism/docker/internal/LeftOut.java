@@ -6,6 +6,7 @@ import io.schism.docker.internal.ComposeModel.Substitute;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,16 +83,24 @@ final class LeftOut {
         }
         String message = model.file() + ": " + String.join("; ", describe(needed));
         if (needed.stream().anyMatch(refused::contains)) {
-            throw new UsageException(
-                    message
-                            + "; change that, because the nodes must run in isolation from this machine, or name others with --compose-nodes");
+            throw new UsageException(message
+                    + "; the nodes must run in isolation from this machine, so change that,"
+                    + " or name other nodes with --compose-nodes");
         }
         throw new EnvironmentException(message
+                + besides(needed)
                 + needed.stream()
                         .map(service -> logs.getOrDefault(service, ""))
                         .filter(log -> !log.isEmpty())
                         .findFirst()
                         .orElse(""));
+    }
+
+    /** Returns the end of an error message with the other services, one of which a node may need without saying so. */
+    String besides(Set<String> mentioned) {
+        Set<String> others = new HashSet<>(reasons.keySet());
+        others.removeAll(mentioned);
+        return others.isEmpty() ? "" : "; left out: " + String.join("; ", describe(others));
     }
 
     /** Returns one clause for each reason. */

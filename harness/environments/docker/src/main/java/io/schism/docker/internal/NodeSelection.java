@@ -319,13 +319,7 @@ final class NodeSelection {
             for (Observation container : containersOf(List.of(node), seen)) {
                 ports.put(
                         node,
-                        clientPort(container)
-                                .orElseThrow(() -> new EnvironmentException(model.file() + ": service " + node
-                                        + " accepts no connections on port "
-                                        + ports(node, Set.of()).get(0)
-                                        + "; make it listen on 0.0.0.0, or name its port with --compose-nodes " + node
-                                        + ":PORT"
-                                        + logs.apply(container.replica()))));
+                        clientPort(container).orElseThrow(() -> notServing(node, logs.apply(container.replica()))));
             }
         }
         List<Observation> containers = containersOf(nodes, seen);
@@ -335,6 +329,7 @@ final class NodeSelection {
                                 .flatMap(node -> node.connections().stream())
                                 .map(connection -> connection.to().service()))
                 .toList());
+        leftOut.requireNoneOf(needed);
         if (askable) {
             leaveOutClients(
                     needed,
@@ -343,12 +338,22 @@ final class NodeSelection {
                                     .anyMatch(other -> containers.stream().anyMatch(other::isClientOf)));
         }
         for (String service : needed) {
+            model.mounts(service, Substitute.COPY)
+                    .forEach(target ->
+                            notes.add(target + " of service " + service + " starts with a copy of the mounted files"));
             model.mounts(service, Substitute.NOT_COPIED)
                     .forEach(target ->
                             notes.add(target + " of service " + service + " is too large to copy, and starts empty"));
         }
         notes.addAll(leftOut.notes());
         return new Result(leftOut.rest(), ports, needed, seen, List.copyOf(notes));
+    }
+
+    private EnvironmentException notServing(String node, String log) {
+        return new EnvironmentException(model.file() + ": service " + node + " accepts no connections on port "
+                + ports(node, Set.of()).stream().map(String::valueOf).collect(Collectors.joining(" or "))
+                + "; make it listen on 0.0.0.0, or name its port with --compose-nodes " + node + ":PORT"
+                + leftOut.besides(Set.of()) + log);
     }
 
     /** Returns the services of the largest cluster, and says why. */

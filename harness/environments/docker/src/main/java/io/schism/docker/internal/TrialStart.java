@@ -121,7 +121,11 @@ final class TrialStart {
                     e);
         } finally {
             new DockerCleanup(engine).removeOwn(run);
-            Runtime.getRuntime().removeShutdownHook(cleanup);
+            try {
+                Runtime.getRuntime().removeShutdownHook(cleanup);
+            } catch (IllegalStateException terminating) {
+                // The hook is already running.
+            }
         }
     }
 

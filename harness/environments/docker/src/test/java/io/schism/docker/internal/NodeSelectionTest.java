@@ -114,6 +114,24 @@ class NodeSelectionTest {
     }
 
     @Test
+    void namesWhatWasLeftOutIfNodeDoesNotServe() throws IOException {
+        NodeSelection selection = silent("{services: {a: {image: \"store\"}, db: {image: \"db\", privileged: true}}}");
+
+        assertThatThrownBy(() -> decide(selection, other("a")))
+                .isInstanceOf(EnvironmentException.class)
+                .hasMessageContainingAll("a accepts no connections on port 7000", "service db has privileged");
+    }
+
+    @Test
+    void failsIfServiceThatNodesUseHasExited() throws IOException {
+        NodeSelection selection = silent(FOUR);
+        selection.leftOut.add("db", "exits with status 1", "");
+
+        assertThatThrownBy(() -> decide(selection, server("a", "db"), other("db")))
+                .hasMessageContaining("service db exits with status 1");
+    }
+
+    @Test
     void trustsNamedNodesThatCannotBeAsked() throws IOException {
         NodeSelection selection =
                 new NodeSelection(model(FOUR), List.of("b:7000", "a"), "store", OptionalInt.of(PORT), false);
