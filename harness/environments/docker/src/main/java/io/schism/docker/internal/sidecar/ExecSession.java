@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 
 /** A long-running program inside a container, started with {@code docker exec}. */
 public final class ExecSession extends ProgramSession {
-    private final QueuedInput commands = new QueuedInput();
+    private final QueuedInput commands = new QueuedInput(true);
     private final ResultCallback.Adapter<Frame> connection;
 
     /**

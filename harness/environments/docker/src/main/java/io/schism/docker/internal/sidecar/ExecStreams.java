@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 
 /** The binary standard streams of a program in a container, carried by {@code docker exec}. Thread-safe. */
 public final class ExecStreams implements AutoCloseable {
-    private final QueuedInput toProgram = new QueuedInput();
-    private final QueuedInput fromProgram = new QueuedInput();
+    private final QueuedInput toProgram = new QueuedInput(true);
+    private final QueuedInput fromProgram = new QueuedInput(false);
     private final CompletableFuture<Boolean> responded = new CompletableFuture<>();
     private final Frames connection;
 

@@ -16,6 +16,12 @@ final class QueuedInput extends InputStream {
     private byte[] current = END;
     private int readIndex;
     private boolean ended;
+    private final boolean toProgram;
+
+    /** Creates a stream that docker-java reads and sends to the program, or else one that Schism reads. */
+    QueuedInput(boolean toProgram) {
+        this.toProgram = toProgram;
+    }
 
     void add(byte[] bytes) {
         pending.add(bytes);
@@ -52,6 +58,10 @@ final class QueuedInput extends InputStream {
             }
             readIndex = 0;
             ended = current == END;
+        }
+        if (ended && toProgram) {
+            // docker-java's own thread now flushes a connection that is being closed, and may die of that.
+            Thread.currentThread().setUncaughtExceptionHandler((thread, closed) -> {});
         }
         return !ended;
     }
