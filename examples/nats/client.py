@@ -60,6 +60,8 @@ def stream_info(options):
 
 def handle(type, key=None, **body):
     global nats
+    if type == "describe":
+        return {"workloads": [{"name": "set"}]}
     if type == "init":
         nats = Connection(body["host"], body["port"], body["timeout_ms"])
         return {"supports": ["setup", "leader"]}

@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
-"""A Redis client for the register, set and append workloads. See docs/reference/client-protocol.md."""
+"""A Redis client for five workloads. See docs/reference/client-protocol.md."""
 import json, socket, sys
 
 CAS = "return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('SET', KEYS[1], ARGV[2])"
+TRANSFER = "redis.call('DECRBY', KEYS[1], ARGV[1]) redis.call('INCRBY', KEYS[2], ARGV[1])"
 
 def receive():
     line = server.readline().decode().strip()
@@ -22,7 +23,9 @@ def redis(*words):
 
 def handle(type, key=None, **body):
     global server, workload
-    if type == "init":
+    if type == "describe":
+        return {"workloads": [{"name": name} for name in ("register", "set", "counter", "append", "bank")]}
+    elif type == "init":
         server = socket.create_connection((body["host"], body["port"]), body["timeout_ms"] / 1000).makefile("rwb")
         workload = body["workload"]
         return {"supports": ["leader"]}
@@ -32,12 +35,18 @@ def handle(type, key=None, **body):
         return {"type": "error", "code": 11, "not_leader": True, "text": "this is a replica"}
     elif type == "read" and workload == "set":
         return {"value": [int(element) for element in redis("SMEMBERS", key)]}
+    elif type == "read" and workload == "bank":
+        return {"value": [int(balance or 0) for balance in redis("MGET", *body["keys"])]}
     elif type == "read":
         return {"value": json.loads(redis("GET", key) or "null")}
     elif type == "write":
         redis("SET", key, body["value"])
-    elif type == "add":
+    elif type == "add" and workload == "set":
         redis("SADD", key, body["element"])
+    elif type == "add":
+        redis("INCRBY", key, body["delta"])
+    elif type == "transfer":
+        redis("EVAL", TRANSFER, 2, body["from"], body["to"], body["amount"])
     elif type == "cas" and not redis("EVAL", CAS, 1, key, body["from"], body["to"]):
         return {"type": "error", "code": 22}
     elif type == "txn":

@@ -1,4 +1,5 @@
 import io.schism.api.cluster.ClusterClient;
+import io.schism.api.cluster.Guarantees;
 import io.schism.api.cluster.NotAppliedException;
 import io.schism.api.process.ProcessCluster;
 import io.schism.api.process.ProcessNode;
@@ -20,8 +21,18 @@ public class MyStore extends ProcessCluster implements Packaged {
     @Override
     protected List<String> command(ProcessNode node, List<ProcessNode> all) {
         String nodes = all.stream().map(ProcessNode::advertisedAddress).collect(Collectors.joining(","));
-        return List.of("java", "-Xmx64m", "-cp", classPath(), "StoreNode", "" + node.number(), "" + node.clientPort(),
-                "" + node.peerPorts().get(0), nodes, node.host(), "" + node.data());
+        return List.of(
+                "java",
+                "-Xmx64m",
+                "-cp",
+                classPath(),
+                "StoreNode",
+                "" + node.number(),
+                "" + node.clientPort(),
+                "" + node.peerPorts().get(0),
+                nodes,
+                node.host(),
+                "" + node.data());
     }
 
     /** Lets the nodes run in containers and on SSH hosts. */
@@ -42,6 +53,11 @@ public class MyStore extends ProcessCluster implements Packaged {
     }
 
     @Override
+    public Guarantees supportedWorkloads() {
+        return Guarantees.of("register");
+    }
+
+    @Override
     public ClusterClient client() {
         return new Client();
     }
@@ -59,11 +75,14 @@ public class MyStore extends ProcessCluster implements Packaged {
         public Object invoke(String operation, List<Object> arguments) throws Exception {
             connect();
             try {
-                String request = operation + " " + arguments.stream().map(String::valueOf).collect(Collectors.joining(" "));
+                String request = operation + " "
+                        + arguments.stream().map(String::valueOf).collect(Collectors.joining(" "));
                 new PrintStream(socket.getOutputStream(), true).println(request);
                 String response = new BufferedReader(new InputStreamReader(socket.getInputStream())).readLine();
                 if (response == null) throw new IOException("the connection was closed");
-                return operation.equals("cas") ? (Object) Boolean.valueOf(response) : response.equals("null") ? null : operation.equals("read") ? Long.valueOf(response) : null;
+                return operation.equals("cas")
+                        ? (Object) Boolean.valueOf(response)
+                        : response.equals("null") ? null : operation.equals("read") ? Long.valueOf(response) : null;
             } catch (Exception e) {
                 close();
                 throw e; // indeterminate: the request may have taken effect

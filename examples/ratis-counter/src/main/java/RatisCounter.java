@@ -1,11 +1,10 @@
 import io.schism.api.cluster.ClusterClient;
+import io.schism.api.cluster.Guarantees;
 import io.schism.api.process.ProcessCluster;
 import io.schism.api.process.ProcessNode;
 import io.schism.api.workload.ModelWorkload;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 
 /** Connects Schism to the counter servers of compose.yaml. */
 public class RatisCounter extends ProcessCluster {
@@ -16,8 +15,8 @@ public class RatisCounter extends ProcessCluster {
             .read("get", (client, key) -> client.invoke("get", List.of()), n -> n);
 
     @Override
-    public Optional<String> defaultWorkload(Map<String, String> settings) {
-        return Optional.of(INCREMENTS.name());
+    public Guarantees supportedWorkloads() {
+        return Guarantees.of(INCREMENTS);
     }
 
     @Override

@@ -1,4 +1,5 @@
 import io.schism.api.cluster.ClusterClient;
+import io.schism.api.cluster.Guarantees;
 import io.schism.api.process.LeaderQuery;
 import io.schism.api.process.ProcessCluster;
 import io.schism.api.process.ProcessNode;
@@ -80,6 +81,11 @@ public class Zookeeper extends ProcessCluster implements LeaderQuery {
         } catch (Exception unreachable) {
             return "";
         }
+    }
+
+    @Override
+    public Guarantees supportedWorkloads() {
+        return Guarantees.of("register").and("fencing");
     }
 
     @Override

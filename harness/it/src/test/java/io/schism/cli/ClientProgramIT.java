@@ -7,6 +7,8 @@ import io.schism.linux.Requires;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -61,5 +63,62 @@ class ClientProgramIT {
 
         assertThat(run.out()).as(run.err()).contains("custom", "program=./absent.py");
         assertThat(run.exit()).isZero();
+    }
+
+    /** The store cannot be read before it is set up, and refuses the first attempt at that. */
+    @Test
+    void followsTheDeclarationAndSetsUpOnce() throws IOException {
+        CommandRun run = runScript("[{\"name\":\"counter\",\"consistency\":\"eventual\"},{\"name\":\"set\"}]");
+
+        assertThat(run.out()).as(run.err()).contains("VALID  counter on custom", "required: eventual");
+        assertThat(run.exit()).isZero();
+        assertThat(Files.readAllLines(directory.resolve("setups"))).hasSize(2);
+        CommandRun again =
+                CommandRun.of("check", directory.resolve("runs/latest").toString(), "--json");
+        assertThat(again.out()).as(again.err()).contains("\"valid\",\"reason\":\"consistency: ");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            [{"name":"set"}]                              | workload (counter) is not known
+            ["counter"]                                   | describe_ok is malformed
+            [{"name":"counter","guarantee":"eventual"}]   | describe_ok is malformed
+            [{"name":"counter","consistency":"eventuel"}] | use linearizable or eventual
+            """)
+    void rejectsAWorkloadThatIsNotProperlyDeclared(String workloads, String hint) throws IOException {
+        CommandRun run = runScript(workloads, "--workload=counter");
+
+        assertThat(run.err()).contains(hint).hasLineCount(1);
+        assertThat(run.exit()).isEqualTo(64);
+    }
+
+    /** Runs a client whose store is a directory, with one file per counter. */
+    private CommandRun runScript(String workloads, String... options) throws IOException {
+        Path script = Files.writeString(directory.resolve("client.sh"), """
+                cd "$(dirname "$0")"
+                id=0
+                reply() { echo '{"in_reply_to":'$id',"type":"'$1'",'$2'}'; }
+                while read -r line; do
+                  id=$((id + 1))
+                  key=${line#*'"key":"'}; key=store/${key%%%%'"'*}
+                  case $line in
+                    *'"describe"'*) reply describe_ok '"workloads":%s' ;;
+                    *'"init"'*) reply init_ok '"supports":["setup"]' ;;
+                    *'"setup"'*) [ -e setups ] && mkdir store && type=setup_ok || type=error
+                      echo >>setups; reply $type '"code":11' ;;
+                    *'"add"'*) delta=${line#*'"delta":'}; printf "%%${delta%%%%,*}s" '' >>"$key"; reply add_ok '"code":0' ;;
+                    *) touch "$key" || exit 1; reply read_ok '"value":'$(wc -c <"$key") ;;
+                  esac
+                done
+                """.formatted(workloads));
+        List<String> arguments = new ArrayList<>(List.of(
+                "test",
+                "--client=sh " + script,
+                "--endpoints=127.0.0.1:1,127.0.0.1:2",
+                "--time-limit=2s",
+                "--call-timeout=10s",
+                "--runs=" + directory.resolve("runs")));
+        arguments.addAll(List.of(options));
+        return CommandRun.of(arguments.toArray(String[]::new));
     }
 }

@@ -1,6 +1,7 @@
 package io.schism.api.cluster;
 
 import io.schism.checkers.UsageException;
+import io.schism.workloads.SessionWorkload;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,9 +28,20 @@ public final class Guarantees {
     /** Declares no workload. */
     public static final Guarantees UNDECLARED = new Guarantees(Map.of());
 
-    private final Map<String, Optional<String>> byWorkload;
+    /** A workload of your own, which is a {@code ModelWorkload}. */
+    public interface OwnWorkload {
+        /** Returns the name for {@code --workload}. */
+        String name();
 
-    private Guarantees(Map<String, Optional<String>> byWorkload) {
+        /** Returns the workload in the form that the harness runs, with a prefix for its keys. */
+        SessionWorkload withKeyPrefix(String prefix);
+    }
+
+    private record Entry(Optional<String> guarantee, Optional<OwnWorkload> own) {}
+
+    private final Map<String, Entry> byWorkload;
+
+    private Guarantees(Map<String, Entry> byWorkload) {
         this.byWorkload = byWorkload;
     }
 
@@ -43,13 +55,18 @@ public final class Guarantees {
         return UNDECLARED.and(workload, guarantee);
     }
 
+    /** Declares a workload of your own as the default. */
+    public static Guarantees of(OwnWorkload workload) {
+        return UNDECLARED.and(workload);
+    }
+
     /**
      * Returns a copy with a further workload, which has its strongest guarantee.
      *
      * @throws UsageException if the workload is already declared
      */
     public Guarantees and(String workload) {
-        return with(workload, Optional.empty());
+        return with(workload, new Entry(Optional.empty(), Optional.empty()));
     }
 
     /**
@@ -58,12 +75,21 @@ public final class Guarantees {
      * @throws UsageException if the workload is already declared
      */
     public Guarantees and(String workload, String guarantee) {
-        return with(workload, Optional.of(guarantee));
+        return with(workload, new Entry(Optional.of(guarantee), Optional.empty()));
     }
 
-    private Guarantees with(String workload, Optional<String> guarantee) {
-        Map<String, Optional<String>> all = new LinkedHashMap<>(byWorkload);
-        if (all.put(workload, guarantee) != null) {
+    /**
+     * Returns a copy with a further workload of your own, which must be linearizable.
+     *
+     * @throws UsageException if the workload is already declared
+     */
+    public Guarantees and(OwnWorkload workload) {
+        return with(workload.name(), new Entry(Optional.empty(), Optional.of(workload)));
+    }
+
+    private Guarantees with(String workload, Entry entry) {
+        Map<String, Entry> all = new LinkedHashMap<>(byWorkload);
+        if (all.put(workload, entry) != null) {
             throw new UsageException("workload (" + workload + ") is declared twice; keep its weakest guarantee");
         }
         return new Guarantees(all);
@@ -76,6 +102,11 @@ public final class Guarantees {
 
     /** Returns the guarantee that was named for a workload; empty means its strongest. */
     public Optional<String> guarantee(String workload) {
-        return byWorkload.getOrDefault(workload, Optional.empty());
+        return Optional.ofNullable(byWorkload.get(workload)).flatMap(Entry::guarantee);
+    }
+
+    /** Returns the declared workload of your own that has this name, if there is one. */
+    public Optional<OwnWorkload> ownWorkload(String name) {
+        return Optional.ofNullable(byWorkload.get(name)).flatMap(Entry::own);
     }
 }

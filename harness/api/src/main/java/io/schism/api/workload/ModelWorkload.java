@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * @param <C> the type of the client
  * @param <S> the type of the model's state
  */
-public final class ModelWorkload<C, S> {
+public final class ModelWorkload<C, S> implements Guarantees.OwnWorkload {
 
     /** Stands for the argument of an operation that has none, and is recorded as null. */
     @SuppressWarnings("UnnecessaryLambda")
@@ -208,6 +208,7 @@ public final class ModelWorkload<C, S> {
     }
 
     /** Returns the name for {@code --workload}. */
+    @Override
     public String name() {
         return model.name();
     }
@@ -217,6 +218,7 @@ public final class ModelWorkload<C, S> {
      *
      * @param prefix the prefix of every key
      */
+    @Override
     public SessionWorkload withKeyPrefix(String prefix) {
         return new ModelRun<>(clients, model, independentKeys, prefix);
     }

@@ -79,10 +79,15 @@ public final class BankWorkload implements SessionWorkload {
         return new BankClient(session.require(Transactions.class), guarded);
     }
 
-    /** Starts with one successful read, so that the history shows the initial balances. */
+    /**
+     * Starts with one successful read, so that the history shows the initial balances. An adapter's own operations are
+     * tried one by one, in this order, so its transfers need not wait for that read.
+     */
     @Override
     public Generator generator(WorkloadOptions options) {
-        return Generators.phases(Generators.untilOk(Generators.always(READ_ALL)), readsAndTransfers());
+        return options.supports(Transactions.class)
+                ? Generators.phases(Generators.untilOk(Generators.always(READ_ALL)), readsAndTransfers())
+                : Generators.sequence(Generators.once(READ_ALL), readsAndTransfers());
     }
 
     /** Returns an even mix of reads and transfers between two distinct accounts. */

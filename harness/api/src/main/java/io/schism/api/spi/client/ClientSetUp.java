@@ -3,7 +3,6 @@ package io.schism.api.spi.client;
 import io.schism.api.cluster.Adapter;
 import io.schism.api.cluster.NotAppliedException;
 import io.schism.api.environment.EnvironmentException;
-import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.StoreException;
@@ -26,7 +25,7 @@ public final class ClientSetUp {
     /**
      * Sets up a cluster at its leader, and then at each node in turn for as long as they refuse.
      *
-     * @throws UsageException if the step throws, or does not succeed in time
+     * @throws AdapterException if the step throws, or does not succeed in time
      */
     public static void run(Step step, List<Node> nodes, Node leader, Duration timeout) {
         try {
@@ -38,7 +37,7 @@ public final class ClientSetUp {
             }
             Throwable cause =
                     e.getCause() instanceof ExecutionException thrown ? Objects.requireNonNull(thrown.getCause()) : e;
-            throw new UsageException(
+            throw new AdapterException(
                     "the adapter's set-up failed (" + Linkage.describe(cause)
                             + "); fix it, or raise --ready-timeout if it needs longer",
                     cause);

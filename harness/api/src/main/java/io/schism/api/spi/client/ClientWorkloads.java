@@ -72,7 +72,10 @@ public record ClientWorkloads(Set<Class<?>> capabilities, Guarantees guarantees)
     }
 
     private SessionWorkload declared(String name, Map<String, SessionWorkload> supported) {
-        SessionWorkload workload = supported.get(name);
+        SessionWorkload workload = guarantees
+                .ownWorkload(name)
+                .map(own -> own.withKeyPrefix(newPrefix()))
+                .orElse(supported.get(name));
         if (workload == null) {
             throw new UsageException("the declared workload (" + name + ") is not one that this client can run"
                     + Spelling.hint(name, supported.keySet()));
@@ -125,8 +128,9 @@ public record ClientWorkloads(Set<Class<?>> capabilities, Guarantees guarantees)
         return "schism-" + UUID.randomUUID().toString().substring(0, 8) + "-";
     }
 
+    /** Returns whether a workload is one of the {@link #operations}. */
     public static boolean usesOperations(SessionWorkload workload) {
-        return workload.requiredCapabilities().contains(ClusterClient.class);
+        return workload.requiredCapabilities().contains(ClusterClient.class) && NAMES.contains(workload.name());
     }
 
     private boolean supports(SessionWorkload workload) {
@@ -140,9 +144,7 @@ public record ClientWorkloads(Set<Class<?>> capabilities, Guarantees guarantees)
      * @param prefix the prefix of every key
      */
     public static SessionWorkload withPrefix(SessionWorkload workload, String prefix) {
-        return usesOperations(workload) && NAMES.contains(workload.name())
-                ? operation(workload.name(), prefix)
-                : workload;
+        return usesOperations(workload) ? operation(workload.name(), prefix) : workload;
     }
 
     /**

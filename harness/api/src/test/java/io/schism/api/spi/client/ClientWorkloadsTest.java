@@ -1,16 +1,22 @@
 package io.schism.api.spi.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.cluster.ClusterClient;
 import io.schism.api.cluster.Guarantees;
+import io.schism.api.workload.ModelWorkload;
+import io.schism.checkers.UsageException;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.RevisionedStore;
 import io.schism.workloads.client.WatchableStore;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClientWorkloadsTest {
     @Test
@@ -50,5 +56,48 @@ class ClientWorkloadsTest {
                 .extracting(SessionWorkload::name)
                 .contains("register", "store")
                 .doesNotContain("counter");
+    }
+
+    @Test
+    void offersOnlyTheDeclaredWorkloadsInOrder() {
+        ModelWorkload<ClusterClient, Integer> own = ModelWorkload.of("mine", 0, ClusterClient.class)
+                .read("get", (client, key) -> client.invoke("get", List.of()), state -> state);
+        ClientWorkloads declared =
+                declaring(Guarantees.of("bank").and("append", "read-committed").and(own));
+
+        assertThat(declared.workloads()).extracting(SessionWorkload::name).containsExactly("bank", "append", "mine");
+        assertThat(declared.nightlyWorkloads())
+                .extracting(SessionWorkload::name)
+                .containsExactly("bank", "append", "mine");
+    }
+
+    @Test
+    void settingOverridesTheDeclaredGuarantee() {
+        ClientWorkloads declared = declaring(Guarantees.of("append", "read-committed"));
+        SessionWorkload append = declared.workloads().get(0);
+
+        assertThat(declared.checkerOptions(append, Map.of()).consistency()).containsExactly("read-committed");
+        assertThat(declared.checkerOptions(append, Map.of("consistency", "serializable"))
+                        .consistency())
+                .containsExactly("serializable");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "apend, serializable, did you mean append?",
+        "store, linearizable, is not one that this client can run",
+        "append, eventual, use an isolation level",
+        "append, linearizable, use an isolation level",
+        "set, read-committed, use linearizable or eventual",
+        "bank, eventual, has no choice of guarantees"
+    })
+    void rejectsADeclarationThatCannotBeChecked(String workload, String guarantee, String hint) {
+        assertThatThrownBy(() -> declaring(Guarantees.of(workload, guarantee)).workloads())
+                .isInstanceOf(UsageException.class)
+                .hasMessageContaining(hint);
+    }
+
+    private static ClientWorkloads declaring(Guarantees guarantees) {
+        return new ClientWorkloads(Set.of(ClusterClient.class), guarantees);
     }
 }

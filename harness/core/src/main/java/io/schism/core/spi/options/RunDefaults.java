@@ -49,7 +49,7 @@ record RunDefaults(
                 .withDefault(TestKey.CALL_TIMEOUT, defaults.defaultCallTimeout(workload, test.get(TestKey.SET)))
                 .withDefault(TestKey.FAIL_FAST, false)
                 .withDefault(TestKey.KEEP_DATA, false)
-                .withSettings(programSettings())
+                .withSettings(programSettings(test))
                 .without(TestKey.CLIENT, TestKey.ARG)
                 .withDefaults();
     }
@@ -70,7 +70,7 @@ record RunDefaults(
     }
 
     /** Returns the settings for which {@code --client} and {@code --arg} are shorthand. */
-    private Map<String, String> programSettings() {
+    static Map<String, String> programSettings(TestSpec test) {
         Map<String, String> settings = new LinkedHashMap<>();
         test.find(TestKey.CLIENT).ifPresent(client -> settings.put(ClientProgramProvider.SETTING, client));
         test.find(TestKey.ARG).ifPresent(arguments -> settings.put("args", String.join("\n", arguments)));

@@ -133,10 +133,12 @@ public final class RunOptions {
         if (customWorkload != null) {
             return customWorkload;
         }
+        List<SessionWorkload> workloads = registry.workloads(
+                type, test.withSettings(RunDefaults.programSettings(test)).get(TestKey.SET));
         return test.find(TestKey.WORKLOAD)
                 .or(() -> TestDefaults.of(type).defaultWorkload(test.get(TestKey.SET)))
-                .map(name -> registry.workload(type, name))
-                .orElseGet(() -> SystemWorkloads.of(type).workloads().get(0));
+                .map(name -> SystemWorkloads.named(type, workloads, name))
+                .orElseGet(() -> workloads.get(0));
     }
 
     /** Returns the keys that have been set. */

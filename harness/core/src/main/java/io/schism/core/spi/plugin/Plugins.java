@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceLoader;
@@ -303,6 +304,11 @@ public final class Plugins {
     /** Returns the workloads that {@code --workload} accepts for a system: its own, and then the user's. */
     public List<SessionWorkload> workloads(DatabaseProvider system) {
         return withUserWorkloads(SystemWorkloads.of(system).workloads().stream());
+    }
+
+    /** Like {@link #workloads(DatabaseProvider)}, under the given {@code --set} values. May run a client program. */
+    public List<SessionWorkload> workloads(DatabaseProvider system, Map<String, String> settings) {
+        return withUserWorkloads(SystemWorkloads.of(system).withSettings(settings).workloads().stream());
     }
 
     /** Returns the workloads of {@code --plugin}, which belong to no system. */

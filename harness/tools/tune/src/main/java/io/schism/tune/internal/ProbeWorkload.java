@@ -76,7 +76,8 @@ final class ProbeWorkload implements DerivedWorkload {
                 .filter(workload -> TestDefaults.of(system)
                         .defaultWorkload(conditions.settings())
                         .equals(Optional.of(workload.name())));
-        List<SessionWorkload> supported = SystemWorkloads.of(system).nightlyWorkloads();
+        List<SessionWorkload> supported =
+                SystemWorkloads.of(system).withSettings(conditions.settings()).nightlyWorkloads();
         Stream<SessionWorkload> builtIn = SUITABLE.stream()
                 .flatMap(name ->
                         supported.stream().filter(workload -> workload.name().equals(name)));

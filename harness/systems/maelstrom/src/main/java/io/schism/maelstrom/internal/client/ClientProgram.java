@@ -42,11 +42,6 @@ final class ClientProgram implements Checker {
     private boolean everServed;
     private volatile Optional<List<?>> optionalRequests = Optional.empty();
 
-    /** Held while a process sets up the store. */
-    private final Object setupLock = new Object();
-
-    private boolean isSetUp;
-
     /** Creates a program that counts as hung once a response is overdue by {@code grace}. */
     ClientProgram(List<String> command, SystemOptions options, Duration grace) {
         this.command = command;
@@ -77,19 +72,6 @@ final class ClientProgram implements Checker {
 
     void declared(List<?> types) {
         optionalRequests = Optional.of(types);
-    }
-
-    /** Sends {@code setup}. */
-    interface SetupAttempt {
-        boolean succeeds() throws InterruptedException;
-    }
-
-    /** Sets up the store unless that is done or not needed. Returns whether it is ready for other requests. */
-    boolean setUp(SetupAttempt attempt) throws InterruptedException {
-        synchronized (setupLock) {
-            isSetUp = isSetUp || !supports(ProgramRequest.SETUP) || attempt.succeeds();
-            return isSetUp;
-        }
     }
 
     synchronized void logTo(Path file) {

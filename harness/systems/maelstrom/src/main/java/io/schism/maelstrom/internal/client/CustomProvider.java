@@ -1,5 +1,7 @@
 package io.schism.maelstrom.internal.client;
 
+import io.schism.api.cluster.ClusterClient;
+import io.schism.api.cluster.Guarantees;
 import io.schism.api.environment.Endpoint;
 import io.schism.api.spi.client.ClientProgramProvider;
 import io.schism.api.spi.client.ClientWorkloads;
@@ -12,11 +14,9 @@ import io.schism.api.system.SystemOptions;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.maelstrom.internal.Scripts;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.workloads.SessionWorkload;
-import io.schism.workloads.Workload;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,16 +24,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** The {@code custom} system: any store, reached through the program that {@code --client} names. */
 public final class CustomProvider
         implements ClientProgramProvider, Attachable, Binaries, SystemWorkloads, TestDefaults {
     private static final Parameter<String> PROGRAM = Parameter.text(SETTING, "", "the value of `--client`");
-    private static final Parameter<String> CONSISTENCY =
-            Parameter.text("consistency", "", "the model that `append` checks instead of strict serializability");
     private static final Duration HANG_GRACE = Duration.ofSeconds(10);
 
     /** Matches an option such as {@code --password X}, a variable such as {@code TOKEN=X}, and a password in a URL. */
@@ -42,6 +40,8 @@ public final class CustomProvider
                     .formatted("(password|passwd|(?<![a-z])pass|secret|token|(api|access|secret)[-_]?key)"),
             Pattern.CASE_INSENSITIVE);
 
+    private final Map<String, ProgramDeclaration> declarations = new ConcurrentHashMap<>();
+
     @Override
     public String name() {
         return CustomSystem.NAME;
@@ -49,29 +49,26 @@ public final class CustomProvider
 
     @Override
     public List<Parameter<?>> parameters() {
-        return List.of(PROGRAM, CONSISTENCY);
+        return List.of(PROGRAM, ClientWorkloads.CONSISTENCY);
     }
 
+    /** Returns every workload that a program can implement. */
     @Override
     public List<SessionWorkload> workloads() {
-        String prefix = "schism-" + UUID.randomUUID().toString().substring(0, 8) + "-";
-        return Stream.of("register", "set", "append")
-                .map(name -> ClientWorkloads.operation(name, prefix))
-                .toList();
+        return ClientWorkloads.operations(ClientWorkloads.newPrefix());
     }
 
-    /** Returns only {@code register}, because a program does not declare what it implements. */
+    /** Returns the workloads that the program declares. Runs the program, unless that was done before. */
     @Override
-    public List<SessionWorkload> nightlyWorkloads() {
-        return workloads().subList(0, 1);
+    public SystemWorkloads withSettings(Map<String, String> settings) {
+        String program = settings.getOrDefault(SETTING, "");
+        return new ClientWorkloads(
+                Set.of(ClusterClient.class),
+                program.isBlank() ? Guarantees.UNDECLARED : declaration(program).guarantees());
     }
 
-    @Override
-    public CheckerOptions checkerOptions(Workload workload, Map<String, String> settings) {
-        String model = Settings.of(parameters(), settings).get(CONSISTENCY);
-        return model.isEmpty()
-                ? CheckerOptions.ofDefaults()
-                : CheckerOptions.ofDefaults().withConsistency(List.of(model));
+    private ProgramDeclaration declaration(String program) {
+        return declarations.computeIfAbsent(program, text -> ProgramDeclaration.of(command(text), HANG_GRACE));
     }
 
     @Override
@@ -92,6 +89,10 @@ public final class CustomProvider
     @Override
     public Database createForCompose(SystemOptions options) {
         Settings settings = Settings.of(parameters(), options.settings());
+        declaration(settings.get(PROGRAM))
+                .failure()
+                .ifPresent(
+                        reason -> options.progress().accept("the client declares no workloads, because it " + reason));
         return new CustomSystem(
                 new ClientProgram(command(settings.get(PROGRAM)), options, HANG_GRACE),
                 options.image().orElse("your own system"));

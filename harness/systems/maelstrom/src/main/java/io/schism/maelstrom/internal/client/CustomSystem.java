@@ -6,6 +6,8 @@ import io.schism.api.environment.Environment;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.admin.NodePoll;
+import io.schism.api.spi.admin.Readiness;
+import io.schism.api.spi.client.ClientSetUp;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.CompositeSession;
 import io.schism.api.system.Database;
@@ -30,9 +32,12 @@ import java.util.concurrent.TimeoutException;
 final class CustomSystem implements Database, Leadership, Lifecycle {
     static final String NAME = "custom";
 
+    private static final Duration SETUP_TIMEOUT = Duration.ofSeconds(10);
+
     private final ClientProgram program;
     private final String software;
     private final Map<ProgramPool.Destination, ProgramPool> pools = new ConcurrentHashMap<>();
+    private volatile boolean isSetUp;
 
     CustomSystem(ClientProgram program, String software) {
         this.program = program;
@@ -64,7 +69,44 @@ final class CustomSystem implements Database, Leadership, Lifecycle {
     @Override
     public boolean ready(ClientContext context) {
         long deadline = System.nanoTime() + context.timeout().toNanos();
-        return ask(context, ProgramRequest.probe(program.workload()), deadline).isPresent();
+        // Until the store has been set up, it may lack what a read needs.
+        return pool(context).awaitInitialized(deadline)
+                && (awaitsSetUp()
+                        || ask(context, ProgramRequest.probe(program.workload()), deadline)
+                                .isPresent());
+    }
+
+    private boolean awaitsSetUp() {
+        return !isSetUp && program.supports(ProgramRequest.SETUP);
+    }
+
+    @Override
+    public void setUp(Environment environment, Node leader, Duration timeout) {
+        if (awaitsSetUp()) {
+            ClientSetUp.run(
+                    node -> requestSetUp(ClientContext.of(environment, new Node(node), SETUP_TIMEOUT)),
+                    environment.nodes(),
+                    leader,
+                    timeout);
+            isSetUp = true;
+            var unused = Readiness.await(environment, this, timeout);
+        }
+    }
+
+    /** Reports every error response as a refusal, because a program's {@code setup} is idempotent. */
+    private void requestSetUp(ClientContext context) throws Exception {
+        long start = System.nanoTime();
+        ProgramResponse response = pool(context)
+                .submit(
+                        ProgramRequest.optional(ProgramRequest.SETUP),
+                        start + context.timeout().toNanos())
+                .get();
+        if (!(response instanceof ProgramResponse.Completed)) {
+            Optional<String> failure = program.failure(context.node(), Duration.ofNanos(System.nanoTime() - start));
+            throw failure.isPresent()
+                    ? new ProgramException(failure.get())
+                    : new NotAppliedException(response.reason());
+        }
     }
 
     /** Tries twice, because the first process may hold a connection from before a restart of the node. */
@@ -107,12 +149,12 @@ final class CustomSystem implements Database, Leadership, Lifecycle {
     /** Only a process that has reached a node declares its requests, so assumes the best until then. */
     @Override
     public boolean findsLeader() {
-        return knowsLeader() || !program.hasDeclared();
+        return program.supports(ProgramRequest.LEADER) || !program.hasDeclared();
     }
 
     @Override
     public boolean knowsLeader() {
-        return program.supports(ProgramRequest.LEADER);
+        return program.supports(ProgramRequest.LEADER) && !awaitsSetUp();
     }
 
     @Override

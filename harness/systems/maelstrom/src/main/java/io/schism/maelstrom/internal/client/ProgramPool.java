@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +38,7 @@ final class ProgramPool {
     private final BlockingQueue<Call> calls = new SynchronousQueue<>(true);
     private final Set<Thread> workers = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean starting = new AtomicBoolean();
+    private final CountDownLatch everInitialized = new CountDownLatch(1);
     private volatile boolean failing;
     private volatile boolean closed;
 
@@ -58,14 +60,31 @@ final class ProgramPool {
             if (closed || System.nanoTime() > deadline) {
                 throw new NotAppliedException("no client process is connected to " + destination.node());
             }
-            if (starting.compareAndSet(false, true)) {
-                Thread worker = DaemonThread.of("schism-client-" + destination.node(), this::work);
-                workers.add(worker);
-                worker.start();
-            }
+            startProcess();
             taken = calls.offer(call, POLL_MILLIS, TimeUnit.MILLISECONDS);
         }
         return call.response();
+    }
+
+    /** Waits until any process, at any time, has been initialized. Returns false if the deadline passes first. */
+    boolean awaitInitialized(long deadline) {
+        try {
+            while (everInitialized.getCount() > 0 && !closed && System.nanoTime() < deadline) {
+                startProcess();
+                var unused = everInitialized.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return everInitialized.getCount() == 0;
+    }
+
+    private void startProcess() {
+        if (starting.compareAndSet(false, true)) {
+            Thread worker = DaemonThread.of("schism-client-" + destination.node(), this::work);
+            workers.add(worker);
+            worker.start();
+        }
     }
 
     private void work() {
@@ -75,6 +94,7 @@ final class ProgramPool {
             try (ProgramProcess process = program.start(destination.node())) {
                 initialized = initialize(process);
                 if (initialized) {
+                    everInitialized.countDown();
                     starting.set(false);
                     serve(process);
                 }
@@ -97,13 +117,7 @@ final class ProgramPool {
         if (response instanceof ProgramResponse.Completed init && init.result() instanceof List<?> types) {
             program.declared(types);
         }
-        boolean usable = response.served()
-                && program.setUp(() -> exchange(process, ProgramRequest.optional(ProgramRequest.SETUP))
-                        instanceof ProgramResponse.Completed);
-        if (!usable) {
-            failing = true;
-        }
-        return usable;
+        return response.served();
     }
 
     private void serve(ProgramProcess process) throws InterruptedException {

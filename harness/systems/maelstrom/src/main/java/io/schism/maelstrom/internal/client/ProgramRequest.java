@@ -1,10 +1,10 @@
 package io.schism.maelstrom.internal.client;
 
+import io.schism.checkers.UsageException;
 import io.schism.maelstrom.internal.bus.ResponseSchema;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import shaded.schism.com.fasterxml.jackson.databind.DeserializationFeature;
 import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
@@ -13,23 +13,25 @@ import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
  * A request to a client program.
  *
  * @param body Maelstrom's request body, without {@code msg_id}
- * @param ofSet whether the key holds a set instead of a register
+ * @param workload the workload that sends it; empty for other requests
  */
-record ProgramRequest(ObjectNode body, boolean ofSet) {
+record ProgramRequest(ObjectNode body, String workload) {
     static final ObjectMapper JSON = new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
-    /** The fields that take the arguments of each {@code ClusterClient} operation. */
-    private static final Map<String, List<String>> FIELDS = Map.of(
-            "read",
-            List.of("key"),
-            "write",
-            List.of("key", "value"),
-            "cas",
-            List.of("key", "from", "to"),
-            "add",
-            List.of("key", "element"),
-            "txn",
-            List.of("txn"));
+    /** The fields that take the arguments of each {@code ClusterClient} operation, in general or in one workload. */
+    private static final Map<String, List<String>> FIELDS = Map.ofEntries(
+            Map.entry("read", List.of("key")),
+            Map.entry("write", List.of("key", "value")),
+            Map.entry("cas", List.of("key", "from", "to")),
+            Map.entry("add", List.of("key", "element")),
+            Map.entry("counter add", List.of("key", "delta")),
+            Map.entry("txn", List.of("txn")),
+            Map.entry("transfer", List.of("from", "to", "amount")),
+            Map.entry("generate", List.of()),
+            Map.entry("acquire", List.of("key")));
+
+    /** The optional request for the program's workloads. It goes to a process of its own, which gets no init. */
+    static final String DESCRIBE = "describe";
 
     /** The optional request that prepares the store, for example by creating a table. */
     static final String SETUP = "setup";
@@ -41,18 +43,28 @@ record ProgramRequest(ObjectNode body, boolean ofSet) {
 
     static ProgramRequest of(String workload, String operation, List<Object> arguments) {
         ObjectNode body = JSON.createObjectNode().put("type", operation);
-        List<String> fields = Objects.requireNonNull(FIELDS.get(operation), operation);
+        if (workload.equals("bank") && operation.equals("read")) {
+            return new ProgramRequest(body.set("keys", JSON.valueToTree(arguments)), workload);
+        }
+        List<String> fields = FIELDS.getOrDefault(workload + " " + operation, FIELDS.get(operation));
+        if (fields == null) {
+            throw new UsageException(
+                    "--client has no request for the operation " + operation + "; use a built-in workload");
+        }
         for (int i = 0; i < fields.size(); i++) {
             body.set(fields.get(i), JSON.valueToTree(arguments.get(i)));
         }
-        return new ProgramRequest(body, workload.equals("set"));
+        return new ProgramRequest(body, workload);
     }
 
-    /** Returns a read of a key that nothing writes. */
+    /** Returns a request that the workload's checkers never see: a read of a key that nothing writes, if it has reads. */
     static ProgramRequest probe(String workload) {
-        return workload.equals("append")
-                ? of(workload, "txn", List.of(List.of(Arrays.asList("r", PROBE_KEY, null))))
-                : of(workload, "read", List.of(PROBE_KEY));
+        return switch (workload) {
+            case "append", "wr" -> of(workload, "txn", List.of(List.of(Arrays.asList("r", PROBE_KEY, null))));
+            case "unique-ids" -> of(workload, "generate", List.of());
+            case "fencing" -> of(workload, "acquire", List.of(PROBE_KEY));
+            default -> of(workload, "read", List.of(PROBE_KEY));
+        };
     }
 
     static ProgramRequest init(String workload, ProgramPool.Destination destination) {
@@ -64,12 +76,12 @@ record ProgramRequest(ObjectNode body, boolean ofSet) {
                         .put("port", destination.address().getPort())
                         .put("workload", workload)
                         .put("timeout_ms", destination.timeout().toMillis()),
-                false);
+                "");
     }
 
     /** Returns one of the optional requests, which have no fields. */
     static ProgramRequest optional(String type) {
-        return new ProgramRequest(JSON.createObjectNode().put("type", type), false);
+        return new ProgramRequest(JSON.createObjectNode().put("type", type), "");
     }
 
     String type() {
@@ -80,6 +92,7 @@ record ProgramRequest(ObjectNode body, boolean ofSet) {
         return switch (type()) {
             case "read" -> ResponseSchema.of("read_ok", "value", ResponseSchema.FieldType.ANY);
             case "txn" -> ResponseSchema.of("txn_ok", "txn", ResponseSchema.FieldType.LIST);
+            case "generate" -> ResponseSchema.of("generate_ok", "id", ResponseSchema.FieldType.ANY);
             default -> ResponseSchema.of(type() + "_ok");
         };
     }

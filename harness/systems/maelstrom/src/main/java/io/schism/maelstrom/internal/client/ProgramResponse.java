@@ -81,7 +81,11 @@ sealed interface ProgramResponse {
         require(mismatch.isEmpty(), mismatch.orElse(""));
         return switch (request.type()) {
             case "read" -> read(body.path("value"), request);
-            case "txn" -> new Completed(reads(request.body().path("txn"), body.path("txn")));
+            case "txn" -> new Completed(reads(request, body.path("txn")));
+            case "generate" ->
+                new Completed(body.path("id").isTextual() ? body.path("id").asText() : integer(body.path("id")));
+            case "acquire" -> new Completed(integer(body.path("token")));
+            case ProgramRequest.DESCRIBE -> new Completed(body.path("workloads"));
             case "init" -> new Completed(optionalRequests(body.path("supports")));
             case ProgramRequest.LEADER -> {
                 require(body.path("is_leader").isBoolean(), "\"is_leader\" must be true or false");
@@ -132,17 +136,34 @@ sealed interface ProgramResponse {
     }
 
     private static Completed read(JsonNode value, ProgramRequest request) throws ProgramException {
-        if (request.ofSet()) {
-            return new Completed(integers(value));
-        }
-        return new Completed(value.isNull() ? null : integer(value));
+        return new Completed(value(value, request));
     }
 
-    /** Returns the list that each micro-operation read; an empty one for an append. */
-    private static List<List<Long>> reads(JsonNode requested, JsonNode returned) throws ProgramException {
+    /** Converts what a read of the request's workload returned. */
+    private static @Nullable Object value(JsonNode value, ProgramRequest request) throws ProgramException {
+        return switch (request.workload()) {
+            case "set", "append" -> integers(value);
+            case "bank" -> balances(value, request.body().path("keys").size());
+            case "counter" -> value.isNull() ? 0 : integer(value);
+            default -> value.isNull() ? null : integer(value);
+        };
+    }
+
+    private static List<Long> balances(JsonNode list, int accounts) throws ProgramException {
+        require(list.isArray() && list.size() == accounts, "\"value\" must be a list of one balance per key");
+        List<Long> balances = new ArrayList<>();
+        for (JsonNode balance : list) {
+            balances.add(balance.isNull() ? 0 : integer(balance));
+        }
+        return balances;
+    }
+
+    /** Returns what each micro-operation read; an empty list for a write. */
+    private static List<@Nullable Object> reads(ProgramRequest request, JsonNode returned) throws ProgramException {
+        JsonNode requested = request.body().path("txn");
         String hint = "\"txn\" must repeat the request's, with the values of its reads filled in";
         require(requested.size() == returned.size(), hint);
-        List<List<Long>> reads = new ArrayList<>();
+        List<@Nullable Object> reads = new ArrayList<>();
         for (int i = 0; i < requested.size(); i++) {
             JsonNode expected = requested.path(i);
             JsonNode step = returned.path(i);
@@ -151,7 +172,7 @@ sealed interface ProgramResponse {
                             && step.path(0).equals(expected.path(0))
                             && step.path(1).equals(expected.path(1)),
                     hint);
-            reads.add(step.path(0).asText().equals("r") ? integers(step.path(2)) : List.of());
+            reads.add(step.path(0).asText().equals("r") ? value(step.path(2), request) : List.of());
         }
         return reads;
     }

@@ -9,7 +9,6 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.nemesis.control.Node;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,9 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -79,45 +76,6 @@ class ProgramPoolIT {
                         .isPresent())) {
             Thread.sleep(10);
         }
-    }
-
-    /** The first attempt fails, and a read returns the number of attempts so far. */
-    @Test
-    void setsUpOnceBeforeAnyOtherRequest(@TempDir Path directory) throws Exception {
-        String client = """
-                id=0
-                reply() { echo '{"in_reply_to":'$id',"type":"'$1'",'$2'}'; }
-                while read -r line; do
-                  id=$((id + 1))
-                  case $line in
-                    *init*) reply init_ok '"supports":["setup","leader"]' ;;
-                    *setup*) [ -e "$0" ] && type=setup_ok || type=error; echo >>"$0"; reply $type '"code":11' ;;
-                    *leader*) reply leader_ok '"is_leader":true,"term":7' ;;
-                    *) reply read_ok '"value":'$(wc -l <"$0") ;;
-                  esac
-                done
-                """;
-        ClientProgram program = new ClientProgram(
-                List.of("sh", "-c", client, directory.resolve("attempts").toString()),
-                SystemOptions.local(Map.of(), Optional.empty()),
-                Duration.ofSeconds(30));
-
-        for (String host : List.of("a", "b")) {
-            ProgramPool pool = new ProgramPool(
-                    program,
-                    new ProgramPool.Destination(NODE, InetSocketAddress.createUnresolved(host, 1), Duration.ZERO));
-            try {
-                assertThat(call(pool, "read", "k").result()).isEqualTo(2L);
-                long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-                assertThat(pool.submit(ProgramRequest.optional("leader"), deadline)
-                                .get()
-                                .result())
-                        .isEqualTo(7L);
-            } finally {
-                pool.close();
-            }
-        }
-        assertThat(program.supports("leader")).isTrue();
     }
 
     private static ProgramResponse call(ProgramPool pool, String operation, Object... arguments) throws Exception {

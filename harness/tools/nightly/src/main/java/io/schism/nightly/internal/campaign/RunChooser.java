@@ -1,9 +1,12 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.api.spi.application.ApplicationProvider;
+import io.schism.api.spi.client.ClientWorkloads;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.spi.crash.CrashPointSweep;
 import io.schism.nemesis.spi.run.Scenarios;
+import io.schism.workloads.spi.catalog.Workloads;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -13,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Chooses runs that cover all pairs of a workload and a fault, and all pairs of fault families. Draws random candidates
@@ -131,7 +135,10 @@ final class RunChooser {
             List<String> drawn = new ArrayList<>(INITIAL_FAULT_SETS.get(previousRuns / general.size()));
             drawn.retainAll(target.faults());
             if (!drawn.isEmpty()) {
-                return plan(target, general.get(previousRuns % general.size()), drawn, random);
+                // The last set detects the least, so it can also start the other workloads.
+                boolean last = previousRuns / general.size() == INITIAL_FAULT_SETS.size() - 1;
+                String usual = general.get(previousRuns % general.size());
+                return plan(target, last ? untriedOr(target, usual) : usual, drawn, random);
             }
         }
         if (previousRuns % TARGETED_PERIOD == TARGETED_PERIOD - 1
@@ -162,16 +169,43 @@ final class RunChooser {
                 faults = drawn;
             }
         }
-        return plan(target, workload, faults, random);
+        return plan(target, untriedOr(target, workload), faults, random);
+    }
+
+    /** Without {@link #GENERAL}, no workload covers the others, so one that has never run goes first. */
+    private String untriedOr(CampaignTarget target, String workload) {
+        if (target.workloads().contains(GENERAL)) {
+            return workload;
+        }
+        return Stream.concat(Stream.of(workload), target.workloads().stream())
+                .filter(name ->
+                        covered.keySet().stream().noneMatch(pair -> pair.startsWith(target.name() + "/" + name + "/")))
+                .findFirst()
+                .orElse(workload);
     }
 
     /** Returns the workloads of a target that reach the most failure conditions; may be empty. */
     static List<String> general(CampaignTarget target) {
-        return target.workloads().contains(GENERAL)
-                ? List.of(GENERAL)
-                : FALLBACK_WORKLOADS.stream()
-                        .filter(target.workloads()::contains)
-                        .toList();
+        if (target.workloads().contains(GENERAL)) {
+            return List.of(GENERAL);
+        }
+        List<String> fallbacks =
+                FALLBACK_WORKLOADS.stream().filter(target.workloads()::contains).toList();
+        return fallbacks.isEmpty()
+                ? target.workloads().stream()
+                        .filter(RunChooser::ofProduct)
+                        .limit(1)
+                        .toList()
+                : fallbacks;
+    }
+
+    /** Returns whether a workload is one that an adapter's client can run, or the user's own. */
+    private static boolean ofProduct(String name) {
+        return ClientWorkloads.operations("").stream()
+                        .anyMatch(workload -> workload.name().equals(name))
+                || (!name.equals(ApplicationProvider.WORKLOAD)
+                        && Workloads.all().stream()
+                                .noneMatch(workload -> workload.name().equals(name)));
     }
 
     private PlannedRun plan(CampaignTarget target, String workload, List<String> faults, Random random) {

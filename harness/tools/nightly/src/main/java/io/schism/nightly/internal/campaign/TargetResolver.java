@@ -33,8 +33,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** Resolves a matrix into {@linkplain CampaignTarget targets}, by probing what this machine supports. */
 final class TargetResolver {
@@ -208,7 +208,23 @@ final class TargetResolver {
                 : doctor.faults(
                         entry.environment(), entry.system(), entry.test().get(TestKey.CONFINE), progress);
         String version = system.description().getOrDefault("version", "");
-        return target(entry, version, system.capabilities()::containsAll, faults);
+        SystemWorkloads declared =
+                SystemWorkloads.of(matrix.plugins().system(entry.system())).withSettings(entry.set());
+        List<SessionWorkload> workloads = requested(declared).stream()
+                .filter(workload -> system.capabilities().containsAll(workload.requiredCapabilities()))
+                .toList();
+        for (SessionWorkload workload : workloads) {
+            var unused = declared.checkerOptions(workload, entry.set()); // rejects a guarantee that does not apply
+        }
+        return target(entry, version, workloads, faults);
+    }
+
+    private List<SessionWorkload> requested(SystemWorkloads system) {
+        return matrix.workloads().isEmpty()
+                ? system.nightlyWorkloads()
+                : Stream.concat(system.workloads().stream(), matrix.plugins().userWorkloads().stream())
+                        .filter(workload -> matrix.workloads().contains(workload.name()))
+                        .toList();
     }
 
     /** Creates a target from the matrix entry alone, assuming that every workload and fault is available. */
@@ -222,14 +238,15 @@ final class TargetResolver {
                                 "it needs compose")))
                 .toList();
         String version = entry.version().filter(name -> !name.contains("/")).orElse("");
-        CampaignTarget target = target(entry, version, needs -> true, faults);
+        CampaignTarget target = target(
+                entry, version, requested(SystemWorkloads.of(matrix.plugins().system(entry.system()))), faults);
         progress.accept(target.name() + " was not probed, because --list builds and runs nothing;"
                 + " it may have fewer workloads and faults than listed");
         return target;
     }
 
     private CampaignTarget target(
-            Entry entry, String release, Predicate<List<Class<?>>> supports, List<DoctorCheck> faults) {
+            Entry entry, String release, List<SessionWorkload> workloads, List<DoctorCheck> faults) {
         DatabaseProvider type = matrix.plugins().system(entry.system());
         String environment = Fingerprint.environment(
                 entry.environment(),
@@ -250,11 +267,6 @@ final class TargetResolver {
                         .map(count -> ", " + Formats.count(count, "node"))
                         .orElse("");
         TestSpec options = entry.test().without(TestKey.TARGET_NAME);
-        List<SessionWorkload> requestedWorkloads = matrix.workloads().isEmpty()
-                ? SystemWorkloads.of(type).nightlyWorkloads()
-                : matrix.plugins().workloads(type).stream()
-                        .filter(workload -> matrix.workloads().contains(workload.name()))
-                        .toList();
         FaultCatalog catalog = matrix.plugins().faults();
         List<String> available = available(catalog, faults);
         for (String fault : matrix.faults()) {
@@ -283,10 +295,7 @@ final class TargetResolver {
         return new CampaignTarget(
                 name,
                 options,
-                requestedWorkloads.stream()
-                        .filter(workload -> supports.test(workload.requiredCapabilities()))
-                        .map(SessionWorkload::name)
-                        .toList(),
+                workloads.stream().map(SessionWorkload::name).distinct().toList(),
                 available.stream().filter(matrix::allows).toList(),
                 entry.weight(),
                 leftOut,

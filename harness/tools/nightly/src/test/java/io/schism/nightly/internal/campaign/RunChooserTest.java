@@ -98,8 +98,28 @@ class RunChooserTest {
                         "register[pause@leader]",
                         "append[kill@all]",
                         "register[kill@all]",
-                        "append[restart@one]",
+                        "bank[restart@one]",
                         "register[restart@one]");
+    }
+
+    @Test
+    void runsEveryWorkloadOfAProductBeforeRepeatingOneAtRandom() {
+        List<String> workloads = List.of("counter", "set", "bank", "wr", "fencing");
+        RunChooser chooser = new RunChooser(
+                Plugins.installed(),
+                List.of(new CampaignTarget(
+                        "a",
+                        TestSpec.EMPTY,
+                        workloads,
+                        List.of("pause@leader", "kill@all", "restart@one"),
+                        1,
+                        Map.of(),
+                        "")),
+                7);
+
+        assertThat(IntStream.range(0, 6).mapToObj(i -> chooser.next().workload()))
+                .startsWith("counter", "counter")
+                .containsAll(workloads);
     }
 
     @Test

@@ -1,0 +1,271 @@
+package io.schism.api.spi.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.Budget;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.catalog.CheckerOptions;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.Operation.Type;
+import io.schism.checkers.spi.consistency.Convergence;
+import io.schism.checkers.spi.consistency.HeldGuarantee;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Seeds bugs behind an anomaly that the declared guarantee tolerates, on the same key. */
+class GuaranteedWorkloadTest {
+    private final List<Operation> history = new ArrayList<>();
+    private String workload = "";
+    private long time;
+    private int process;
+
+    @ParameterizedTest
+    @CsvSource({
+        "register, eventual, eventual",
+        "set, eventual, eventual",
+        "counter, eventual, eventual",
+        "append, read-committed, serializable",
+        "append, causal-cerone, serializable",
+        "wr, snapshot-isolation, serializable"
+    })
+    void toleratesAndCountsAStaleRead(String name, String guarantee, String held) {
+        startWithStaleRead(name);
+        settle();
+        read("n1", 2);
+        read("n2", 2);
+
+        CheckResult weak = check(guarantee);
+        assertThat(weak.verdict()).as(weak.reason()).isEqualTo(Verdict.VALID);
+        assertThat(held(weak).strongestHeld()).contains(held);
+        assertThat(held(weak).toleratedCounts()).isEqualTo(Map.of("stale-read", 1L));
+        assertThat(weak.find("linearizable")).isEmpty();
+
+        CheckResult strict = check();
+        assertThat(strict.verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(held(strict).strongestHeld()).contains(held);
+        assertThat(held(strict).toleratedCounts()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "register, linearizable",
+        "set, no-stale-reads",
+        "counter, no-stale-reads",
+        "append, strict-serializable"
+    })
+    void namesAStrongerGuaranteeThanTheDeclaredOne(String name, String held) {
+        workload = name;
+        write(1);
+        read("n2", 1);
+
+        assertThat(held(check(weakest())).strongestHeld()).contains(held);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"register", "set", "counter", "append", "wr"})
+    void reportsALostWrite(String name) {
+        startWithStaleRead(name);
+        settle();
+        read("n1", 1);
+        read("n2", 1);
+
+        assertInvalid(weakest(), "lost-write");
+        assertThat(held(check(weakest())).strongestHeld()).isEmpty();
+        assertThat(held(check()).strongestHeld()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"register", "set", "counter", "append", "wr"})
+    void reportsAReplicaThatNeverCatchesUp(String name) {
+        startWithStaleRead(name);
+        settle();
+        read("n2", 1);
+        read("n1", 2);
+
+        assertInvalid(weakest(), "replicas-diverged");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"register", "set", "counter", "append", "wr"})
+    void reportsAValueThatWasNeverWritten(String name) {
+        startWithStaleRead(name);
+        read("n2", 3);
+        settle();
+        read("n1", 2);
+
+        assertInvalid(weakest(), "unexpected-write");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"set", "append"})
+    void reportsADuplicatedWrite(String name) {
+        startWithStaleRead(name);
+        settle();
+        readValue("n1", List.of(1L, 2L, 2L));
+
+        assertInvalid(weakest(), "unexpected-write");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"register", "set", "counter", "append", "wr"})
+    void isUnknownIfTheRunEndsBeforeTheReplicasCouldConverge(String name) {
+        startWithStaleRead(name);
+
+        CheckResult result = check(weakest());
+        assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(held(result).strongestHeld()).isEmpty();
+    }
+
+    @Test
+    void doesNotCountTimeUnderAFaultAsTimeToConverge() {
+        startWithStaleRead("set");
+        settle();
+        history.add(new Operation(history.size(), time, Operation.NEMESIS, Type.INFO, "heal", null, null, null));
+        read("n2", 1);
+
+        assertThat(check("eventual").verdict()).isEqualTo(Verdict.UNKNOWN);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, VALID", "2, INVALID"})
+    void requiresCompareAndSetToBeAtomicUnderStaleReads(long from, Verdict verdict) {
+        startWithStaleRead("register");
+        call("n1", "cas", List.of(2L, 3L), List.of(2L, 3L));
+        call("n2", "cas", List.of(from, 4L), List.of(from, 4L));
+        settle();
+        read("n1", 4);
+
+        assertThat(check("eventual").verdict()).isEqualTo(verdict);
+    }
+
+    @Test
+    void toleratesWriteSkewUnderSnapshotIsolation() {
+        writeSkew();
+        finalReads();
+
+        CheckResult result = check("read-committed");
+        assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.VALID);
+        assertThat(held(result).describe())
+                .startsWith(
+                        "Strongest guarantee that held: snapshot-isolation (required: read-committed; tolerated: G2-item × 1");
+        assertInvalid("serializable", "G2-item");
+        assertThat(held(check("serializable")).strongestHeld()).contains("snapshot-isolation");
+    }
+
+    @Test
+    void reportsCircularInformationFlowBesideWriteSkew() {
+        writeSkew();
+        List<?> first = List.of(step("append", 0, 2L), step("r", 1, List.of(1L, 2L)));
+        add(0, Type.INVOKE, "n1", "txn", List.of(step("append", 0, 2L), step("r", 1, null)));
+        transaction(step("append", 1, 2L), step("r", 0, List.of(1L, 2L)));
+        add(0, Type.OK, "n1", "txn", first);
+        settle();
+        transaction(step("r", 0, List.of(1L, 2L)), step("r", 1, List.of(1L, 2L)));
+
+        assertInvalid("read-committed", "G1c");
+        assertThat(held(check("read-committed")).strongestHeld()).contains("read-uncommitted");
+    }
+
+    private void writeSkew() {
+        workload = "append";
+        transaction(step("r", 0, null), step("append", 1, 1L));
+        transaction(step("r", 1, null), step("append", 0, 1L));
+    }
+
+    private void finalReads() {
+        settle();
+        transaction(step("r", 0, List.of(1L)), step("r", 1, List.of(1L)));
+    }
+
+    private void startWithStaleRead(String name) {
+        workload = name;
+        write(1);
+        write(2);
+        read("n2", 1);
+    }
+
+    private String weakest() {
+        return transactional() ? "read-uncommitted" : "eventual";
+    }
+
+    private boolean transactional() {
+        return workload.equals("append") || workload.equals("wr");
+    }
+
+    private void write(long number) {
+        switch (workload) {
+            case "register" -> call("n1", "write", number, number);
+            case "set" -> call("n1", "add", number, number);
+            case "counter" -> call("n1", "add", 1L, 1L);
+            default -> transaction(step(workload.equals("wr") ? "w" : "append", 0, number));
+        }
+    }
+
+    /** Records a read of the state after a number of writes. */
+    private void read(String node, long writes) {
+        boolean lists = workload.equals("set") || workload.equals("append");
+        readValue(node, lists ? List.of(1L, 2L, 3L).subList(0, (int) writes) : writes);
+    }
+
+    private void readValue(String node, Object value) {
+        if (transactional()) {
+            call(node, "txn", List.of(step("r", 0, null)), List.of(step("r", 0, value)));
+        } else {
+            call(node, "read", null, value);
+        }
+    }
+
+    private static List<?> step(String f, long key, @Nullable Object value) {
+        return Arrays.asList(f, key, value);
+    }
+
+    private void transaction(List<?>... steps) {
+        List<?> requested = Arrays.stream(steps)
+                .map(step -> "r".equals(step.get(0)) ? Arrays.asList("r", step.get(1), null) : step)
+                .toList();
+        call("n1", "txn", requested, List.of(steps));
+    }
+
+    private void call(String node, String f, @Nullable Object argument, Object result) {
+        add(++process, Type.INVOKE, node, f, argument);
+        add(process, Type.OK, node, f, result);
+    }
+
+    private void add(int caller, Type type, String node, String f, @Nullable Object value) {
+        history.add(
+                new Operation(history.size(), ++time, caller, type, f, transactional() ? null : 0L, value, null, node));
+    }
+
+    private void settle() {
+        time += Convergence.SETTLE_TIME.toNanos();
+    }
+
+    private CheckResult check(String... guarantee) {
+        return ClientWorkloads.operation(workload, "")
+                .checkers(CheckerOptions.ofDefaults()
+                        .withConsistency(List.of(guarantee))
+                        .withOwnRun(true))
+                .get(0)
+                .check(History.of(history), Budget.ofDefaults());
+    }
+
+    private void assertInvalid(String guarantee, String anomaly) {
+        CheckResult result = check(guarantee);
+        assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.INVALID);
+        assertThat(result.allEvidence().findFirst().orElseThrow().anomaly().id())
+                .isEqualTo(anomaly);
+    }
+
+    private static HeldGuarantee held(CheckResult result) {
+        return HeldGuarantee.in(result).orElseThrow();
+    }
+}
