@@ -123,7 +123,7 @@ step_outside() {
   has gradle || install_from_conda gradle gradle=9
   PATH=$PATH:$conda/gradle/bin
   start_docker
-  .ci/outside
+  PATH=$PATH:$conda/compose/bin .ci/outside
 }
 
 step_versions() {

@@ -1,0 +1,6 @@
+ARG JAVA_IMAGE=eclipse-temurin:17-jre
+FROM ${JAVA_IMAGE}
+COPY target/dependency /app/lib
+COPY target/classes /app/classes
+ENTRYPOINT ["java", "-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", \
+    "-cp", "/app/classes:/app/lib/*", "Server"]

@@ -1,0 +1,8 @@
+ARG JAVA_IMAGE=eclipse-temurin:17-jre
+FROM ${JAVA_IMAGE}
+COPY target/dependency /app/lib
+COPY src/main/resources/rmq.logback.xml /app/conf/
+ENV ROCKETMQ_HOME=/app
+ENTRYPOINT ["java", "-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", "/app/conf:/app/lib/*", \
+    "org.apache.rocketmq.controller.ControllerStartup"]
+CMD ["-c", "/app/conf/controller.conf"]
