@@ -241,14 +241,27 @@ final class TrialRun {
         Injected fault = inject(way.name().toLowerCase(Locale.ROOT), "one", List.of(leader), Map.of());
         // A terminated leader exits some time after it has handed over.
         long since = way == Way.TERMINATE ? fault.from : fault.active;
+        // With several Raft groups, writes to those that are led elsewhere succeed throughout.
+        long elected = conditions.isPlugin() && lastTermOf(leader) > 0 ? awaitSuccessor(leader, fault.from) : since;
         ProbeWorkload.Write first = await(
                 "no write succeeded after the leader failure",
                 () -> probes.writes.stream()
-                        .filter(write -> write.sent() >= since)
+                        .filter(write -> write.sent() >= since && write.completed() >= elected)
                         .findFirst());
         sleep(extraTime);
         heal(fault);
         return TrialLog.Event.failure(fault.from, first.completed());
+    }
+
+    /** Waits until another node has become leader after a time, and returns the earliest time at which it may have. */
+    private long awaitSuccessor(Node leader, long after) {
+        return await(
+                "no other node became leader",
+                () -> roles().stream()
+                        .filter(change -> change.role() == RoleChange.Role.LEADER && change.time() >= after)
+                        .filter(change -> !change.node().equals(leader.name()))
+                        .findFirst()
+                        .map(RoleChange::since));
     }
 
     private Injected inject(String family, String variant, List<Node> nodes, Map<String, String> parameters) {
