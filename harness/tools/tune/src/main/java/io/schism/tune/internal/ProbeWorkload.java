@@ -141,7 +141,9 @@ final class ProbeWorkload implements DerivedWorkload {
 
     /** Returns enough processes for the reads, and for as many writes as can be pending until the first times out. */
     long processesPerNode(long pendingWrites) {
-        // Workloads with independent keys need an even number.
+        if (!SUITABLE.contains(name())) {
+            return original.defaultProcessesPerNode(); // the check of a model is exponential in the pending calls
+        }
         return name().equals(REGISTER) ? pendingWrites + 3 : 2 * (pendingWrites + 2);
     }
 
