@@ -8,9 +8,11 @@ import io.schism.nemesis.control.DiskControl.FileOperation;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,10 @@ final class LibraryTrace {
     private final Function<String, Optional<Consumer<RaftEvent>>> sinks;
     private final DiskEvents disks = new DiskEvents();
     private final Map<String, GroupTrace> groups = new LinkedHashMap<>();
+
+    /** The groups of earlier epochs. */
+    private final Set<String> earlier = new LinkedHashSet<>();
+
     private boolean recognized;
     private @Nullable String failure;
     private @Nullable Gap gap;
@@ -56,6 +62,17 @@ final class LibraryTrace {
         this.epoch = epoch;
         this.incarnations = incarnations;
         this.sinks = sinks;
+    }
+
+    /** Returns the trace of the cluster that a restore creates, which uses the same library. */
+    LibraryTrace nextEpoch() {
+        LibraryTrace next = new LibraryTrace(protocol, nodes, epoch + 1, incarnations, sinks);
+        next.recognized = recognized;
+        if (recognized) {
+            next.earlier.addAll(earlier);
+            next.earlier.addAll(groups.keySet());
+        }
+        return next;
     }
 
     /** Records that a message of this library was decoded. */
@@ -109,10 +126,14 @@ final class LibraryTrace {
         return group;
     }
 
-    /** Adds an event to every group. A gap also applies to those that appear later. */
+    /** Adds an event to every group. A gap also applies to those that have not appeared in this epoch yet. */
     void broadcast(RaftEvent event) {
         if (gap == null && event instanceof Gap first) {
             gap = first;
+            earlier.stream()
+                    .filter(name -> !groups.containsKey(name))
+                    .flatMap(name -> sinks.apply(name).stream())
+                    .forEach(sink -> sink.accept(first));
         }
         groups.values().forEach(group -> group.accept(event));
     }

@@ -27,10 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Turns what a tap observed into the Raft events of each group, with the decoders of all libraries. Not thread-safe. */
 final class TraceAssembler {
-    private final List<WireProtocol> protocols;
     private final boolean skipsSyncs;
     private final List<Node> nodes;
-    private final Function<String, Optional<Consumer<RaftEvent>>> groups;
     private final PeerTraffic traffic;
     private final Map<Node, Long> incarnations = new LinkedHashMap<>();
 
@@ -102,16 +100,10 @@ final class TraceAssembler {
             List<Node> nodes,
             Function<String, Optional<Consumer<RaftEvent>>> groups,
             PeerTraffic traffic) {
-        this.protocols = protocols;
         this.skipsSyncs = skipsSyncs;
         this.nodes = nodes;
-        this.groups = groups;
         this.traffic = traffic;
-        libraries = newLibraries();
-    }
-
-    private List<LibraryTrace> newLibraries() {
-        return protocols.stream()
+        libraries = protocols.stream()
                 .map(protocol -> new LibraryTrace(protocol, nodes, epoch, incarnations, groups))
                 .toList();
     }
@@ -136,7 +128,7 @@ final class TraceAssembler {
                     epoch++;
                     unrestored.addAll(nodes);
                     incarnations.clear();
-                    libraries = newLibraries();
+                    libraries = libraries.stream().map(LibraryTrace::nextEpoch).toList();
                 }
                 unrestored.remove(node);
             }

@@ -275,4 +275,22 @@ final class TraceAssemblerTest {
 
         assertThatIOException().isThrownBy(() -> send("a", "b", "garbage"));
     }
+
+    @Test
+    void aLibraryStaysRecognizedAfterARestore() throws IOException {
+        elect("g", "a", "b", "c");
+        NODES.forEach(node -> assembler.changed(++time, node, NodeChange.RESTORED));
+
+        assertThatIOException().isThrownBy(() -> send("a", "b", "garbage"));
+    }
+
+    @Test
+    void reportsThatDecodingEndedBeforeARestoredGroupSentAMessage() throws IOException {
+        elect("g", "a", "b", "c");
+        NODES.forEach(node -> assembler.changed(++time, node, NodeChange.RESTORED));
+
+        assembler.end(time, "overload");
+
+        assertThat(groups.report().notChecked()).singleElement().asString().endsWith("overload");
+    }
 }
