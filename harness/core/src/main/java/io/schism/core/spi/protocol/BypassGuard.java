@@ -24,6 +24,11 @@ final class BypassGuard {
         this.interval = interval;
     }
 
+    /** Returns whether a bypass has ended the check. */
+    boolean ended() {
+        return ended;
+    }
+
     /** Returns the latest report, or else the last one before a bypass was found, which names the bypass as a gap. */
     ProtocolReport filter(ProtocolReport latest) {
         if (ended) {

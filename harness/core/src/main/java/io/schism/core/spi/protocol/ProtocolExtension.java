@@ -215,12 +215,17 @@ public final class ProtocolExtension implements RunExtension {
         DecodingTap tap = new DecodingTap(assembler, also, journal, gate, run.events()::nanos, capacity);
         environment.tap(tap);
         behind = tap::behind;
+        BypassGuard guard = new BypassGuard(environment::bypasses, POLL_INTERVAL);
         CompletableFuture<Void> done = CompletableFuture.runAsync(
                 () -> {
                     try {
-                        follow(tap, assembler, groups, new BypassGuard(environment::bypasses, POLL_INTERVAL));
+                        follow(tap, assembler, groups, guard);
                     } finally {
-                        groups.close(roles.followedGroup());
+                        if (guard.ended() || traffic.library().isEmpty()) {
+                            groups.discard();
+                        } else {
+                            groups.close(roles.followedGroup());
+                        }
                     }
                 },
                 task -> DaemonThread.start("schism-protocol", task));

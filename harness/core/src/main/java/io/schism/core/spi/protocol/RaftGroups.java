@@ -18,6 +18,8 @@ final class RaftGroups {
     /** Bounds the memory of the checkers. */
     static final int MAX_GROUPS = 64;
 
+    private static final String TOO_MANY = "the groups after the first " + MAX_GROUPS;
+
     private final Path directory;
     private final AtomicLong budget;
     private final Consumer<RaftEvent> observer;
@@ -65,7 +67,7 @@ final class RaftGroups {
         Map<String, ProtocolReport> reports = new LinkedHashMap<>();
         groups.forEach((name, group) -> reports.put(name, group.checker().report()));
         ProtocolReport all = ProtocolReport.ofGroups(reports);
-        return tooMany ? all.withGap("the groups after the first " + MAX_GROUPS) : all;
+        return tooMany ? all.withGap(TOO_MANY) : all;
     }
 
     /**
@@ -73,6 +75,10 @@ final class RaftGroups {
      * rule, or else of the given one.
      */
     void close(Optional<String> followed) {
+        if (tooMany) {
+            // A later check of the files must find this gap too.
+            groups.values().iterator().next().trace().accept(new RaftEvent.Gap(0, TOO_MANY));
+        }
         groups.values().forEach(group -> group.trace().close());
         Optional<Path> shown = groups.values().stream()
                 .filter(group -> !group.checker().report().findings().isEmpty())
@@ -90,5 +96,10 @@ final class RaftGroups {
         } catch (IOException e) {
             notes.accept(usual.getFileName() + " cannot be written: " + e.getMessage());
         }
+    }
+
+    /** Deletes the files, so that a trace which lacks messages is never checked again. */
+    void discard() {
+        groups.values().forEach(group -> group.trace().delete());
     }
 }

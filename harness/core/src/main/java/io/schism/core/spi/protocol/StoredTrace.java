@@ -82,6 +82,16 @@ final class StoredTrace implements Consumer<RaftEvent>, AutoCloseable {
         closed = true;
     }
 
+    /** Closes and deletes the file. */
+    void delete() {
+        close();
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException e) {
+            note(e);
+        }
+    }
+
     private void note(IOException failure) {
         notes.accept(file.getFileName() + " is incomplete: " + failure.getMessage());
     }

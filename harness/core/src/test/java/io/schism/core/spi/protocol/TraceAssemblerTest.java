@@ -207,6 +207,20 @@ final class TraceAssemblerTest {
         ProtocolReport report = groups.report();
         assertThat(report.elections()).isEqualTo(RaftGroups.MAX_GROUPS);
         assertThat(report.notChecked()).containsExactly("the groups after the first " + RaftGroups.MAX_GROUPS);
+        assertThat(RaftTraceReader.checkRun(directory).orElseThrow().notChecked())
+                .singleElement()
+                .asString()
+                .endsWith(report.notChecked().get(0));
+    }
+
+    @Test
+    void discardedTracesAreNotCheckedAgain() throws IOException {
+        elect("one", "a", "b", "c");
+        elect("two", "b", "c", "a");
+
+        groups.discard();
+
+        assertThat(directory).isEmptyDirectory();
     }
 
     @Test
