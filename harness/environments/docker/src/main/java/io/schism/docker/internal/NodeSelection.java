@@ -323,6 +323,11 @@ final class NodeSelection {
             }
         }
         List<Observation> containers = containersOf(nodes, seen);
+        // The votes of the other members would be invisible, so a correct leader would seem to lack a quorum.
+        model.refuseIf(
+                containers.size() < declaredSize(containers),
+                "the cluster has " + declaredSize(containers) + " members, but only " + nodes
+                        + " are named as nodes; name them all");
         Set<String> needed = model.withDependencies(Stream.concat(
                         nodes.stream(),
                         containers.stream()

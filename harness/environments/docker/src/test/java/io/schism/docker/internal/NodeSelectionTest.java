@@ -78,6 +78,18 @@ class NodeSelectionTest {
     }
 
     @Test
+    void refusesNamedNodesThatArePartOfCluster() throws IOException {
+        NodeSelection selection =
+                new NodeSelection(model(FOUR), List.of("a", "b"), "store", OptionalInt.of(PORT), true);
+
+        assertThatThrownBy(() -> decide(selection, member("a", "x", 3), member("b", "x", 3), member("c", "x", 3)))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContaining("has 3 members, but only [a, b] are named");
+        assertThat(decide(selection, member("a", "x", 2), member("b", "x", 2)).ports())
+                .containsOnlyKeys("a", "b");
+    }
+
+    @Test
     void infersClusterFromConnectionsAndSaysSo() throws IOException {
         NodeSelection.Result result = decide(
                 silent(FOUR), server("a", "b", "db"), server("b"), server("c", "b"), server("d", "db"), other("db"));
