@@ -9,6 +9,9 @@ import java.util.regex.Pattern;
 
 /** Decodes the Raft messages and log records of one etcd cluster. */
 public final class EtcdDecoder implements WireProtocol.Decoder {
+    /** The directory and each segment are first written under temporary names. */
+    private static final Pattern FILES = Pattern.compile("(.*/)?member/wal.*\\.(wal|tmp)");
+
     private final RaftPb raft;
 
     /** Creates a decoder that learns the names of members from their connections. */
@@ -41,10 +44,9 @@ public final class EtcdDecoder implements WireProtocol.Decoder {
         return false;
     }
 
-    /** The directory and each segment are first written under temporary names. */
     @Override
     public Pattern files() {
-        return Pattern.compile("(.*/)?member/wal.*\\.(wal|tmp)");
+        return FILES;
     }
 
     @Override
