@@ -124,7 +124,8 @@ public final class Generators {
     /**
      * Runs each task on every node, where thread {@code i} is connected to node {@code i mod nodes}. If that would
      * exceed {@code maxOperations} operations, each task runs on a rotating subset of the nodes. An operation that does
-     * not complete {@code ok} is retried on the same node.
+     * not complete {@code ok} is retried on the same node. A node that keeps responding "not the leader" skips the tasks
+     * that have succeeded elsewhere.
      *
      * @param tasks the tasks to run
      * @param nodes the number of nodes; nodes without a thread are skipped

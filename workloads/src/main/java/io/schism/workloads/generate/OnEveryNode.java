@@ -1,7 +1,9 @@
 package io.schism.workloads.generate;
 
+import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +13,9 @@ import java.util.Map;
  * completes {@code ok}. In round {@code j}, task {@code i} runs on node {@code (i + j) mod nodes}. Each node thus
  * starts with different tasks, so most tasks have run somewhere if time runs out. Nodes do not wait for each other
  * between rounds.
+ *
+ * <p>A node that uses up the attempts of a task and is still not the leader skips the tasks that have succeeded
+ * elsewhere. Otherwise its refusals would outlast the leader's work, and look like an outage of the cluster.
  */
 final class OnEveryNode implements Generator {
     private final Plan plan;
@@ -21,11 +26,25 @@ final class OnEveryNode implements Generator {
 
     private final List<Attempt> retries;
 
-    private OnEveryNode(Plan plan, int[] started, Map<Integer, Attempt> open, List<Attempt> retries) {
+    /** The tasks that have completed {@code ok} on some node. */
+    private final BitSet succeeded;
+
+    /** The nodes whose last finished task ended with "not the leader". */
+    private final BitSet followers;
+
+    private OnEveryNode(
+            Plan plan,
+            int[] started,
+            Map<Integer, Attempt> open,
+            List<Attempt> retries,
+            BitSet succeeded,
+            BitSet followers) {
         this.plan = plan;
         this.started = started;
         this.open = open;
         this.retries = retries;
+        this.succeeded = succeeded;
+        this.followers = followers;
     }
 
     static Generator of(List<Task> tasks, int nodes, int copies, int maxAttempts, long retryDelayNanos) {
@@ -33,7 +52,9 @@ final class OnEveryNode implements Generator {
                 new Plan(List.copyOf(tasks), nodes, copies, maxAttempts, retryDelayNanos),
                 new int[nodes],
                 Map.of(),
-                List.of());
+                List.of(),
+                new BitSet(),
+                new BitSet());
     }
 
     /**
@@ -97,7 +118,7 @@ final class OnEveryNode implements Generator {
         Operation operation = context.invocation(thread, plan.tasks().get(attempt.task()));
         Map<Integer, Attempt> newOpen = new HashMap<>(open);
         newOpen.put(operation.process(), attempt);
-        return new Emit(operation, new OnEveryNode(plan, after, newOpen, others));
+        return new Emit(operation, new OnEveryNode(plan, after, newOpen, others, succeeded, followers));
     }
 
     private boolean finished() {
@@ -117,15 +138,33 @@ final class OnEveryNode implements Generator {
         }
         Map<Integer, Attempt> newOpen = new HashMap<>(open);
         newOpen.remove(event.process());
-        List<Attempt> newRetries = retries;
-        if (event.type() != Operation.Type.OK && attempt.previousAttempts() + 1 < plan.maxAttempts()) {
-            newRetries = new ArrayList<>(retries);
+        List<Attempt> newRetries = new ArrayList<>(retries);
+        BitSet newSucceeded = (BitSet) succeeded.clone();
+        BitSet newFollowers = (BitSet) followers.clone();
+        if (event.type() == Operation.Type.OK) {
+            newSucceeded.set(attempt.task());
+            newFollowers.clear(attempt.node());
+        } else if (attempt.previousAttempts() + 1 < plan.maxAttempts()) {
             newRetries.add(new Attempt(
                     attempt.task(),
                     attempt.node(),
                     attempt.previousAttempts() + 1,
                     context.time() + plan.retryDelayNanos()));
+        } else {
+            newFollowers.set(attempt.node(), event.errorKind() == ErrorKind.NOT_LEADER);
         }
-        return new OnEveryNode(plan, started, newOpen, newRetries);
+        newRetries.removeIf(retry -> newFollowers.get(retry.node()) && newSucceeded.get(retry.task()));
+        int[] newStarted = started.clone();
+        newFollowers.stream().forEach(node -> newStarted[node] = skip(node, newSucceeded));
+        return new OnEveryNode(plan, newStarted, newOpen, newRetries, newSucceeded, newFollowers);
+    }
+
+    /** Returns the number of tasks that a node has started, once it has passed over its next ones among these. */
+    private int skip(int node, BitSet tasks) {
+        int count = started[node];
+        while (plan.task(node, count) >= 0 && tasks.get(plan.task(node, count))) {
+            count++;
+        }
+        return count;
     }
 }

@@ -399,6 +399,25 @@ class GeneratorsTest {
     }
 
     @Test
+    void followersStopOnceTheLeaderHasRunEveryTask() {
+        List<Operation> history =
+                Simulation.servedOnlyByFirst(3, "not-leader: ask n1").run(onEveryNode(100, 1_000), Integer.MAX_VALUE);
+        List<Operation> served = history.stream()
+                .filter(operation -> operation.type() == Operation.Type.OK)
+                .toList();
+
+        assertThat(served).extracting(Operation::value).hasSize(100).doesNotHaveDuplicates();
+        assertThat(history.subList(history.indexOf(served.get(99)), history.size()))
+                .noneMatch(operation -> operation.type() == Operation.Type.INVOKE);
+    }
+
+    @Test
+    void aNodeThatFailsForAnotherReasonGetsEveryAttempt() {
+        assertThat(Simulation.servedOnlyByFirst(3, "unavailable: starting").invocations(onEveryNode(100, 1_000)))
+                .hasSize(100 + 2 * 100 * 4);
+    }
+
+    @Test
     void skipsNodesWithoutThreads() {
         assertThat(Simulation.perfect(2).invocations(onEveryNode(10, 1_000))).hasSize(20);
     }

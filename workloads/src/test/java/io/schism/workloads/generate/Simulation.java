@@ -45,6 +45,24 @@ public final class Simulation {
         return new Simulation(concurrency, 45_100, (operation, count) -> completion(operation, 10, turns[count % 3]));
     }
 
+    /** Completes the operations of process 0 {@code ok}, and fails the others with this error, after 1 ms. */
+    static Simulation servedOnlyByFirst(int concurrency, String error) {
+        return new Simulation(
+                concurrency,
+                45_100,
+                (operation, count) -> operation.process() == 0
+                        ? completion(operation, 1_000_000, Operation.Type.OK)
+                        : new Operation(
+                                operation.index(),
+                                operation.time() + 1_000_000,
+                                operation.process(),
+                                Operation.Type.FAIL,
+                                operation.f(),
+                                operation.key(),
+                                operation.value(),
+                                error));
+    }
+
     /** Returns a copy with a different seed. */
     public Simulation withSeed(long newSeed) {
         return new Simulation(concurrency, newSeed, reply);
