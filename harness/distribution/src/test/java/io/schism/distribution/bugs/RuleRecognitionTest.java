@@ -81,9 +81,13 @@ final class RuleRecognitionTest extends RecognitionFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"read-index-confirmed, leader-lease", "read-index-current, ''"})
-    void assumesThatAProductMayUseALeaseButNotThatItsReadIndexMayBeStale(String rule, String excuse) {
-        ApplicableBugs bugs = ApplicableBugs.excusable(PLUGINS.system("custom"), Map.of("raft-library", "sofajraft"));
+    @CsvSource({
+        "ratis, read-index-confirmed, leader-lease",
+        "ratis, read-index-current, ''",
+        "sofajraft, read-index-confirmed, ''"
+    })
+    void assumesALeaseOnlyIfTheMessagesCannotShowItAndNeverAStaleReadIndex(String library, String rule, String excuse) {
+        ApplicableBugs bugs = ApplicableBugs.excusable(PLUGINS.system("custom"), Map.of("raft-library", library));
 
         assertThat(excuses(bugs, finding(rule, "retried", 1))).containsExactly(excuse);
     }

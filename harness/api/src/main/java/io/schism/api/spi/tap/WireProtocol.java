@@ -28,6 +28,14 @@ public interface WireProtocol {
      */
     boolean matches(byte[] opening);
 
+    /**
+     * Returns whether the decoder leaves out the reads that a leader lease may serve, so that a quorum must confirm
+     * every read index that it reports. False by default.
+     */
+    default boolean omitsLeaseReads() {
+        return false;
+    }
+
     /** Returns a decoder for a new cluster: at the start of the run, and after each restore. */
     Decoder decoder();
 

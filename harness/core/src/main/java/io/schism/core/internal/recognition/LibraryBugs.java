@@ -1,6 +1,7 @@
 package io.schism.core.internal.recognition;
 
 import io.schism.api.spi.bugs.KnownBugs;
+import io.schism.api.spi.tap.WireProtocol;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.spi.raft.RaftRule;
 import io.schism.results.spi.spec.BugMatch;
@@ -10,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.stream.Stream;
 
 /**
@@ -45,8 +47,14 @@ public final class LibraryBugs {
         Stream<KnownBug> listed = KnownBugs.listedFor(library, product).stream()
                 .filter(bug -> !bug.documented())
                 .flatMap(bug -> inAnyBuild(bug).stream());
-        return Stream.concat(Stream.of(LEASE), listed)
+        return Stream.concat(omitsLeaseReads(library) ? Stream.empty() : Stream.of(LEASE), listed)
                 .map(bug -> bug.with("system", product.name()).with("builtin", true));
+    }
+
+    private static boolean omitsLeaseReads(String library) {
+        return ServiceLoader.load(WireProtocol.class, LibraryBugs.class.getClassLoader()).stream()
+                .map(ServiceLoader.Provider::get)
+                .anyMatch(protocol -> protocol.id().equals(library) && protocol.omitsLeaseReads());
     }
 
     private static Optional<KnownBug> inAnyBuild(KnownBug bug) {

@@ -23,6 +23,11 @@ public final class JraftProtocol implements WireProtocol {
     }
 
     @Override
+    public boolean omitsLeaseReads() {
+        return true;
+    }
+
+    @Override
     public Decoder decoder() {
         return new Decoder() {
             @Override
