@@ -7,6 +7,7 @@ import io.schism.workloads.FinalPhase;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Client;
+import io.schism.workloads.client.RevisionedStore;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.Transactions;
 import io.schism.workloads.generate.Generator;
@@ -85,7 +86,7 @@ public final class BankWorkload implements SessionWorkload {
      */
     @Override
     public Generator generator(WorkloadOptions options) {
-        return options.supports(Transactions.class)
+        return options.supports(Transactions.class) || options.supports(RevisionedStore.class)
                 ? Generators.phases(Generators.untilOk(Generators.always(READ_ALL)), readsAndTransfers())
                 : Generators.sequence(Generators.once(READ_ALL), readsAndTransfers());
     }

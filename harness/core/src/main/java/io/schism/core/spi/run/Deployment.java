@@ -143,7 +143,12 @@ final class Deployment implements AutoCloseable {
         boolean assumedMessages = messages().unsupportedReason().isEmpty();
         environment.start(system);
         Node leader = awaitReady();
+        boolean knewLeader = Leadership.of(system).knowsLeader();
         Lifecycle.of(system).setUp(environment, leader, configuration.readyTimeout());
+        if (!knewLeader && Leadership.of(system).knowsLeader()) {
+            // The set-up has created what has a leader, such as a stream.
+            leader = Readiness.await(environment, system, configuration.readyTimeout());
+        }
         Optional<Node> onWire = protocol().awaitRecognition(progressLog);
         Optional<Node> known = Leadership.of(system).knowsLeader() ? Optional.of(leader) : onWire;
         progressLog.accept(known.map(node -> "ready, leader is " + node).orElse("ready"));
