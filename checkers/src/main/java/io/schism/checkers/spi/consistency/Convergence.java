@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Every read returns what clients had written, and no element twice.
  *   <li>The last reads of each key, on every node, reflect all acknowledged writes. A stale one is a violation only if
  *       it is <em>settled</em>: invoked at least {@link #SETTLE_TIME} after the last write and the last fault.
- *       Otherwise the verdict is unknown.
+ *       Otherwise the verdict is unknown. A settled read returns no write of an aborted transaction.
  *   <li>The writes, successful compare-and-sets and last reads of a {@link Shape#REGISTER} are linearizable.
  * </ul>
  *
@@ -165,6 +165,7 @@ public record Convergence(Shape shape) implements Checker {
         private final ViolationCollector findings;
         private final Map<@Nullable Object, KeyWrites> keys = new LinkedHashMap<>();
         private final Set<@Nullable Object> acknowledged = new HashSet<>();
+        private final Set<Access> aborted = new HashSet<>();
         private final Map<@Nullable Object, Map<String, LastRead>> lastReads = new LinkedHashMap<>();
         private long lastWriteIndex = -1;
         private long quietSinceNanos;
@@ -199,6 +200,9 @@ public record Convergence(Shape shape) implements Checker {
                     key.acknowledged(access.value(), call);
                     acknowledged.add(access.key());
                 }
+                if (shape.transactional() && call.outcome() == Operation.Type.FAIL && !access.reads()) {
+                    aborted.add(access);
+                }
             }
         }
 
@@ -207,7 +211,10 @@ public record Convergence(Shape shape) implements Checker {
                 findings.malformed(call.response(), "a read returned a value of the wrong type");
                 return;
             }
-            Optional<String> impossible = key.impossible(read.value());
+            boolean last = call.invocation().index() > lastWriteIndex;
+            boolean settled = last && call.invocation().time() - quietSinceNanos >= SETTLE_TIME.toNanos();
+            Optional<String> impossible =
+                    key.impossible(read.value()).or(() -> settled ? abortedWriteIn(read) : Optional.empty());
             if (impossible.isPresent()) {
                 Anomaly anomaly = Anomaly.UNEXPECTED_WRITE;
                 findings.add(
@@ -216,8 +223,6 @@ public record Convergence(Shape shape) implements Checker {
             }
             Optional<KeyWrites.Missed> missed =
                     key.missed(read.value(), call.invocation().index());
-            boolean last = call.invocation().index() > lastWriteIndex;
-            boolean settled = last && call.invocation().time() - quietSinceNanos >= SETTLE_TIME.toNanos();
             staleReads += missed.isPresent() && !settled ? 1 : 0;
             if (!shape.transactional()) {
                 key.observed(read.value(), call);
@@ -232,6 +237,14 @@ public record Convergence(Shape shape) implements Checker {
                         (earlier, later) ->
                                 earlier.settled() && earlier.missed().isPresent() ? earlier : later);
             }
+        }
+
+        /** The values that transactions write to a key are unique, so each identifies its transaction. */
+        private Optional<String> abortedWriteIn(Access read) {
+            Stream<?> values = read.value() instanceof List<?> list ? list.stream() : Stream.ofNullable(read.value());
+            return values.filter(value -> aborted.contains(new Access(false, read.key(), value)))
+                    .findFirst()
+                    .map(value -> "still returned " + value + ", whose transaction had aborted");
         }
 
         List<LastRead> lastReads() {

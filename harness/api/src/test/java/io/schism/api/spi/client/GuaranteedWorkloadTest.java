@@ -106,6 +106,22 @@ class GuaranteedWorkloadTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"append, append", "wr, w"})
+    void toleratesADirtyReadButNoAbortedWriteThatStays(String name, String f) {
+        startWithStaleRead(name);
+        List<?> aborted = List.of(step(f, 0, 3L));
+        add(++process, Type.INVOKE, "n1", "txn", aborted);
+        add(process, Type.FAIL, "n1", "txn", aborted);
+        read("n1", 3);
+        settle();
+        read("n1", 2);
+        assertThat(check("read-uncommitted").verdict()).isEqualTo(Verdict.VALID);
+
+        read("n1", 3);
+        assertInvalid("read-uncommitted", "unexpected-write");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"set", "append"})
     void reportsADuplicatedWrite(String name) {
         startWithStaleRead(name);
