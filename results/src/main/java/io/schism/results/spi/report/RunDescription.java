@@ -52,9 +52,12 @@ final class RunDescription {
         return sentences;
     }
 
-    /** Names the strongest guarantee that held, if the workload has a choice of them. */
+    /** Names the strongest guarantee that held, if the workload has a choice of them and the verdict is known. */
     static Optional<String> guarantee(RunRecord run) {
-        return Optional.ofNullable(run.result()).flatMap(HeldGuarantee::in).map(HeldGuarantee::describe);
+        return Optional.ofNullable(run.result())
+                .filter(result -> result.verdict() != Verdict.UNKNOWN)
+                .flatMap(HeldGuarantee::in)
+                .map(HeldGuarantee::describe);
     }
 
     /** Returns the caveats to the verdict: unverified faults, an unfinished run, and notes. */

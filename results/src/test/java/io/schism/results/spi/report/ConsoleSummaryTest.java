@@ -11,6 +11,7 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Records;
 import io.schism.checkers.spi.check.ViolationCollector;
+import io.schism.checkers.spi.consistency.HeldGuarantee;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.checkers.spi.raft.ProtocolReport;
@@ -344,6 +345,19 @@ class ConsoleSummaryTest {
         assertThat(Json.line(result.details()))
                 .contains("{\"message\":\"database space exceeded on member 0\",\"count\":3,")
                 .doesNotContain("x".repeat(200));
+    }
+
+    @Test
+    void namesTheStrongestGuaranteeOnlyIfTheVerdictIsKnown() {
+        CheckResult held = CheckResult.valid("register", "no violation")
+                .withDetails(new HeldGuarantee("eventual", Optional.of("linearizable"), Map.of()));
+        CheckResult unread = CheckResult.unknown("final-reads", "no final read succeeded");
+        RunRecord valid = SampleRuns.valid(10).with(CheckResult.compose("run", List.of(held)), List.of());
+        RunRecord unknown = valid.with(CheckResult.compose("run", List.of(held, unread)), List.of());
+
+        assertThat(ConsoleSummary.of(valid, "r", false)).contains("Strongest guarantee that held: linearizable");
+        assertThat(ConsoleSummary.of(unknown, "r", false)).doesNotContain("Strongest guarantee");
+        assertThat(Report.html(unknown, "r")).doesNotContain("Strongest guarantee");
     }
 
     @Test
