@@ -3,6 +3,7 @@ package io.schism.api.spi.client;
 import io.schism.api.cluster.Adapter;
 import io.schism.api.cluster.NotAppliedException;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.StoreException;
@@ -25,7 +26,8 @@ public final class ClientSetUp {
     /**
      * Sets up a cluster at its leader, and then at each node in turn for as long as they refuse.
      *
-     * @throws AdapterException if the step throws, or does not succeed in time
+     * @throws AdapterException if the step throws, or is refused until the timeout
+     * @throws EnvironmentException if the step times out or loses its connection, which the system may have caused
      */
     public static void run(Step step, List<Node> nodes, Node leader, Duration timeout) {
         try {
@@ -37,6 +39,12 @@ public final class ClientSetUp {
             }
             Throwable cause =
                     e.getCause() instanceof ExecutionException thrown ? Objects.requireNonNull(thrown.getCause()) : e;
+            if (!(cause instanceof NotAppliedException) && UserCalls.kindOf(cause) != ErrorKind.UNCLASSIFIED) {
+                throw new EnvironmentException(
+                        "the cluster did not respond to its set-up (" + Linkage.describe(cause)
+                                + "); see the logs of the nodes, or raise --ready-timeout",
+                        cause);
+            }
             throw new AdapterException(
                     "the adapter's set-up failed (" + Linkage.describe(cause)
                             + "); fix it, or raise --ready-timeout if it needs longer",
