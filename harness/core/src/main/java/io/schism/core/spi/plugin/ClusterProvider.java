@@ -84,9 +84,14 @@ public record ClusterProvider(String name, Cluster cluster, boolean alreadyRunni
                     throw new NotAppliedException(other + " is not ready");
                 }
             }
-            cluster.setUp(cluster.leader().orElse(node));
+            setUpAt(cluster, cluster.leader().orElse(node));
         };
         ClientSetUp.run(whenReady, nodes, nodes.get(0), TestSpec.EMPTY.get(TestKey.READY_TIMEOUT));
+    }
+
+    private static void setUpAt(Cluster cluster, String node) throws Exception {
+        UserCalls.useLoaderOf(cluster);
+        cluster.setUp(node);
     }
 
     private static boolean overrides(Cluster cluster, String name) {
@@ -232,7 +237,7 @@ public record ClusterProvider(String name, Cluster cluster, boolean alreadyRunni
         @Override
         public void setUp(Environment environment, Node leader, Duration timeout) {
             if (!alreadyRunning) {
-                ClientSetUp.run(cluster::setUp, environment.nodes(), leader, timeout);
+                ClientSetUp.run(node -> setUpAt(cluster, node), environment.nodes(), leader, timeout);
             }
         }
 
