@@ -144,7 +144,7 @@ public record MeasuredComparison(Evaluator evaluator, double margin) {
                 .toList();
         List<String> reasons = new ArrayList<>();
         for (Row row : faster) {
-            Optional<String> obstacle = obstacleToShortening(current, row);
+            Optional<String> obstacle = risk(row).or(() -> obstacleToShortening(current, row));
             if (obstacle.isEmpty()) {
                 return Outcome.use(Advice.Decision.CHANGE, row, "It meets the requirements, and fails over faster.");
             }
@@ -161,17 +161,21 @@ public record MeasuredComparison(Evaluator evaluator, double margin) {
                         : String.join(" ", reasons));
     }
 
-    private Optional<String> obstacleToShortening(Row current, Row faster) {
+    /** Returns why a timeout may cause elections in production, although it has passed its trials. */
+    private Optional<String> risk(Row row) {
         TunedDeployment deployment = evaluator.deployment();
-        if (!deployment.needsNoAssumption(faster.setting.election())) {
-            return Optional.of("it is advised only if you state "
+        if (!deployment.needsNoAssumption(row.setting.election())) {
+            return Optional.of("it is known to be safe only if you state "
                     + (deployment.knowsLongestStall()
                             ? "the round trip with --rtt"
                             : "the longest stall with --pause"));
         }
-        if (!hasMargin(faster)) {
-            return Optional.of("it is too close to the longest stall; see --margin");
-        }
+        return row.setting.election().compareTo(requiredTimeout()) < 0
+                ? Optional.of("it is too close to the longest stall; see --margin")
+                : Optional.empty();
+    }
+
+    private static Optional<String> obstacleToShortening(Row current, Row faster) {
         if (faster.spuriousPerFailover() > current.spuriousPerFailover()) {
             return Optional.of("it had more elections without a fault");
         }
@@ -184,13 +188,15 @@ public record MeasuredComparison(Evaluator evaluator, double margin) {
         List<Row> passing = passing(others);
         String failure =
                 "The current setting fails. " + current.result.findings().get(0);
-        // If the limits force a shorter timeout although the stalls are not known, shorten it as little as possible.
-        Optional<Row> best = passing.stream()
-                .filter(row -> hasMargin(row) && evaluator.deployment().needsNoAssumption(row.setting.election()))
-                .findFirst()
-                .or(() -> passing.stream().max(Comparator.comparing(row -> row.setting.election())));
+        Optional<Row> safe = passing.stream().filter(row -> risk(row).isEmpty()).findFirst();
+        // If the limits force a risky timeout, take the longest that meets them.
+        Optional<Row> best = safe.or(() -> passing.stream().max(Comparator.comparing(row -> row.setting.election())));
         if (best.isPresent()) {
-            return Outcome.use(Advice.Decision.CHANGE, best.get(), failure);
+            String caveat = risk(best.get())
+                    .map(risk -> " " + best.get().setting + " is the longest measured timeout that passes, but " + risk
+                            + ".")
+                    .orElse("");
+            return Outcome.use(Advice.Decision.CHANGE, best.get(), failure + caveat);
         }
         return others.stream()
                 .filter(row -> row.result.verdict() == Verdict.UNKNOWN)
@@ -206,10 +212,6 @@ public record MeasuredComparison(Evaluator evaluator, double margin) {
                 .filter(row -> row.result.verdict() == Verdict.VALID)
                 .sorted(Comparator.comparing(Row::median))
                 .toList();
-    }
-
-    private boolean hasMargin(Row row) {
-        return row.setting.election().compareTo(requiredTimeout()) >= 0;
     }
 
     private static String finding(Row row) {

@@ -75,7 +75,10 @@ class MeasuredComparisonTest {
 
     @Test
     void shortensAsLittleAsTheLimitDemandsIfStallsAreUnknown() {
-        assertDecides(decide(comparison(0, 3000), healthy(4000), healthy(1000), healthy(2000)), Decision.CHANGE, 2000);
+        Outcome outcome = decide(comparison(0, 3000), healthy(4000), healthy(1000), healthy(2000));
+
+        assertDecides(outcome, Decision.CHANGE, 2000);
+        assertThat(outcome.reason()).contains("safe only if you state the longest stall");
     }
 
     @Test
