@@ -1,5 +1,6 @@
 import io.schism.api.cluster.ClusterClient;
 import io.schism.api.cluster.Guarantees;
+import io.schism.api.cluster.Guarantees;
 import io.schism.api.process.ProcessCluster;
 import io.schism.api.process.ProcessNode;
 import io.schism.api.workload.ModelWorkload;
@@ -9,10 +10,10 @@ import java.util.List;
 /** Connects Schism to the counter servers of compose.yaml. */
 public class RatisCounter extends ProcessCluster {
     /** The product has one counter. An increment returns the new value, and every server serves linearizable reads. */
-    static final ModelWorkload<ClusterClient, Integer> INCREMENTS = ModelWorkload.of(
-                    "increments", 0, ClusterClient.class)
-            .update("increment", (client, key) -> client.invoke("increment", List.of()), n -> n + 1, n -> n + 1)
-            .read("get", (client, key) -> client.invoke("get", List.of()), n -> n);
+    static final ModelWorkload<ClusterClient, Integer> INCREMENTS =
+            ModelWorkload.of("increments", 0, ClusterClient.class)
+                    .update("increment", (client, key) -> client.invoke("increment", List.of()), n -> n + 1, n -> n + 1)
+                    .read("get", (client, key) -> client.invoke("get", List.of()), n -> n);
 
     @Override
     public Guarantees supportedWorkloads() {
