@@ -39,7 +39,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.14.1</version>
       </plugin>
-      <!-- The Dockerfile and --plugin both take the jars from target/dependency. -->
+      <!-- The Dockerfile and Schism both take the jars from target/dependency. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
