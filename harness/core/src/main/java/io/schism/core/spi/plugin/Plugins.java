@@ -1,5 +1,6 @@
 package io.schism.core.spi.plugin;
 
+import io.schism.api.cluster.Adapter;
 import io.schism.api.cluster.Cluster;
 import io.schism.api.spi.application.ApplicationProvider;
 import io.schism.api.spi.client.ClientProgramProvider;
@@ -103,9 +104,12 @@ public final class Plugins {
     }
 
     static Plugins load(ClassLoader loader, List<DatabaseProvider> unlisted, List<ModelWorkload<?, ?>> workloads) {
-        Plugins plugins = new Plugins(loader, unlisted, workloads);
+        List<ModelWorkload<?, ?>> undeclared = workloads.stream()
+                .filter(own -> unlisted.stream().noneMatch(system -> declares(system, own)))
+                .toList();
+        Plugins plugins = new Plugins(loader, unlisted, undeclared);
         plugins.providers();
-        for (ModelWorkload<?, ?> own : workloads) {
+        for (ModelWorkload<?, ?> own : undeclared) {
             if (plugins.workloads().stream()
                             .filter(other -> other.name().equals(own.name()))
                             .count()
@@ -114,6 +118,12 @@ public final class Plugins {
             }
         }
         return plugins;
+    }
+
+    /** A workload that an adapter declares belongs to that system, even if a static field holds it. */
+    private static boolean declares(DatabaseProvider system, ModelWorkload<?, ?> workload) {
+        return system instanceof Adapter adapter
+                && adapter.supportedWorkloads().ownWorkload(workload.name()).equals(Optional.of(workload));
     }
 
     /** Returns the value of {@code --plugin} that loads these plug-ins; empty if all are installed. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.workloads.client.RevisionedStore;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -111,6 +112,28 @@ class UserPluginsTest {
         compileWorkload("Second", "final");
         assertThatThrownBy(() -> UserPlugins.load(classes.toString()))
                 .hasMessageStartingWith("two workloads have the name mine");
+    }
+
+    @Test
+    void acceptsWorkloadFieldThatItsAdapterDeclares() throws IOException {
+        Path source = Files.writeString(classes.resolve("Declaring.java"), """
+                import io.schism.api.cluster.Guarantees;
+                import io.schism.api.workload.ModelWorkload;
+                public class Declaring extends MyStore {
+                    static final ModelWorkload<?, ?> MINE =
+                            ModelWorkload.of("mine", 0, node -> "client").read("peek", (client, key) -> 0, n -> n);
+                    public Guarantees supportedWorkloads() { return Guarantees.of(MINE); }
+                }
+                """);
+        String path = classes + File.pathSeparator + System.getProperty("java.class.path");
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-cp", path, source.toString()))
+                .isZero();
+
+        Plugins plugins = UserPlugins.load(classes.toString());
+
+        assertThat(plugins.workloads(plugins.system("declaring")))
+                .singleElement()
+                .matches(workload -> workload.name().equals("mine"));
     }
 
     private void compileWorkload(String owner, String modifier) throws IOException {
