@@ -69,7 +69,10 @@ class RatisCounterIT {
         ForkedJvm.Result result = test("--faults=kill@leader,message", "--time-limit=15s");
 
         assertThat(result.exit()).as(result.output()).isZero();
-        assertThat(result.output()).contains("leader is", "VALID").doesNotContain("not available", "not checked");
+        assertThat(result.output())
+                .contains("recognized Ratis", "leader is")
+                .doesNotContain("not available", "not checked");
+        assertThat(result.output()).containsPattern("faults +([1-9]\\d*) injected, \\1 verified");
         assertThat(runs.resolve("latest/roles.jsonl"))
                 .content(StandardCharsets.UTF_8)
                 .contains("leader", "follower");
@@ -118,6 +121,7 @@ class RatisCounterIT {
                 "test",
                 "--system=ratis-counter",
                 "--compose=" + project.resolve("compose.yaml"),
+                "--baseline=builtin:known-bugs", // an election may expose ratis-unsynced-term
                 "--rate=50",
                 "--seed=1",
                 "--runs=" + runs);
