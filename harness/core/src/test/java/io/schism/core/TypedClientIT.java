@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.cluster.Cluster;
 import io.schism.api.cluster.ClusterClient;
+import io.schism.api.spi.client.AdapterException;
 import io.schism.api.system.ClientContext;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreResponse;
 import io.schism.checkers.store.StoreResponse.WatchResponse;
+import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.RevisionedStore;
 import io.schism.workloads.client.WatchableStore;
 import io.schism.workloads.memory.Bug;
@@ -20,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +49,25 @@ class TypedClientIT {
     }
 
     @Test
+    void blamesATypedClientThatAlwaysThrows() {
+        ClusterTest test = test(registers(() -> {
+            throw new ClassCastException("a mistake");
+        }));
+
+        assertThatThrownBy(test.workload("register")::run)
+                .isInstanceOf(AdapterException.class)
+                .hasMessageContaining("a mistake");
+    }
+
+    @Test
+    void passesCorrectRegistersAfterTheirTrial() {
+        KeyValue node = MemoryCluster.with(Bug.NONE).open(0).require(KeyValue.class);
+
+        assertThat(test(registers(() -> node)).workload("register").run().verdict())
+                .isEqualTo(Verdict.VALID);
+    }
+
+    @Test
     void namesTheMissingCapability() {
         assertThatThrownBy(() -> test(new ToyStore(false)).run())
                 .hasMessageStartingWith("workload (store) requires RevisionedStore, which ToyStore does not support");
@@ -64,6 +86,50 @@ class TypedClientIT {
                 .timeLimit(Duration.ofSeconds(2))
                 .seed(1)
                 .runs(runs);
+    }
+
+    private static Cluster registers(Supplier<KeyValue> store) {
+        final class Registers implements ClusterClient, KeyValue {
+            @Override
+            public synchronized Optional<Versioned> get(String key) {
+                return store.get().get(key);
+            }
+
+            @Override
+            public synchronized long put(String key, String value) {
+                return store.get().put(key, value);
+            }
+
+            @Override
+            public synchronized boolean compareAndSet(String key, String expected, String replacement) {
+                return store.get().compareAndSet(key, expected, replacement);
+            }
+
+            @Override
+            public Object invoke(String operation, List<Object> arguments) {
+                throw new IllegalArgumentException(operation);
+            }
+        }
+        Registers shared = new Registers();
+        return new Cluster() {
+            @Override
+            public void start() {}
+
+            @Override
+            public int nodes() {
+                return 1;
+            }
+
+            @Override
+            public Set<Class<?>> capabilities() {
+                return Set.of(KeyValue.class);
+            }
+
+            @Override
+            public ClusterClient client() {
+                return shared;
+            }
+        };
     }
 
     private static final class Store implements Cluster {

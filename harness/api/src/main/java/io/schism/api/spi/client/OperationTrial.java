@@ -15,6 +15,7 @@ import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.spi.thread.DaemonThread;
+import io.schism.workloads.Workload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Outcome;
@@ -69,7 +70,7 @@ public final class OperationTrial {
 
     private final Environment environment;
     private final Database system;
-    private final UserWorkload workload;
+    private final Workload workload;
     private final Duration callTimeout;
     private final SessionFactory sessions;
     private final Map<Integer, Client> clients = new HashMap<>();
@@ -111,8 +112,13 @@ public final class OperationTrial {
         }
     }
 
+    /** Returns whether a workload can be tried. Of those of a typed client, only the ones with guarantees can. */
+    public static boolean supports(Workload workload) {
+        return workload instanceof UserWorkload || workload instanceof GuaranteedWorkload;
+    }
+
     /** Prepares a trial on a cluster that is ready. */
-    public OperationTrial(Environment environment, Database system, UserWorkload workload, Duration callTimeout) {
+    public OperationTrial(Environment environment, Database system, Workload workload, Duration callTimeout) {
         this.environment = environment;
         this.system = system;
         this.workload = workload;
@@ -295,8 +301,8 @@ public final class OperationTrial {
 
     private void requireExpectedType(TrialCall call) {
         Object value = call.outcome().value();
-        if (call.outcome().type() == Operation.Type.OK) {
-            workload.expectedInsteadOf(call.invocation().f(), value).ifPresent(expected -> {
+        if (call.outcome().type() == Operation.Type.OK && workload instanceof UserWorkload own) {
+            own.expectedInsteadOf(call.invocation().f(), value).ifPresent(expected -> {
                 String type = value == null || value instanceof List
                         ? ""
                         : "the " + value.getClass().getSimpleName() + " ";

@@ -47,7 +47,7 @@ public record TrialCall(int node, Operation invocation, Outcome outcome, boolean
             return Symptom.SERVED;
         }
         return switch (kind) {
-            case PRECONDITION_FAILED, CONFLICT, NOT_FOUND, SKIPPED -> Symptom.SERVED;
+            case PRECONDITION_FAILED, CONFLICT, NOT_FOUND, UNSUPPORTED, SKIPPED -> Symptom.SERVED;
             case ASSERTION_FAILED, LINKAGE_ERROR -> Symptom.CONCLUSIVE;
             case TIMEOUT, UNAVAILABLE, ABANDONED -> Symptom.UNREACHABLE;
             case NOT_LEADER, NO_LEADER, LEADER_CHANGED, TOO_MANY_REQUESTS -> Symptom.REFUSED;

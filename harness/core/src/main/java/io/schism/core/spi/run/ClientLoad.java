@@ -1,6 +1,7 @@
 package io.schism.core.spi.run;
 
 import io.schism.api.environment.Environment;
+import io.schism.api.process.StateMachineCluster;
 import io.schism.api.spi.client.AdapterException;
 import io.schism.api.spi.client.OperationTrial;
 import io.schism.api.spi.client.UserWorkload;
@@ -100,10 +101,12 @@ final class ClientLoad {
      * @throws AdapterException if the adapter fails
      */
     void tryOperations(Environment environment) {
-        if (workload instanceof UserWorkload own) {
+        // The typed client of a state machine is Schism's own, so its errors are the system's.
+        if (workload instanceof UserWorkload
+                || (OperationTrial.supports(workload) && !(configuration.system() instanceof StateMachineCluster))) {
             run.progressLog().accept("trying each operation of " + workload.name());
             OperationTrial.Result result = new OperationTrial(
-                            environment, run.system(), own, configuration.callTimeout())
+                            environment, run.system(), workload, configuration.callTimeout())
                     .run(options, configuration.readyTimeout());
             result.unserved().ifPresent(reason -> run.problems().addUnknown("workload", reason));
             trial = Optional.of(result);
