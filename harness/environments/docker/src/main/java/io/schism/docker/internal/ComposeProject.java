@@ -10,7 +10,7 @@ import io.schism.api.environment.provider.EnvironmentRequest.Compose;
 import io.schism.api.system.DataFiles;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.docker.internal.ComposeModel.Substitute;
-import io.schism.docker.internal.Observation.Replica;
+import io.schism.docker.internal.TrialStartResult.Replica;
 import io.schism.nemesis.control.Node;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,9 +3,9 @@ package io.schism.docker.internal;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.InspectContainerResponse.ContainerState;
 import io.schism.api.spi.system.ClusterIdentity;
-import io.schism.docker.internal.Observation.Connection;
-import io.schism.docker.internal.Observation.Identity;
-import io.schism.docker.internal.Observation.Replica;
+import io.schism.docker.internal.TrialStartResult.Connection;
+import io.schism.docker.internal.TrialStartResult.Identity;
+import io.schism.docker.internal.TrialStartResult.Replica;
 import io.schism.docker.internal.image.LocalImages;
 import io.schism.docker.internal.sidecar.PortForwarder;
 import io.schism.docker.internal.sidecar.Sidecar;
@@ -65,10 +65,10 @@ final class ContainerObserver implements AutoCloseable {
     }
 
     /** Looks at every container once. Connections and identities accumulate over the calls. */
-    List<Observation> observe() {
+    List<TrialStartResult> observe() {
         Map<String, Replica> byAddress = new HashMap<>();
         containers.forEach((replica, id) -> helpers.addresses(id).values().forEach(at -> byAddress.put(at, replica)));
-        List<Observation> seen = new ArrayList<>();
+        List<TrialStartResult> seen = new ArrayList<>();
         containers.forEach((replica, id) -> {
             ContainerState state = client.inspectContainerCmd(id).exec().getState();
             SocketTable sockets = "running".equals(state.getStatus())
@@ -88,7 +88,7 @@ final class ContainerObserver implements AutoCloseable {
                     ask(asker.get(), replica, id, port);
                 }
             }
-            seen.add(new Observation(
+            seen.add(new TrialStartResult(
                     replica,
                     Boolean.TRUE.equals(state.getRunning()),
                     sockets.listening(),

@@ -3,7 +3,7 @@ package io.schism.docker.internal;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.system.ClusterIdentity.Member;
 import io.schism.docker.internal.ComposeModel.Substitute;
-import io.schism.docker.internal.Observation.Replica;
+import io.schism.docker.internal.TrialStartResult.Replica;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -38,9 +38,9 @@ final class NodeSelection {
             ComposeModel model,
             Map<String, Integer> ports,
             Set<String> needed,
-            List<Observation> seen,
+            List<TrialStartResult> seen,
             List<String> notes) {
-        Observation observation(Replica replica) {
+        TrialStartResult observation(Replica replica) {
             return seen.stream()
                     .filter(it -> it.replica().equals(replica))
                     .findFirst()
@@ -166,30 +166,30 @@ final class NodeSelection {
     }
 
     /** Returns the port on which a container serves clients, or empty if it does not. */
-    Optional<Integer> clientPort(Observation container) {
+    Optional<Integer> clientPort(TrialStartResult container) {
         return container
                 .identity()
-                .map(Observation.Identity::port)
+                .map(TrialStartResult.Identity::port)
                 .or(() -> ports(container.service(), Set.of()).stream()
                         .filter(container.listening()::contains)
                         .findFirst());
     }
 
-    private boolean isCandidate(Observation container) {
+    private boolean isCandidate(TrialStartResult container) {
         return clientPort(container).isPresent() && (named.isEmpty() || named.containsKey(container.service()));
     }
 
     /** Returns whether some container may be a node. */
-    boolean hasCandidates(List<Observation> seen) {
+    boolean hasCandidates(List<TrialStartResult> seen) {
         return seen.stream().anyMatch(this::isCandidate);
     }
 
     /** Returns whether waiting longer is unlikely to change the decision. */
-    boolean isSettled(List<Observation> seen) {
+    boolean isSettled(List<TrialStartResult> seen) {
         if (seen.stream().anyMatch(container -> container.running() && isAwaited(container))) {
             return false;
         }
-        List<List<Observation>> clusters = clusters(seen);
+        List<List<TrialStartResult>> clusters = clusters(seen);
         if (clusters.isEmpty()) {
             return seen.stream().noneMatch(container -> container.running() && hasExpectedImage(container.service()));
         }
@@ -197,7 +197,7 @@ final class NodeSelection {
                 || (askable ? clusters.stream().allMatch(it -> it.size() >= declaredSize(it)) : clusters.size() == 1);
     }
 
-    private boolean isAwaited(Observation container) {
+    private boolean isAwaited(TrialStartResult container) {
         String service = container.service();
         if (askable) {
             return container.identity().isEmpty() && (expected.contains(service) || isCandidate(container));
@@ -208,7 +208,7 @@ final class NodeSelection {
         return mayServe && !isCandidate(container);
     }
 
-    private static int declaredSize(List<Observation> cluster) {
+    private static int declaredSize(List<TrialStartResult> cluster) {
         return cluster.stream()
                 .flatMap(container -> member(container).stream())
                 .mapToInt(Member::clusterSize)
@@ -216,25 +216,27 @@ final class NodeSelection {
                 .orElse(0);
     }
 
-    private static Optional<Member> member(Observation container) {
-        return container.identity().map(Observation.Identity::member);
+    private static Optional<Member> member(TrialStartResult container) {
+        return container.identity().map(TrialStartResult.Identity::member);
     }
 
     /** Groups the candidates into clusters, the largest first. */
-    private List<List<Observation>> clusters(List<Observation> seen) {
-        List<Observation> candidates = seen.stream().filter(this::isCandidate).toList();
-        List<Observation> identified = candidates.stream()
+    private List<List<TrialStartResult>> clusters(List<TrialStartResult> seen) {
+        List<TrialStartResult> candidates =
+                seen.stream().filter(this::isCandidate).toList();
+        List<TrialStartResult> identified = candidates.stream()
                 .filter(container -> container.identity().isPresent())
                 .toList();
-        List<List<Observation>> clusters =
+        List<List<TrialStartResult>> clusters =
                 identified.isEmpty() ? byConnections(candidates, seen) : byIdentity(identified, seen);
         return clusters.stream()
                 .sorted(Comparator.comparingInt(cluster -> -cluster.size()))
                 .toList();
     }
 
-    private static List<List<Observation>> byIdentity(List<Observation> identified, List<Observation> seen) {
-        List<Observation> members = identified.stream()
+    private static List<List<TrialStartResult>> byIdentity(
+            List<TrialStartResult> identified, List<TrialStartResult> seen) {
+        List<TrialStartResult> members = identified.stream()
                 .filter(container -> !isProxy(container, seen))
                 .toList();
         return components(
@@ -246,13 +248,13 @@ final class NodeSelection {
                 .flatMap(group -> group.stream()
                                 .anyMatch(container ->
                                         twins(container, group).findAny().isPresent())
-                        ? components(group, Observation::connectsTo).stream()
+                        ? components(group, TrialStartResult::connectsTo).stream()
                         : Stream.of(group))
                 .toList();
     }
 
     /** A proxy responds in the name of the member that it forwards to, and has fewer files than that member. */
-    private static boolean isProxy(Observation container, List<Observation> seen) {
+    private static boolean isProxy(TrialStartResult container, List<TrialStartResult> seen) {
         return seen.stream().anyMatch(container::isClientOf)
                 && twins(container, seen)
                         .anyMatch(twin -> seen.stream().noneMatch(twin::isClientOf)
@@ -261,19 +263,19 @@ final class NodeSelection {
     }
 
     /** Returns the other containers that report the same IDs. */
-    private static Stream<Observation> twins(Observation container, List<Observation> all) {
-        Function<Observation, Optional<List<String>>> ids =
+    private static Stream<TrialStartResult> twins(TrialStartResult container, List<TrialStartResult> all) {
+        Function<TrialStartResult, Optional<List<String>>> ids =
                 it -> member(it).map(member -> List.of(member.cluster(), member.id()));
         return all.stream()
                 .filter(other -> !other.equals(container) && ids.apply(other).equals(ids.apply(container)));
     }
 
-    private List<List<Observation>> byConnections(List<Observation> candidates, List<Observation> seen) {
-        List<Observation> alike = candidates.stream()
+    private List<List<TrialStartResult>> byConnections(List<TrialStartResult> candidates, List<TrialStartResult> seen) {
+        List<TrialStartResult> alike = candidates.stream()
                 .filter(container -> hasExpectedImage(container.service()))
                 .toList();
-        List<Observation> servers = alike.isEmpty() ? candidates : alike;
-        List<List<Observation>> connected = components(servers, Observation::connectsTo);
+        List<TrialStartResult> servers = alike.isEmpty() ? candidates : alike;
+        List<List<TrialStartResult>> connected = components(servers, TrialStartResult::connectsTo);
         // Servers that never connect to each other are one cluster if they share a backend, such as a database.
         return connected.size() < servers.size()
                 ? connected
@@ -283,11 +285,11 @@ final class NodeSelection {
     }
 
     /** Returns the connected components of a graph, whose edges count in both directions. */
-    private static List<List<Observation>> components(
-            List<Observation> all, BiPredicate<Observation, Observation> edge) {
-        List<List<Observation>> components = new ArrayList<>();
-        for (Observation next : all) {
-            List<List<Observation>> adjacent = components.stream()
+    private static List<List<TrialStartResult>> components(
+            List<TrialStartResult> all, BiPredicate<TrialStartResult, TrialStartResult> edge) {
+        List<List<TrialStartResult>> components = new ArrayList<>();
+        for (TrialStartResult next : all) {
+            List<List<TrialStartResult>> adjacent = components.stream()
                     .filter(component ->
                             component.stream().anyMatch(other -> edge.test(next, other) || edge.test(other, next)))
                     .toList();
@@ -305,9 +307,9 @@ final class NodeSelection {
      * @throws io.schism.checkers.UsageException if the evidence is ambiguous
      * @throws EnvironmentException if a node does not serve clients
      */
-    Result decide(List<Observation> seen, Function<Replica, String> logs) {
+    Result decide(List<TrialStartResult> seen, Function<Replica, String> logs) {
         requireExpected();
-        List<List<Observation>> clusters = clusters(seen);
+        List<List<TrialStartResult>> clusters = clusters(seen);
         List<String> notes = new ArrayList<>();
         List<String> nodes = named.isEmpty() && !clusters.isEmpty() ? choose(clusters, notes) : expected;
         model.refuseIf(
@@ -316,13 +318,13 @@ final class NodeSelection {
         leftOut.requireNoneOf(nodes);
         Map<String, Integer> ports = new LinkedHashMap<>();
         for (String node : nodes) {
-            for (Observation container : containersOf(List.of(node), seen)) {
+            for (TrialStartResult container : containersOf(List.of(node), seen)) {
                 ports.put(
                         node,
                         clientPort(container).orElseThrow(() -> notServing(node, logs.apply(container.replica()))));
             }
         }
-        List<Observation> containers = containersOf(nodes, seen);
+        List<TrialStartResult> containers = containersOf(nodes, seen);
         // The votes of the other members would be invisible, so a correct leader would seem to lack a quorum.
         model.refuseIf(
                 containers.size() < declaredSize(containers),
@@ -362,8 +364,8 @@ final class NodeSelection {
     }
 
     /** Returns the services of the largest cluster, and says why. */
-    private List<String> choose(List<List<Observation>> clusters, List<String> notes) {
-        List<Observation> cluster = clusters.get(0);
+    private List<String> choose(List<List<TrialStartResult>> clusters, List<String> notes) {
+        List<TrialStartResult> cluster = clusters.get(0);
         List<String> services = services(cluster);
         int declared = declaredSize(cluster);
         if (declared == 0 || cluster.size() < declared) {
@@ -407,17 +409,21 @@ final class NodeSelection {
                 .forEach(service -> leftOut.add(service, "is a client of the nodes, and could write to them", ""));
     }
 
-    private static List<Observation> containersOf(List<String> services, List<Observation> seen) {
+    private static List<TrialStartResult> containersOf(List<String> services, List<TrialStartResult> seen) {
         return seen.stream()
                 .filter(container -> services.contains(container.service()))
                 .toList();
     }
 
-    private static List<String> services(List<Observation> cluster) {
-        return cluster.stream().map(Observation::service).distinct().sorted().toList();
+    private static List<String> services(List<TrialStartResult> cluster) {
+        return cluster.stream()
+                .map(TrialStartResult::service)
+                .distinct()
+                .sorted()
+                .toList();
     }
 
-    private static String describe(List<List<Observation>> clusters) {
+    private static String describe(List<List<TrialStartResult>> clusters) {
         return clusters.stream().map(cluster -> services(cluster).toString()).collect(Collectors.joining(" and "));
     }
 }

@@ -8,7 +8,7 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.system.ClusterIdentity;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.TestDefaults;
-import io.schism.docker.internal.Observation.Replica;
+import io.schism.docker.internal.TrialStartResult.Replica;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Polling;
 import java.time.Duration;
@@ -107,7 +107,7 @@ final class TrialStart {
             Map<Replica, String> containers = containers();
             try (ContainerObserver observer = new ContainerObserver(
                     client, new Helpers(client, run, helperImage), containers, identity, selection::ports)) {
-                List<Observation> seen = awaitServers(observer).stream()
+                List<TrialStartResult> seen = awaitServers(observer).stream()
                         .map(it -> withData(it, containers))
                         .toList();
                 containers.forEach((replica, id) -> leaveOutIfFailed(replica.service(), id));
@@ -209,10 +209,10 @@ final class TrialStart {
         return containers;
     }
 
-    private List<Observation> awaitServers(ContainerObserver observer) {
+    private List<TrialStartResult> awaitServers(ContainerObserver observer) {
         long deadline = System.nanoTime() + SERVE_TIMEOUT.toNanos();
         long changed = System.nanoTime();
-        List<Observation> seen = observer.observe();
+        List<TrialStartResult> seen = observer.observe();
         while (!selection.isSettled(seen) && System.nanoTime() - deadline < 0) {
             if (selection.hasCandidates(seen) && System.nanoTime() - changed > QUIET_TIME.toNanos()) {
                 break;
@@ -220,7 +220,7 @@ final class TrialStart {
             if (!Polling.sleep(POLL_INTERVAL)) {
                 throw new EnvironmentException("the trial start was interrupted");
             }
-            List<Observation> next = observer.observe();
+            List<TrialStartResult> next = observer.observe();
             if (!next.equals(seen)) {
                 changed = System.nanoTime();
             }
@@ -229,7 +229,7 @@ final class TrialStart {
         return observer.observe(); // asking a proxy makes it connect
     }
 
-    private Observation withData(Observation container, Map<Replica, String> ids) {
+    private TrialStartResult withData(TrialStartResult container, Map<Replica, String> ids) {
         if (selection.clientPort(container).isEmpty()) {
             return container;
         }

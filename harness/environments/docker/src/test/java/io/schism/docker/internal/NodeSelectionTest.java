@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.system.ClusterIdentity.Member;
 import io.schism.checkers.UsageException;
-import io.schism.docker.internal.Observation.Connection;
-import io.schism.docker.internal.Observation.Identity;
-import io.schism.docker.internal.Observation.Replica;
+import io.schism.docker.internal.TrialStartResult.Connection;
+import io.schism.docker.internal.TrialStartResult.Identity;
+import io.schism.docker.internal.TrialStartResult.Replica;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -67,7 +67,7 @@ class NodeSelectionTest {
     @Test
     void waitsForEveryMemberAndRefusesPartOfCluster() throws IOException {
         NodeSelection selection = askable(FOUR);
-        Observation[] two = {member("a", "x", 3), member("b", "x", 3)};
+        TrialStartResult[] two = {member("a", "x", 3), member("b", "x", 3)};
 
         assertThat(selection.isSettled(List.of(two))).isFalse();
         assertThatThrownBy(() -> decide(selection, two)).hasMessageContaining("has 3 members, but [a, b]");
@@ -117,7 +117,7 @@ class NodeSelectionTest {
     @Test
     void commonClientDoesNotJoinServers() throws IOException {
         NodeSelection selection = silent(FOUR);
-        Observation[] seen = {server("a"), server("b"), other("db", "a", "b")};
+        TrialStartResult[] seen = {server("a"), server("b"), other("db", "a", "b")};
 
         assertThat(selection.isSettled(List.of(seen))).isFalse();
         assertThatThrownBy(() -> decide(selection, seen))
@@ -182,7 +182,7 @@ class NodeSelectionTest {
                 .hasMessageContaining(expected);
     }
 
-    private static NodeSelection.Result decide(NodeSelection selection, Observation... seen) {
+    private static NodeSelection.Result decide(NodeSelection selection, TrialStartResult... seen) {
         return selection.decide(List.of(seen), replica -> "");
     }
 
@@ -194,28 +194,29 @@ class NodeSelectionTest {
         return new NodeSelection(model(json), List.of(), "store", OptionalInt.of(PORT), false);
     }
 
-    private static Observation member(String service, String cluster, int size) {
+    private static TrialStartResult member(String service, String cluster, int size) {
         return identified(service, new Member(cluster, service, size, Set.of()));
     }
 
-    private static Observation identified(String service, Member member, String... connectsTo) {
+    private static TrialStartResult identified(String service, Member member, String... connectsTo) {
         return observation(service, Set.of(PORT), Optional.of(new Identity(PORT, member)), connectsTo);
     }
 
-    private static Observation server(String service, String... connectsTo) {
+    private static TrialStartResult server(String service, String... connectsTo) {
         return observation(service, Set.of(PORT), Optional.empty(), connectsTo);
     }
 
-    private static Observation other(String service, String... connectsTo) {
+    private static TrialStartResult other(String service, String... connectsTo) {
         return observation(service, Set.of(), Optional.empty(), connectsTo);
     }
 
-    private static Observation observation(
+    private static TrialStartResult observation(
             String service, Set<Integer> listening, Optional<Identity> identity, String... connectsTo) {
         Set<Connection> connections = Stream.of(connectsTo)
                 .map(to -> new Connection(new Replica(to, 1), PORT))
                 .collect(Collectors.toSet());
-        return new Observation(new Replica(service, 1), true, listening, connections, identity, DataFinder.NOTHING);
+        return new TrialStartResult(
+                new Replica(service, 1), true, listening, connections, identity, DataFinder.NOTHING);
     }
 
     private static ComposeModel model(String json) throws IOException {

@@ -12,7 +12,7 @@ import java.util.Set;
  * @param connections the connections that it has opened to other containers so far
  * @param identity its response to {@link io.schism.api.spi.system.ClusterIdentity}, if it has given one
  */
-record Observation(
+record TrialStartResult(
         Replica replica,
         boolean running,
         Set<Integer> listening,
@@ -31,18 +31,18 @@ record Observation(
         return replica.service;
     }
 
-    boolean connectsTo(Observation other) {
+    boolean connectsTo(TrialStartResult other) {
         return connections.stream().anyMatch(connection -> connection.to.equals(other.replica));
     }
 
     /** Returns whether this container has connected to the port on which another has identified itself. */
-    boolean isClientOf(Observation server) {
+    boolean isClientOf(TrialStartResult server) {
         return server.identity
                 .filter(it -> connections.contains(new Connection(server.replica, it.port)))
                 .isPresent();
     }
 
-    Observation withData(DataFinder found) {
-        return new Observation(replica, running, listening, connections, identity, found);
+    TrialStartResult withData(DataFinder found) {
+        return new TrialStartResult(replica, running, listening, connections, identity, found);
     }
 }
