@@ -135,7 +135,7 @@ public record Convergence(Shape shape) implements Checker {
 
         private boolean wellFormed(@Nullable Object result) {
             return result == null
-                    || (this == SET || this == LIST_APPEND ? result instanceof List : result instanceof Long);
+                    || ((this == SET || this == LIST_APPEND) ? result instanceof List : result instanceof Long);
         }
     }
 

@@ -51,7 +51,8 @@ class OperationTrialIT {
                 }))
                 .isInstanceOf(AdapterException.class)
                 .hasMessageContainingAll("the adapter failed", "before any fault", "a mistake")
-                .hasCauseReference(mistake);
+                .cause()
+                .isSameAs(mistake);
         assertThat(RunStore.at(runs).runs().get(0).adapterErrorFile())
                 .content()
                 .contains("ClassCastException: a mistake", "at " + getClass().getName());
