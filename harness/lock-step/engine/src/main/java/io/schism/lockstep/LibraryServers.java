@@ -1,8 +1,8 @@
 package io.schism.lockstep;
 
 import io.schism.api.spi.process.LibraryBuild;
-import io.schism.api.spi.tap.RaftDecoder;
 import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.RaftDecoder;
 import io.schism.api.system.SystemOptions;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.raft.Quorums;

@@ -1,5 +1,6 @@
 package io.schism.api.spi.tap;
 
+import io.schism.api.system.RaftDecoder;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;

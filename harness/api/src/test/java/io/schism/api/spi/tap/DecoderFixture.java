@@ -2,6 +2,7 @@ package io.schism.api.spi.tap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.system.RaftDecoder;
 import io.schism.checkers.raft.RaftEvent.HardState;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
 import java.io.ByteArrayOutputStream;

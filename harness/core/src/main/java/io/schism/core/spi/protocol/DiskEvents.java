@@ -1,8 +1,8 @@
 package io.schism.core.spi.protocol;
 
-import io.schism.api.spi.tap.RaftDecoder;
-import io.schism.api.spi.tap.RaftDecoder.FileContent;
-import io.schism.api.spi.tap.RaftDecoder.FileDecoder;
+import io.schism.api.system.RaftDecoder;
+import io.schism.api.system.RaftDecoder.FileContent;
+import io.schism.api.system.RaftDecoder.FileDecoder;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftEvent.HardState;
 import io.schism.checkers.raft.RaftEvent.Synced;

@@ -6,9 +6,9 @@ import static io.schism.api.spi.tap.DecoderFixture.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.spi.tap.DecoderFixture;
-import io.schism.api.spi.tap.RaftDecoder;
 import io.schism.api.spi.tap.WireProtocol;
 import io.schism.api.spi.tap.WireProtocol.ConnectionDecoder;
+import io.schism.api.system.RaftDecoder;
 import io.schism.checkers.raft.RaftEvent.Configured;
 import io.schism.checkers.raft.RaftEvent.HardState;
 import io.schism.checkers.raft.RaftMessage;

@@ -1,7 +1,7 @@
 package io.schism.wire.spi.etcd;
 
-import io.schism.api.spi.tap.RaftDecoder;
 import io.schism.api.spi.tap.WireProtocol;
+import io.schism.api.system.RaftDecoder;
 import io.schism.checkers.raft.Quorums;
 import io.schism.nemesis.control.Node;
 import java.util.Optional;

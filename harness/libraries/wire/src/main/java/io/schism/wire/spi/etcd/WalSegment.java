@@ -1,7 +1,7 @@
 package io.schism.wire.spi.etcd;
 
 import io.schism.api.spi.tap.FrameBuffer;
-import io.schism.api.spi.tap.RaftDecoder;
+import io.schism.api.system.RaftDecoder;
 import io.schism.nemesis.control.Node;
 import io.schism.wire.internal.ProtoFields;
 import java.io.IOException;

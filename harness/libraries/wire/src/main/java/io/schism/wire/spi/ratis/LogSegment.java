@@ -1,7 +1,7 @@
 package io.schism.wire.spi.ratis;
 
 import io.schism.api.spi.tap.FrameBuffer;
-import io.schism.api.spi.tap.RaftDecoder;
+import io.schism.api.system.RaftDecoder;
 import io.schism.checkers.raft.RaftMessage.Change;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
 import io.schism.wire.internal.ProtoFields;

@@ -1,6 +1,6 @@
 package io.schism.wire.spi.ratis;
 
-import io.schism.api.spi.tap.RaftDecoder;
+import io.schism.api.system.RaftDecoder;
 import io.schism.checkers.raft.RaftEvent.HardState;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

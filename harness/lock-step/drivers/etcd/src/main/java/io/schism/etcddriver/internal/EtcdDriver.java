@@ -1,7 +1,7 @@
 package io.schism.etcddriver.internal;
 
 import io.schism.api.environment.LaunchSpec;
-import io.schism.api.spi.tap.RaftDecoder;
+import io.schism.api.system.RaftDecoder;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.etcd.spi.settings.EtcdIssue;
 import io.schism.etcddriver.internal.UnixSockets.Connection;

@@ -2,7 +2,7 @@ package io.schism.etcddriver.internal;
 
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.spi.system.Settings;
-import io.schism.api.spi.tap.RaftDecoder;
+import io.schism.api.system.RaftDecoder;
 import io.schism.api.system.SettingSpace;
 import io.schism.api.system.SystemOptions;
 import io.schism.checkers.UsageException;

@@ -2,7 +2,7 @@ package io.schism.ratisdriver.internal;
 
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.system.Settings;
-import io.schism.api.spi.tap.RaftDecoder;
+import io.schism.api.system.RaftDecoder;
 import io.schism.checkers.UsageException;
 import io.schism.lockstep.EmbeddedNode;
 import io.schism.lockstep.EmbeddedServers;

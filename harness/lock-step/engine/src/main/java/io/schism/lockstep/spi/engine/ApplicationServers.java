@@ -1,7 +1,7 @@
 package io.schism.lockstep.spi.engine;
 
 import io.schism.api.application.Application;
-import io.schism.api.spi.tap.RaftDecoder;
+import io.schism.api.system.RaftDecoder;
 import io.schism.lockstep.EmbeddedNode;
 import io.schism.lockstep.EmbeddedServers;
 import io.schism.lockstep.LockStep;

@@ -5,7 +5,7 @@ import io.schism.api.application.ApplicationCodec;
 import io.schism.api.spi.application.ApplicationCall;
 import io.schism.api.spi.application.ApplicationSession;
 import io.schism.api.spi.application.ReplicaEvent;
-import io.schism.api.spi.tap.RaftDecoder;
+import io.schism.api.system.RaftDecoder;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;

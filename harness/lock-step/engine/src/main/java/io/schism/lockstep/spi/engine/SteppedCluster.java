@@ -3,7 +3,7 @@ package io.schism.lockstep.spi.engine;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.spi.application.ApplicationCall;
 import io.schism.api.spi.process.CrashReport;
-import io.schism.api.spi.tap.RaftDecoder;
+import io.schism.api.system.RaftDecoder;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.core.spi.protocol.DiskEvents;

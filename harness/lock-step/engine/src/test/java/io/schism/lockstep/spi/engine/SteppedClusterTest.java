@@ -2,7 +2,7 @@ package io.schism.lockstep.spi.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.spi.tap.RaftDecoder;
+import io.schism.api.system.RaftDecoder;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;

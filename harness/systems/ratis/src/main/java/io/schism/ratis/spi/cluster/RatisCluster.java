@@ -2,8 +2,8 @@ package io.schism.ratis.spi.cluster;
 
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.system.Settings;
-import io.schism.api.spi.tap.RaftDecoder;
 import io.schism.api.system.Database;
+import io.schism.api.system.RaftDecoder;
 import io.schism.ratis.spi.node.NodeOptions;
 import java.nio.file.Path;
 import java.util.List;

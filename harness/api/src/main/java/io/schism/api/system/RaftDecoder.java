@@ -1,4 +1,4 @@
-package io.schism.api.spi.tap;
+package io.schism.api.system;
 
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.RaftEvent.HardState;
@@ -10,8 +10,6 @@ import java.util.regex.Pattern;
 /**
  * Describes the members of one cluster, and decodes the files in which they store their log, term and vote. Not
  * thread-safe.
- *
- * @see WireProtocol.Decoder
  */
 public interface RaftDecoder {
     /** Matches no path. */
