@@ -48,6 +48,13 @@ class CounterClient implements ClusterClient {
                 .build();
     }
 
+    /** After an error, the old client may turn to another server, or back off before it connects again. */
+    private void reconnect() throws IOException {
+        RaftClient failed = client;
+        client = connect();
+        failed.close();
+    }
+
     @Override
     public Object invoke(String operation, List<Object> arguments) throws IOException, NotAppliedException {
         try {
@@ -62,10 +69,7 @@ class CounterClient implements ClusterClient {
             }
             return reply.getMessage().getContent().asReadOnlyByteBuffer().getInt();
         } catch (IOException e) {
-            // After an error, RaftClient may send the next request to another server.
-            RaftClient failed = client;
-            client = connect();
-            failed.close();
+            reconnect();
             throw e;
         }
     }
@@ -82,6 +86,7 @@ class CounterClient implements ClusterClient {
                     .getRoleInfoProto()
                     .getRole();
         } catch (IOException | RuntimeException e) {
+            reconnect();
             throw new NotAppliedException("the server is unreachable: " + e.getMessage());
         }
         if (role != RaftPeerRole.LEADER) {
