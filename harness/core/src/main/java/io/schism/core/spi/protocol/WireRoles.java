@@ -15,12 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Derives each node's role and term from the messages that it sends. A run has one role per node, so with several
- * groups it follows the one that replicates the most entries. Thread-safe.
+ * groups it shows the one that has replicated the most entries when the workload starts, which is after a trial of its
+ * operations. Thread-safe.
  */
 final class WireRoles {
-    /** Another group is followed once it has replicated twice as many entries, and this many more. */
-    private static final int SWITCH_MARGIN = 50;
-
     private final Map<String, Group> groups = new LinkedHashMap<>();
     private final Map<Node, Long> incarnations = new HashMap<>();
     private @Nullable Group followed;
@@ -36,11 +34,15 @@ final class WireRoles {
         }
     }
 
-    /** Publishes the current roles, and every later change. */
+    /** Publishes the current roles, and every later change. The followed group no longer changes. */
     synchronized void publishTo(EventStream stream) {
         events = stream;
         if (followed != null) {
             followed.roles.values().forEach(stream::publish);
+            if (groups.size() > 1) {
+                stream.note("roles and faults at the leader refer to the Raft group " + followed.name + ", one of "
+                        + groups.size());
+            }
         }
     }
 
@@ -56,6 +58,11 @@ final class WireRoles {
         }
         Group group = groups.computeIfAbsent(name, Group::new);
         RaftMessage message = sent.message();
+        group.entries += message.entries().size();
+        if (followed == null || (events == null && group.entries > followed.entries)) {
+            followed = group;
+        }
+
         RoleChanged before = group.roles.get(sender);
         roleAfter(before, message).ifPresent(role -> {
             // A pre-vote carries a term that its sender may not have reached.
@@ -70,10 +77,6 @@ final class WireRoles {
                 }
             }
         });
-        group.entries += message.entries().size();
-        if (followed == null || group.entries > 2 * followed.entries + SWITCH_MARGIN) {
-            follow(sent.time(), group);
-        }
     }
 
     /** Returns the role that a message proves, or empty if any role can send it. */
@@ -87,18 +90,6 @@ final class WireRoles {
                 Optional.of(Role.FOLLOWER).filter(role -> !message.rejected());
             case PRE_VOTE_RESPONSE, READ_INDEX, READ_INDEX_RESPONSE -> Optional.empty();
         };
-    }
-
-    private void follow(long time, Group group) {
-        if (followed != null && events != null) {
-            events.note("roles and faults at the leader now refer to the group " + group.name
-                    + ", which replicates the most entries");
-            followed.roles.values().stream()
-                    .filter(old -> !group.roles.containsKey(old.node()))
-                    .forEach(old -> publish(new RoleChanged(time, old.node(), null, old.term())));
-        }
-        followed = group;
-        group.roles.values().forEach(now -> publish(new RoleChanged(time, now.node(), now.role(), now.term())));
     }
 
     /** Withdraws all roles, because their changes can no longer be seen. */

@@ -224,7 +224,7 @@ final class TraceAssemblerTest {
     }
 
     @Test
-    void publishesTheRolesOfTheBusiestGroup() throws IOException {
+    void publishesTheRolesOfTheGroupThatIsBusiestAtTheStart() throws IOException {
         List<String> published = new ArrayList<>();
         EventBus events = new EventBus(Duration.ofMinutes(1));
         events.subscribeDirect(
@@ -232,14 +232,13 @@ final class TraceAssemblerTest {
         elect("idle", "a", "b", "c");
         elect("busy", "c", "b", "a");
 
+        send("c", "a", "busy APPEND 1 5");
+
         roles.publishTo(events);
-        assertThat(published).containsExactly("a LEADER 1", "b FOLLOWER 1");
+        assertThat(published).containsExactly("c LEADER 1", "b FOLLOWER 1");
 
         published.clear();
-        send("c", "a", "busy APPEND 1 100");
-        assertThat(published).containsExactly("a null 1", "c LEADER 1", "b FOLLOWER 1");
-
-        published.clear();
+        send("a", "b", "idle APPEND 1 100");
         send("c", "b", "busy VOTE 1");
         send("c", "b", "busy PRE_VOTE 2");
         send("b", "a", "busy VOTE 2");
