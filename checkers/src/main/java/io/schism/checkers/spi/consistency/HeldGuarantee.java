@@ -27,7 +27,10 @@ public record HeldGuarantee(String required, Optional<String> strongestHeld, Map
         String tolerated = toleratedCounts.entrySet().stream()
                 .map(anomaly -> anomaly.getKey() + " × " + Formats.count(anomaly.getValue()))
                 .collect(Collectors.joining(", "));
-        return "Strongest guarantee that held: " + strongestHeld.orElse("none verified") + " (required: " + required
-                + (tolerated.isEmpty() ? "" : "; tolerated: " + tolerated) + ").";
+        String held = "Strongest guarantee that held: " + strongestHeld.orElse("none verified");
+        if (tolerated.isEmpty()) {
+            return held + (strongestHeld.equals(Optional.of(required)) ? "." : " (required: " + required + ").");
+        }
+        return held + " (required: " + required + "; tolerated: " + tolerated + ").";
     }
 }

@@ -100,7 +100,8 @@ public sealed class StrongestGuarantee implements Checker {
         if (strict.verdict() == Verdict.VALID) {
             // The checkers of sets and counters verify each read on its own, which is less than linearizability.
             String held = shape == Shape.SET || shape == Shape.COUNTER ? "no-stale-reads" : strongest(shape);
-            return strict.withChecker(name()).withDetails(new HeldGuarantee(required, Optional.of(held), Map.of()));
+            return strict.withChecker(name())
+                    .withDetails(new HeldGuarantee(isStrict() ? held : required, Optional.of(held), Map.of()));
         }
         Optional<History> history =
                 isStrict() && operations > OPTIONAL_CHECK_OPERATIONS ? Optional.empty() : source.get();
