@@ -82,7 +82,7 @@ final class RuleRecognitionTest extends RecognitionFixture {
 
     @ParameterizedTest
     @CsvSource({
-        "ratis, read-index-confirmed, leader-lease",
+        "ratis, read-index-confirmed, possible-leader-lease",
         "ratis, read-index-current, ''",
         "sofajraft, read-index-confirmed, ''"
     })

@@ -26,7 +26,7 @@ public final class LibraryBugs {
     /** A stale read index still breaks {@link RaftRule#READ_INDEX_CURRENT}, and a stale read the history. */
     private static final KnownBug LEASE = KnownBug.fromMap(Map.of(
             "id",
-            "leader-lease",
+            "possible-leader-lease",
             "documented",
             true,
             "replaces-rule",
