@@ -9,8 +9,6 @@ x-store: &store
     ELECTION_TIMEOUT_MS: ${SCHISM_ELECTION_MS:-1000}
     STORAGE: ${SCHISM_STORAGE:-RocksDB}
 
-x-schism: {data: /data}
-
 services:
   a: {<<: *store, command: [a:8181, /data]}
   b: {<<: *store, command: [b:8181, /data]}

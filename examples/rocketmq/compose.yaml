@@ -5,8 +5,6 @@ x-controller: &controller
     args: [JAVA_IMAGE]
   expose: [9770]
 
-x-schism: {data: /data}
-
 services:
   a: {<<: *controller, configs: [{source: a, target: /app/conf/controller.conf}]}
   b: {<<: *controller, configs: [{source: b, target: /app/conf/controller.conf}]}
