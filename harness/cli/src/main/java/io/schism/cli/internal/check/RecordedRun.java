@@ -232,15 +232,15 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
 
     private List<Checker> checkers(Workload workload, RunInfo info, CheckerOptions checkerOptions) {
         CheckerChoice.rejectUnsupportedOptions(workload, checkerOptions);
-        return workload.runCheckers(
-                settings(info), checkerOptions.overrides().isEmpty() ? guarantees(info) : checkerOptions);
+        return workload.runCheckers(settings(info), withRecordedGuarantee(checkerOptions, info));
     }
 
-    /** Returns the guarantees that the original run was checked against. */
-    private static CheckerOptions guarantees(RunInfo info) {
-        List<?> models = info.configuration().get(RunInfo.CONSISTENCY) instanceof List<?> list ? list : List.of();
-        return CheckerOptions.ofDefaults()
-                .withConsistency(models.stream().map(String::valueOf).toList());
+    /** Adds the guarantee that the original run was checked against, unless the options name another. */
+    private static CheckerOptions withRecordedGuarantee(CheckerOptions options, RunInfo info) {
+        return info.configuration().get(RunInfo.CONSISTENCY) instanceof List<?> models
+                        && !options.overrides().contains(CheckerOptions.Name.CONSISTENCY)
+                ? options.withConsistency(models.stream().map(String::valueOf).toList())
+                : options;
     }
 
     /** Returns the run's settings that its checkers need. */

@@ -9,6 +9,7 @@ import io.schism.checkers.spi.stats.StatisticsMetrics;
 import io.schism.checkers.spi.stats.UnexpectedErrors;
 import io.schism.cli.CommandRun;
 import io.schism.results.spi.run.Incident;
+import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.verdict.RunVerdict;
@@ -241,6 +242,8 @@ class CheckCommandTest {
                 {"time":2,"process":0,"type":"ok","f":"txn","value":[["append",0,1]]}
                 {"time":3,"process":1,"type":"invoke","f":"txn","value":[["r",0,null]]}
                 {"time":4,"process":1,"type":"ok","f":"txn","value":[["r",0,[]]]}
+                {"time":5,"process":1,"type":"invoke","f":"txn","value":[["r",0,null]]}
+                {"time":6,"process":1,"type":"ok","f":"txn","value":[["r",0,[1]]]}
                 """);
 
         writeVerdict(run, CheckResult.valid("nemesis", "no faults"));
@@ -253,11 +256,31 @@ class CheckCommandTest {
     }
 
     @Test
+    void keepsTheRecordedGuaranteeWhenAnotherOptionIsGiven() throws IOException {
+        Path run = run("append", """
+                {"time":1,"process":0,"type":"invoke","f":"txn","value":[["append",0,1]]}
+                {"time":2,"process":0,"type":"ok","f":"txn","value":[["append",0,1]]}
+                {"time":3,"process":1,"type":"invoke","f":"txn","value":[["r",0,null]]}
+                {"time":4,"process":1,"type":"ok","f":"txn","value":[["r",0,[]]]}
+                {"time":5,"process":1,"type":"invoke","f":"txn","value":[["r",0,null]]}
+                {"time":6,"process":1,"type":"ok","f":"txn","value":[["r",0,[1]]]}
+                """);
+        Path info = run.resolve("run.json");
+        Files.writeString(
+                info,
+                Files.readString(info).replace("\"x\"", "\"x\",\"" + RunInfo.CONSISTENCY + "\":[\"serializable\"]"));
+        writeVerdict(run, CheckResult.valid("nemesis", "no faults"));
+
+        CommandRun check = CommandRun.of("check", run.toString(), "--anomalies", "G1a");
+
+        assertThat(check.exit()).as(check.out()).isZero();
+    }
+
+    @Test
     void rejectsOptionsUnusedByCheckersOfRun() throws IOException {
         Path run = run("register", VALID_HISTORY);
 
         for (String[] option : new String[][] {
-            {"--consistency", "serializable"},
             {"--anomalies", "G1a"},
             {"--linearizable-keys"},
             {"--sequential-keys"},
@@ -273,6 +296,9 @@ class CheckCommandTest {
                     .asString()
                     .contains(option[0] + " has no effect with workload register", "--initial, --null-read");
         }
+        CommandRun level = CommandRun.of("check", run.toString(), "--consistency", "serializable");
+        assertThat(level.exit()).isEqualTo(64);
+        assertThat(level.err()).contains("use linearizable or eventual");
         CommandRun file = CommandRun.of("check", validFile, "--workload", "service-discovery", "--initial", "1");
         assertThat(file.exit()).isEqualTo(64);
         assertThat(file.err()).contains("--initial has no effect with workload service-discovery");
