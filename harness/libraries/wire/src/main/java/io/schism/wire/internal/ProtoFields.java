@@ -38,7 +38,7 @@ public final class ProtoFields {
             long tag = varint(in);
             long field = tag >>> 3;
             if (field == 0) {
-                throw new ProtocolException("a protobuf field has the number 0");
+                throw invalid("a field has the number 0");
             }
             switch ((int) (tag & 7)) {
                 case VARINT -> {
@@ -51,7 +51,7 @@ public final class ProtoFields {
                 case LENGTH_DELIMITED -> delimited.add(new Delimited(field, take(in, varint(in))));
                 case FIXED_64 -> take(in, Long.BYTES);
                 case FIXED_32 -> take(in, Integer.BYTES);
-                default -> throw new ProtocolException("protobuf field " + field + " has an unknown wire type");
+                default -> throw invalid("field " + field + " has an unknown wire type");
             }
         }
     }
@@ -66,16 +66,20 @@ public final class ProtoFields {
                 return value;
             }
         }
-        throw new ProtocolException("a protobuf varint does not end");
+        throw invalid("a varint does not end");
     }
 
     private static ByteBuffer take(ByteBuffer in, long length) throws IOException {
         if (length < 0 || length > in.remaining()) {
-            throw new ProtocolException("a protobuf field is longer than its message");
+            throw invalid("a field is longer than its message");
         }
         ByteBuffer value = in.slice(in.position(), (int) length);
         in.position(in.position() + (int) length);
         return value;
+    }
+
+    private static ProtocolException invalid(String reason) {
+        return new ProtocolException("invalid protobuf: " + reason);
     }
 
     /** Returns an integer or enum field whose number is below 16. */
