@@ -65,8 +65,8 @@ public interface WireProtocol {
         /** Receives a message, whose sender and receiver are {@linkplain RaftDecoder#member member names}. */
         void message(String group, RaftMessage message);
 
-        /** Reports on which node a peer runs, before the message that shows it. Idempotent. */
-        default void identify(String group, String peerId, Node node) {}
+        /** Reports the name of the node on which a peer runs, before the message that shows it. Idempotent. */
+        default void identify(String group, String peerId, String node) {}
     }
 
     /** Decodes both directions of a connection, from their first bytes on, in pieces of any size. */

@@ -59,9 +59,9 @@ final class GroupTrace {
     }
 
     /** Records on which node a peer runs. */
-    void identify(long time, String peerId, Node node) {
-        String known = names.putIfAbsent(peerId, node.name());
-        if (known != null && !known.equals(node.name())) {
+    void identify(long time, String peerId, String node) {
+        String known = names.putIfAbsent(peerId, node);
+        if (known != null && !known.equals(node)) {
             // What is waiting may be attributed to the wrong node.
             end(time, "both " + known + " and " + node + " used the peer ID " + peerId);
         }

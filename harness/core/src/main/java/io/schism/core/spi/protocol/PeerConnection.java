@@ -127,7 +127,7 @@ final class PeerConnection {
             }
 
             @Override
-            public void identify(String group, String peerId, Node node) {
+            public void identify(String group, String peerId, String node) {
                 library.group(time, group).ifPresent(trace -> trace.identify(time, peerId, node));
             }
         };

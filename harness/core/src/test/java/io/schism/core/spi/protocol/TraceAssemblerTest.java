@@ -118,7 +118,8 @@ final class TraceAssemblerTest {
             } else if (!rest.isEmpty()) {
                 entries = List.of(new LogEntry(term, 1, 0, new Change(List.of(), List.of(), rest, List.of())));
             }
-            Stream.of(from, to).forEach(node -> sink.identify(group, node.name().toUpperCase(Locale.ROOT), node));
+            Stream.of(from, to)
+                    .forEach(node -> sink.identify(group, node.name().toUpperCase(Locale.ROOT), node.name()));
             sink.message(
                     group,
                     RaftMessage.of(MessageType.valueOf(words.get(1)), from.name(), to.name(), term)

@@ -182,7 +182,7 @@ final class RatisDecoderTest {
             }
 
             @Override
-            public void identify(String name, String peerId, Node node) {
+            public void identify(String name, String peerId, String node) {
                 seen.add(name + " " + peerId + " on " + node);
             }
         };

@@ -522,8 +522,8 @@ class JraftProtocolTest {
         }
 
         @Override
-        public void identify(String group, String peerId, Node node) {
-            identities.add(group + " " + peerId + " " + node.name());
+        public void identify(String group, String peerId, String node) {
+            identities.add(group + " " + peerId + " " + node);
         }
     }
 }

@@ -4,7 +4,6 @@ import io.schism.api.spi.tap.WireProtocol;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
 import io.schism.checkers.raft.RaftMessage.MessageType;
-import io.schism.nemesis.control.Node;
 import io.schism.wire.internal.ProtoFields;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -96,8 +95,8 @@ public final class ServerCall {
         ProtoFields header = fields.message(HEADER);
         if (group.isEmpty()) {
             group = group(header.message(GROUP_ID).bytes(1));
-            sink.identify(group, header.text(REQUESTOR_ID), new Node(template.from()));
-            sink.identify(group, header.text(REPLY_ID), new Node(template.to()));
+            sink.identify(group, header.text(REQUESTOR_ID), template.from());
+            sink.identify(group, header.text(REPLY_ID), template.to());
         }
         request = switch (template.type()) {
             case VOTE -> vote(fields);

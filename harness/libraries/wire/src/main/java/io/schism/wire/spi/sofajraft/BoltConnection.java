@@ -53,8 +53,8 @@ final class BoltConnection implements WireProtocol.ConnectionDecoder {
         if (request == null) {
             return;
         }
-        request.senderId().ifPresent(id -> sink.identify(request.group(), id, client));
-        sink.identify(request.group(), request.receiverId(), server);
+        request.senderId().ifPresent(id -> sink.identify(request.group(), id, client.name()));
+        sink.identify(request.group(), request.receiverId(), server.name());
         sink.message(request.group(), request.message());
         pending.put(frame.id(), request);
         if (pending.size() > MAX_PENDING_REQUESTS) {
