@@ -60,7 +60,8 @@ final class RuleRecognitionTest extends RecognitionFixture {
     @CsvSource({
         "ack-synced,           resentEntry,  ratis-resent-append, VALID",
         "ack-synced,           neverSynced,  '',                  INVALID",
-        "one-vote-per-term,    ownVote,      '',                  INVALID",
+        "one-vote-per-term,    ownVote,      ratis-double-vote,   VALID",
+        "one-vote-per-term,    restarted,    '',                  INVALID",
         "read-index-current,   retried,      '',                  INVALID"
     })
     void namesTheBugsOfAProductsLibraryButLetsOnlyABaselineAcceptThem(

@@ -63,11 +63,8 @@ public final class LibraryBugs {
         for (int i = 0; i < bug.matches().size(); i++) {
             if (isBrokenRule(bug.matches().get(i)) && entry.get("match") instanceof List<?> all) {
                 Map<?, ?> match = new LinkedHashMap<>((Map<?, ?>) all.get(i));
-                // A condition on the build marks a match that a new bug could meet too.
-                if (!(match.remove("settings") instanceof Map<?, ?> settings
-                        && settings.containsKey(KnownBugs.BUILD))) {
-                    matches.add(match);
-                }
+                match.remove("settings");
+                matches.add(match);
             }
         }
         entry.keySet().removeAll(List.of("settings", "versions", "fixed", "workaround"));
