@@ -146,9 +146,14 @@ public final class FaultPlanning {
                 .orElse(builtIn);
     }
 
-    /** Returns the controls that an environment and a system offer to faults, outside of a run. */
-    public static Controls controls(RunConfiguration configuration, Environment environment, Database system) {
-        MessageControl messages = ProtocolExtension.gate(configuration, environment, system);
+    /**
+     * Returns the controls that an environment and a system offer to faults, outside of a run.
+     *
+     * @param recognized see {@link ProtocolExtension#gate(RunConfiguration, Environment, Database, boolean)}
+     */
+    public static Controls controls(
+            RunConfiguration configuration, Environment environment, Database system, boolean recognized) {
+        MessageControl messages = ProtocolExtension.gate(configuration, environment, system, recognized);
         return offeredControls(environment, system, messages, new ReportedLeader())
                 .add(IdleControl.class, offered(new IdleControl(), configuration, system))
                 .build();

@@ -11,18 +11,23 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;
 import io.schism.checkers.UsageException;
 import io.schism.core.internal.faults.FaultPlanning;
+import io.schism.core.internal.recognition.LibraryBugs;
 import io.schism.core.spi.options.Environments;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.options.Version;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.protocol.ProtocolExtension;
 import io.schism.core.spi.run.LockStepService;
+import io.schism.core.spi.run.TestRun;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestKey;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,9 +44,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks which features this machine supports and how to enable the missing ones. Not thread-safe. */
 public final class Doctor {
+    private static final Duration RECOGNITION_RUN = Duration.ofSeconds(1);
+
     private final Plugins plugins;
     private final Optional<String> program;
     private final List<String> hosts;
+    private boolean recognized;
 
     /**
      * Creates a doctor for this machine and, in an environment that uses them, the given hosts. {@code program} is the
@@ -110,6 +118,41 @@ public final class Doctor {
         return faults(hosts.isEmpty() ? run.nodes(5) : run, progress);
     }
 
+    /** Makes later checks of faults assume that the system uses a Raft library whose messages can be decoded. */
+    public void assumeRaftLibrary() {
+        recognized = true;
+    }
+
+    /**
+     * Finds out whether a product uses such a library, for later checks of faults. Makes a short run without faults,
+     * unless the answer is known without one. A run that cannot be made recognizes nothing.
+     */
+    public void recognizeRaftLibrary(RunOptions run, Database system, Consumer<String> progress) {
+        Path directory = null;
+        try {
+            directory = ScratchFiles.directory("doctor");
+            RunConfiguration configuration = run.faults("none")
+                    .timeLimit(RECOGNITION_RUN)
+                    .runs(directory)
+                    .build();
+            if (ProtocolExtension.needsRecognition(configuration, system)) {
+                progress.accept("starting " + system.name() + " (" + configuration.environment()
+                        + ") to recognize its Raft library");
+                RunInfo info = new TestRun(configuration, line -> {})
+                        .execute()
+                        .record()
+                        .info();
+                recognized = info.versions().containsKey(LibraryBugs.LIBRARY);
+            }
+        } catch (EnvironmentException | UsageException reportedByTheRunsThatFollow) {
+            recognized = false;
+        } catch (IOException e) {
+            throw new EnvironmentException("cannot create a temporary directory: " + e.getMessage(), e);
+        } finally {
+            delete(directory);
+        }
+    }
+
     /** Returns the options of a run with this doctor's binary and hosts. */
     public RunOptions options(String environment, String name) {
         RunOptions run = RunConfiguration.builder()
@@ -131,7 +174,7 @@ public final class Doctor {
                     ? configuration.createSystem(false, progress)
                     : configuration.system().create(SystemOptions.local(Map.of(), program));
             try (Environment cluster = Environments.create(configuration, system, directory, true, progress)) {
-                Controls controls = FaultPlanning.controls(configuration, cluster, system);
+                Controls controls = FaultPlanning.controls(configuration, cluster, system, recognized);
                 Stream<DoctorCheck> packetFindings =
                         cluster.network().mechanism().stream().map(method -> new DoctorCheck("packets", true, method));
                 Stream<DoctorCheck> faults = plugins.faults().families().stream()

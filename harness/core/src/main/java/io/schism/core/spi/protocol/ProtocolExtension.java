@@ -87,12 +87,22 @@ public final class ProtocolExtension implements RunExtension {
         gate = new MessageGate(undecodedReason(configuration, system).or(() -> tapUnsupportedReason(environment)));
     }
 
-    /** Returns the gate for the messages of a system whose nodes have not run, so that no library is recognized. */
-    public static MessageGate gate(RunConfiguration configuration, Environment environment, Database system) {
+    /**
+     * Returns the gate for the messages of a system outside of a run.
+     *
+     * @param recognized whether to assume that a run recognizes the library, if it {@linkplain #needsRecognition has to}
+     */
+    public static MessageGate gate(
+            RunConfiguration configuration, Environment environment, Database system, boolean recognized) {
         return new MessageGate(undecodedReason(configuration, system)
                 .or(() -> tapUnsupportedReason(environment))
-                .or(() -> Optional.of("it depends on the Raft library, which only a run can recognize")
-                        .filter(reason -> !(system instanceof RaftProtocol))));
+                .or(() -> Optional.of("no run has recognized a Raft library in the traffic between the nodes")
+                        .filter(reason -> !recognized && needsRecognition(configuration, system))));
+    }
+
+    /** Returns whether only the traffic of running nodes can show if their messages can be decoded. */
+    public static boolean needsRecognition(RunConfiguration configuration, Database system) {
+        return !(system instanceof RaftProtocol) && decodes(configuration, system);
     }
 
     /**

@@ -69,7 +69,7 @@ class ReadmissionIT {
                         new RunRecording(run.events(), directory, info, unchecked, Clock.startingNow())) {
             environment.start(system);
             Readiness.await(environment, system, START_TIMEOUT);
-            Controls controls = FaultPlanning.controls(configuration, environment, system);
+            Controls controls = FaultPlanning.controls(configuration, environment, system, false);
             MembershipControl membership = controls.get(Control.MEMBERSHIP);
             controls.hazards().begin(1, Hazard.MEMBERSHIP_CHANGE, List.of(REMOVED));
             controls.hazards().end(1, true);

@@ -5,14 +5,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.alipay.sofa.jraft.core.NodeImpl;
 import io.schism.api.application.Application;
+import io.schism.api.environment.DoctorCheck;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.ClusterTest;
+import io.schism.core.spi.doctor.Doctor;
+import io.schism.core.spi.options.RunOptions;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.sofajraft.spi.JraftStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import shaded.schism.org.objectweb.asm.ClassReader;
@@ -53,6 +61,21 @@ class SofaJraftIT {
         assertThat(control.reason()).contains("no violation in", "syncs not seen");
         assertThat(control.details(ProtocolReport.class).orElseThrow().cases().get("read-index-confirmed"))
                 .isPositive();
+    }
+
+    /** A campaign plans the faults that this check reports. */
+    @Test
+    void offersMessageFaultsOnceARunHasRecognizedTheLibrary() {
+        JraftStore system = new JraftStore();
+        Doctor doctor = new Doctor(Plugins.installed(), Optional.empty(), List.of());
+        Supplier<RunOptions> run = () -> new RunOptions().system(system);
+        Predicate<DoctorCheck> messageFault =
+                check -> check.passed() && check.name().startsWith("message:");
+        assertThat(doctor.faults(run.get(), line -> {})).noneMatch(messageFault);
+
+        doctor.recognizeRaftLibrary(run.get(), system, line -> {});
+
+        assertThat(doctor.faults(run.get(), line -> {})).anyMatch(messageFault);
     }
 
     private ClusterTest store() {

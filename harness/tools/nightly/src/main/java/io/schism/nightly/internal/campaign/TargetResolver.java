@@ -203,6 +203,13 @@ final class TargetResolver {
         Database system = entry.usesImages()
                 ? run.settings(entry.set()).build().createSystem(false, progress)
                 : matrix.plugins().system(entry.system()).create(SystemOptions.local(entry.set(), entry.version()));
+        if (trusted) {
+            RunOptions trial =
+                    doctor.options(entry.environment(), entry.system()).with(run.test());
+            doctor.recognizeRaftLibrary(trial.settings(entry.set()), system, progress);
+        } else {
+            doctor.assumeRaftLibrary();
+        }
         List<DoctorCheck> faults = entry.usesImages() || entry.test().has(TestKey.NODES)
                 ? doctor.faults(run, progress)
                 : doctor.faults(
