@@ -142,17 +142,22 @@ record NamedWorkload(SessionWorkload original, String prefix) implements Derived
         }
         if (invocation.f().equals(COMPARE_AND_SET)) {
             if (!(response instanceof Boolean replaced)) {
-                throw new IllegalArgumentException("cas must return true or false, but returned " + response);
+                throw new IllegalArgumentException("cas must return true or false, but returned " + quoted(response));
             }
             return replaced ? Outcome.ok(invocation.value()) : Outcome.fail("value did not match");
         }
         return Outcome.ok(RETURNS_VALUE.contains(invocation.f()) ? response : invocation.value());
     }
 
+    /** Quotes text, which could otherwise look like a value of the expected type. */
+    private static String quoted(@Nullable Object response) {
+        return response instanceof CharSequence ? "the string \"" + response + "\"" : String.valueOf(response);
+    }
+
     private static Map<String, Object> balances(@Nullable Object response) {
         if (!(response instanceof List<?> list) || list.size() != Workloads.BANK_ACCOUNTS) {
             throw new IllegalArgumentException("read must return a list of " + Workloads.BANK_ACCOUNTS
-                    + " balances, one per argument, but returned " + response);
+                    + " balances, one per argument, but returned " + quoted(response));
         }
         Map<String, Object> balances = new TreeMap<>();
         for (Object balance : list) {
@@ -166,7 +171,7 @@ record NamedWorkload(SessionWorkload original, String prefix) implements Derived
         if (!(response instanceof List<?> results) || results.size() != microOperations.size()) {
             throw new IllegalArgumentException(
                     "txn must return a list of " + Formats.count(microOperations.size(), "element")
-                            + ", one per micro-operation, but returned " + response);
+                            + ", one per micro-operation, but returned " + quoted(response));
         }
         List<Object> withReadResults = new ArrayList<>();
         for (int i = 0; i < microOperations.size(); i++) {
