@@ -213,7 +213,7 @@ public final class ConsoleSummary {
 
         Headline.checkers(run.result()).stream()
                 .filter(checker -> checker.checker().equals(ProtocolReport.NAME) && checker.verdict() == Verdict.VALID)
-                .forEach(this::protocol);
+                .forEach(checker -> protocol(checker, run.info()));
         if (run.result() != null && !status.equals(Verdict.INVALID.id())) {
             Thoroughness.of(run.result())
                     .missedWithHint(CoverageSummary.unavailableFaults(run.result()))
@@ -223,9 +223,10 @@ public final class ConsoleSummary {
         blankLine();
     }
 
-    /** Known bugs may be cut short, but neither a new violation nor a gap in the check. */
-    private void protocol(CheckResult result) {
+    /** Known bugs may be cut short, but not a new violation, a gap in the check, or whether a product was checked. */
+    private void protocol(CheckResult result, RunInfo info) {
         boolean routine = result.details(ProtocolReport.class)
+                .filter(report -> !info.versions().containsKey(RunInfo.RAFT_LIBRARY))
                 .filter(report -> report.notChecked().isEmpty() && report.syncs() > 0)
                 .filter(report -> report.findings().stream().allMatch(ProtocolReport.Finding::excused))
                 .isPresent();

@@ -60,6 +60,9 @@ public record RunInfo(
     /** The key in {@link #configuration} of the consistency models that the run checked, if not the default one. */
     public static final String CONSISTENCY = "consistency";
 
+    /** The key in {@link #versions} of the Raft library that was recognized in a product, named as a system is. */
+    public static final String RAFT_LIBRARY = "raft-library";
+
     /** The key of the {@link #plugin} in the {@link #configuration}. */
     public static final String PLUGIN = "plugin";
 

@@ -23,6 +23,7 @@ import io.schism.results.RoleChange;
 import io.schism.results.SampleRuns;
 import io.schism.results.spi.CoverageSummary;
 import io.schism.results.spi.Thoroughness;
+import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.verdict.Failure;
@@ -260,6 +261,9 @@ class ConsoleSummaryTest {
                 .hasSizeLessThanOrEqualTo(15)
                 .anyMatch(line -> line.startsWith("raft    no violation except tolerated known issues"));
 
+        RunInfo product = SampleRuns.info().withVersions(Map.of(RunInfo.RAFT_LIBRARY, "ratis"));
+        assertThat(summaryWith(findings, product)).contains("a-well-known-bug-29", "9 syncs");
+
         findings.add(finding(Optional.empty()));
         assertThat(summaryWith(findings)).contains("n1 voted twice", "--protocol advisory");
     }
@@ -275,14 +279,16 @@ class ConsoleSummaryTest {
     }
 
     private static String summaryWith(List<Finding> findings) {
+        return summaryWith(findings, SampleRuns.info());
+    }
+
+    private static String summaryWith(List<Finding> findings, RunInfo info) {
         ProtocolReport report = new ProtocolReport(9, 9, 1, 0, Map.of(), 0, findings, List.of(), List.of());
         CheckResult result = CheckResult.compose(
                 "run",
                 List.of(CheckResult.of("set", Verdict.VALID, "fine", Map.of()), report.result(ProtocolMode.ADVISORY)));
         return ConsoleSummary.of(
-                new RunRecord(SampleRuns.info(), History.of(List.of()), List.of(), result, List.of(), List.of()),
-                "r",
-                false);
+                new RunRecord(info, History.of(List.of()), List.of(), result, List.of(), List.of()), "r", false);
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.spi.tap.WireProtocol;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.spi.raft.RaftRule;
+import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.BugMatch;
 import io.schism.results.spi.spec.KnownBug;
 import java.util.ArrayList;
@@ -20,9 +21,6 @@ import java.util.stream.Stream;
  * counts as an unmodified release, so such a violation is named but still fails the run.
  */
 public final class LibraryBugs {
-    /** The key of a run's {@code versions} that names the recognized library, as {@code --system} does. */
-    public static final String LIBRARY = "raft-library";
-
     /** A stale read index still breaks {@link RaftRule#READ_INDEX_CURRENT}, and a stale read the history. */
     private static final KnownBug LEASE = KnownBug.fromMap(Map.of(
             "id",
@@ -40,7 +38,7 @@ public final class LibraryBugs {
 
     /** Returns the bugs of the library that a run's {@code versions} name, as if the product listed them. */
     static Stream<KnownBug> of(DatabaseProvider product, Map<String, String> versions) {
-        String library = versions.get(LIBRARY);
+        String library = versions.get(RunInfo.RAFT_LIBRARY);
         if (library == null) {
             return Stream.empty();
         }

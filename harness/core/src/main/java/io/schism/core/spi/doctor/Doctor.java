@@ -11,7 +11,6 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;
 import io.schism.checkers.UsageException;
 import io.schism.core.internal.faults.FaultPlanning;
-import io.schism.core.internal.recognition.LibraryBugs;
 import io.schism.core.spi.options.Environments;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
@@ -142,7 +141,7 @@ public final class Doctor {
                         .execute()
                         .record()
                         .info();
-                recognized = info.versions().containsKey(LibraryBugs.LIBRARY);
+                recognized = info.versions().containsKey(RunInfo.RAFT_LIBRARY);
             }
         } catch (EnvironmentException | UsageException reportedByTheRunsThatFollow) {
             recognized = false;

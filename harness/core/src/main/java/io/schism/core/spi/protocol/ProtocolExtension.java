@@ -17,13 +17,13 @@ import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.internal.recognition.ApplicableBugs;
-import io.schism.core.internal.recognition.LibraryBugs;
 import io.schism.core.internal.replica.RoleWatch;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.DiskControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.spi.thread.DaemonThread;
+import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestKey;
 import java.io.IOException;
 import java.time.Duration;
@@ -160,7 +160,7 @@ public final class ProtocolExtension implements RunExtension {
     public Map<String, String> versions() {
         return traffic.library()
                 .filter(library -> !(system instanceof RaftProtocol))
-                .map(library -> Map.of(LibraryBugs.LIBRARY, library.id()))
+                .map(library -> Map.of(RunInfo.RAFT_LIBRARY, library.id()))
                 .orElse(Map.of());
     }
 
@@ -320,7 +320,9 @@ public final class ProtocolExtension implements RunExtension {
         }
         Optional<Node> leader =
                 Polling.until(Optional::isPresent, roles::leader, INTERVAL, configuration.readyTimeout());
-        progress.accept("recognized " + library.get().name() + " in the traffic between the nodes");
+        int groups = roles.groupCount();
+        progress.accept("recognized " + library.get().name() + " in the traffic between the nodes"
+                + (groups > 1 ? ", with " + groups + " groups so far" : ""));
         return leader;
     }
 

@@ -107,6 +107,10 @@ final class WireRoles {
         }
     }
 
+    synchronized int groupCount() {
+        return groups.size();
+    }
+
     /** Returns the name of the group whose roles are published. */
     synchronized Optional<String> followedGroup() {
         return Optional.ofNullable(followed).map(group -> group.name);
