@@ -262,7 +262,7 @@ class ConsoleSummaryTest {
                 .anyMatch(line -> line.startsWith("raft    no violation except tolerated known issues"));
 
         RunInfo product = SampleRuns.info().withVersions(Map.of(RunInfo.RAFT_LIBRARY, "ratis"));
-        assertThat(summaryWith(findings, product)).contains("a-well-known-bug-29", "9 syncs");
+        assertThat(summaryWith(findings, product)).contains("a-well-known-bug-29", "9 messages");
 
         findings.add(finding(Optional.empty()));
         assertThat(summaryWith(findings)).contains("n1 voted twice", "--protocol advisory");
