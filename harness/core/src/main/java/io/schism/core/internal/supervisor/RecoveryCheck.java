@@ -242,11 +242,27 @@ public final class RecoveryCheck {
         return restarted;
     }
 
+    /**
+     * Restarts the nodes that a fault allowed to halt, even if they are ready. A replica that has correctly closed its
+     * log after an I/O error may go on serving stale reads, and would never converge.
+     */
+    public void restartPossiblyHalted() {
+        for (Node node : environment.nodes()) {
+            if (!supervisor.exemptions.exposed(node)) {
+                var unused = restartIfExempt(node, "may have stopped replicating");
+            }
+        }
+    }
+
     /** Restarts a node that may have stopped serving in correct response to a fault. Returns whether it did. */
     private boolean restartHalted(Node node) {
+        return restartIfExempt(node, "had stopped serving");
+    }
+
+    private boolean restartIfExempt(Node node, String symptom) {
         Optional<Exemption> exemption = supervisor.exemptions.forHalt(node);
-        exemption.ifPresent(rule ->
-                supervisor.incidents.add(new Incident.Excused(supervisor.now(), node + " had stopped serving", rule)));
+        exemption.ifPresent(
+                rule -> supervisor.incidents.add(new Incident.Excused(supervisor.now(), node + " " + symptom, rule)));
         return exemption.isPresent()
                 && tryRepair(
                         "restart",

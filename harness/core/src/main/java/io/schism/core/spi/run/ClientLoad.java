@@ -156,6 +156,11 @@ final class ClientLoad {
                 done));
     }
 
+    /** Returns whether the guarantee allows stale reads, so that the final reads demand that the replicas converge. */
+    boolean awaitsConvergence() {
+        return !workload.settleTime(guarantee).isZero();
+    }
+
     /** Runs the final phase or, after a violation, only its {@linkplain FinalPhase#finalReads reads}. */
     void runFinalReads(Engine clients, boolean failedFast) {
         run.progress().enter(Phase.FINAL_READS);

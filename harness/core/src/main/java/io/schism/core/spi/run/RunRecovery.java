@@ -119,6 +119,11 @@ final class RunRecovery implements RecoveryCheck.Run {
         return check.restartHalted();
     }
 
+    /** See {@link RecoveryCheck#restartPossiblyHalted}. */
+    void restartPossiblyHalted() {
+        check.restartPossiblyHalted();
+    }
+
     /** Records that the nemesis has stopped, and adds what was found until then to the verdict. */
     void healed(NemesisSummary summary) {
         nemesis = summary;

@@ -186,6 +186,9 @@ public final class TestRun {
                 return;
             }
             recovery.healed(nemesis.summary());
+            if (load.awaitsConvergence()) {
+                recovery.restartPossiblyHalted();
+            }
             recovery.awaitReady();
             if (broken.getAsBoolean()) {
                 return;

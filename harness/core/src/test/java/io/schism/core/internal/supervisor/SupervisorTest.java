@@ -123,6 +123,18 @@ class SupervisorTest {
     }
 
     @Test
+    void restartsOnlyAReadyNodeThatHasHadAnIoErrorSinceItsStart() {
+        hazards.begin(1, Hazard.IO_ERROR, List.of(N1, N2));
+        hazards.end(1, false);
+        cluster.controls.processes().restart(N1);
+
+        new RecoveryCheck(supervisor, Duration.ZERO, new RepairableRun()).restartPossiblyHalted();
+
+        assertThat(repairs).singleElement().asString().endsWith("n2");
+        assertThat(result().guarantees().get(0).excusedCases()).isOne();
+    }
+
+    @Test
     void reportsANodeThatCannotRestartOnce() {
         cluster.unstartable.add(N2);
         cluster.kill(N2);
