@@ -9,8 +9,10 @@ import io.schism.results.RoleChange.Role;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * operations. Thread-safe.
  */
 final class WireRoles {
+    /** A leader that has a successor, and has sent no append for this long, has probably stepped down. */
+    private static final long MAX_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final Map<String, Group> groups = new LinkedHashMap<>();
     private final Map<Node, Long> incarnations = new HashMap<>();
     private @Nullable Group followed;
@@ -28,6 +33,9 @@ final class WireRoles {
         final String name;
         final Map<Node, RoleChanged> roles = new LinkedHashMap<>();
         long entries;
+
+        /** When each node last sent a message as the leader. */
+        final Map<Node, Long> lastLed = new HashMap<>();
 
         Group(String name) {
             this.name = name;
@@ -64,19 +72,41 @@ final class WireRoles {
         }
 
         RoleChanged before = group.roles.get(sender);
-        roleAfter(before, message).ifPresent(role -> {
-            // A pre-vote carries a term that its sender may not have reached.
-            long term = message.type() == RaftMessage.MessageType.PRE_VOTE && before != null
-                    ? before.term()
-                    : message.term();
-            if (before == null || term > before.term() || (term == before.term() && role != before.role())) {
-                RoleChanged change = new RoleChanged(sent.time(), sender, role, term);
-                group.roles.put(sender, change);
-                if (group.equals(followed)) {
-                    publish(change);
-                }
+        Optional<Role> proven = roleAfter(before, message);
+        if (proven.isEmpty()) {
+            return;
+        }
+        Role role = proven.get();
+        // A pre-vote carries a term that its sender may not have reached.
+        long term =
+                message.type() == RaftMessage.MessageType.PRE_VOTE && before != null ? before.term() : message.term();
+        // A node whose role was withdrawn gets another only in a later term.
+        if (before == null
+                || term > before.term()
+                || (term == before.term() && before.role() != null && role != before.role())) {
+            change(group, new RoleChanged(sent.time(), sender, role, term));
+        }
+        if (role == Role.LEADER) {
+            group.lastLed.put(sender, sent.time());
+            withdrawSilentLeaders(group, term, sent.time());
+        }
+    }
+
+    /** No message shows that a leader steps down, so its role ends with its last one. */
+    private void withdrawSilentLeaders(Group group, long term, long now) {
+        for (RoleChanged old : List.copyOf(group.roles.values())) {
+            long last = group.lastLed.getOrDefault(old.node(), old.time());
+            if (old.role() == Role.LEADER && old.term() < term && now - last > MAX_SILENCE_NANOS) {
+                change(group, new RoleChanged(last, old.node(), null, old.term()));
             }
-        });
+        }
+    }
+
+    private void change(Group group, RoleChanged change) {
+        group.roles.put(change.node(), change);
+        if (group.equals(followed)) {
+            publish(change);
+        }
     }
 
     /** Returns the role that a message proves, or empty if any role can send it. */

@@ -252,6 +252,29 @@ final class TraceAssemblerTest {
     }
 
     @Test
+    void endsTheRoleOfAReplacedLeaderWithItsLastMessage() throws IOException {
+        List<RoleChanged> published = new ArrayList<>();
+        EventBus events = new EventBus(Duration.ofMinutes(1));
+        events.subscribeDirect(RoleChanged.class, published::add);
+        Node old = new Node("a");
+        elect("g", "a", "b", "c");
+        roles.publishTo(events);
+        published.clear();
+
+        time += Duration.ofSeconds(5).toNanos();
+        send("a", "b", "g APPEND 1");
+        long last = time;
+        send("b", "c", "g APPEND 2");
+        assertThat(published)
+                .as("while it still sends appends")
+                .noneMatch(change -> change.node().equals(old));
+
+        time += Duration.ofSeconds(5).toNanos();
+        send("b", "c", "g APPEND 2");
+        assertThat(published).endsWith(new RoleChanged(last, old, null, 1));
+    }
+
+    @Test
     void forgetsTheLeaderWhenDecodingEnds() throws IOException {
         elect("g", "a", "b", "c");
 
