@@ -138,17 +138,14 @@ final class RunChooser {
                 // The last set detects the least, so it can also start the other workloads.
                 boolean last = previousRuns / general.size() == INITIAL_FAULT_SETS.size() - 1;
                 String usual = general.get(previousRuns % general.size());
-                return plan(target, last ? untriedOr(target, usual) : usual, drawn, random);
+                return plan(target, last || isProduct(target) ? untriedOr(target, usual) : usual, drawn, random);
             }
         }
         if (previousRuns % TARGETED_PERIOD == TARGETED_PERIOD - 1
                 && !general.isEmpty()
                 && target.allowsTargetedFaults()) {
-            return plan(
-                    target,
-                    general.get(previousRuns / TARGETED_PERIOD % general.size()),
-                    List.of(Scenarios.ID),
-                    random);
+            String usual = general.get(previousRuns / TARGETED_PERIOD % general.size());
+            return plan(target, isProduct(target) ? untriedOr(target, usual) : usual, List.of(Scenarios.ID), random);
         }
         if (previousRuns % SWEEP_PERIOD == SWEEP_PERIOD - 2 && !general.isEmpty() && target.allowsCrashPoints()) {
             return plan(target, general.get(0), List.of(CrashPointSweep.ID), random);
@@ -197,6 +194,11 @@ final class RunChooser {
                         .limit(1)
                         .toList()
                 : fallbacks;
+    }
+
+    /** A product's campaign runs each declared workload before it repeats one. */
+    private static boolean isProduct(CampaignTarget target) {
+        return target.workloads().stream().allMatch(RunChooser::ofProduct);
     }
 
     /** Returns whether a workload is one that an adapter's client can run, or the user's own. */

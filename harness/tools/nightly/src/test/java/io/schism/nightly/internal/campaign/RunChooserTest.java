@@ -96,14 +96,14 @@ class RunChooserTest {
                 .containsExactly(
                         "append[pause@leader]",
                         "register[pause@leader]",
-                        "append[kill@all]",
+                        "bank[kill@all]",
                         "register[kill@all]",
-                        "bank[restart@one]",
+                        "append[restart@one]",
                         "register[restart@one]");
     }
 
     @Test
-    void runsEveryWorkloadOfAProductBeforeRepeatingOneAtRandom() {
+    void runsEveryWorkloadOfAProductBeforeRepeatingOne() {
         List<String> workloads = List.of("counter", "set", "bank", "wr", "fencing");
         RunChooser chooser = new RunChooser(
                 Plugins.installed(),
@@ -117,9 +117,8 @@ class RunChooserTest {
                         "")),
                 7);
 
-        assertThat(IntStream.range(0, 6).mapToObj(i -> chooser.next().workload()))
-                .startsWith("counter", "counter")
-                .containsAll(workloads);
+        assertThat(IntStream.range(0, 5).mapToObj(i -> chooser.next().workload()))
+                .containsExactlyInAnyOrderElementsOf(workloads);
     }
 
     @Test
