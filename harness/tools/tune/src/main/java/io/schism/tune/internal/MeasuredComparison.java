@@ -150,15 +150,13 @@ public record MeasuredComparison(Evaluator evaluator, double margin) {
             }
             reasons.add(row.setting + " failed over faster, but " + obstacle.get() + ".");
         }
-        if (others.stream().anyMatch(row -> row.result.verdict() == Verdict.UNKNOWN)) {
-            reasons.add("Not every other setting could be evaluated.");
+        if (reasons.isEmpty()) {
+            reasons.add("No other measured setting meets the requirements and fails over a third faster.");
         }
-        return Outcome.use(
-                Advice.Decision.KEEP,
-                current,
-                reasons.isEmpty()
-                        ? "No other measured setting meets the requirements and fails over a third faster."
-                        : String.join(" ", reasons));
+        others.stream()
+                .filter(row -> row.result.verdict() == Verdict.UNKNOWN)
+                .forEach(row -> reasons.add(row.setting + " could not be evaluated."));
+        return Outcome.use(Advice.Decision.KEEP, current, String.join(" ", reasons));
     }
 
     /** Returns why a timeout may cause elections in production, although it has passed its trials. */
