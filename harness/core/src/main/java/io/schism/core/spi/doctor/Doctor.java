@@ -8,6 +8,7 @@ import io.schism.api.system.Binaries;
 import io.schism.api.system.ContractReport;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.Leadership;
 import io.schism.api.system.SystemOptions;
 import io.schism.checkers.UsageException;
 import io.schism.core.internal.faults.FaultPlanning;
@@ -174,6 +175,7 @@ public final class Doctor {
                     : configuration.system().create(SystemOptions.local(Map.of(), program));
             try (Environment cluster = Environments.create(configuration, system, directory, true, progress)) {
                 Controls controls = FaultPlanning.controls(configuration, cluster, system, recognized);
+                Leadership.of(system).observe(controls.cluster());
                 Stream<DoctorCheck> packetFindings =
                         cluster.network().mechanism().stream().map(method -> new DoctorCheck("packets", true, method));
                 Stream<DoctorCheck> faults = plugins.faults().families().stream()

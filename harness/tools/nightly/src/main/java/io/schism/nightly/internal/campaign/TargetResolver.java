@@ -182,7 +182,7 @@ final class TargetResolver {
                     targets.add(probe ? probed(entry) : unprobed(entry));
                 } catch (EnvironmentException missing) {
                     progress.accept("skipped " + system.name()
-                            + program.map(" "::concat).orElse("") + ": " + missing.getMessage());
+                            + program.map(" "::concat).orElse("") + ", " + environment + ": " + missing.getMessage());
                 }
             }
         }
