@@ -92,11 +92,14 @@ public final class Main implements Runnable, Subcommand.Root {
         System.setProperty("picocli.disable.closures", "true");
         System.setProperty("org.fusesource.jansi.Ansi.disable", "true");
         LibraryLogs.configure();
+        // Programs parse the standard output, such as that of --json, so what a plug-in prints must go elsewhere.
+        PrintWriter out = utf8(System.out);
+        System.setOut(System.err);
 
         int exit = ExitCode.HARNESS.number();
         try {
             exit = commandLineFor(List.of(arguments))
-                    .setOut(utf8(System.out))
+                    .setOut(out)
                     .setErr(utf8(System.err))
                     .execute(arguments);
         } catch (RuntimeException | Error e) {
