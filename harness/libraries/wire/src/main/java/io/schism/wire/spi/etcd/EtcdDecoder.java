@@ -14,6 +14,9 @@ public final class EtcdDecoder implements WireProtocol.Decoder {
 
     private final RaftPb raft;
 
+    /** How many directories lie between the data directory and the outermost WAL so far. */
+    private long walDepth = Long.MAX_VALUE;
+
     /** Creates a decoder that learns the names of members from their connections. */
     public EtcdDecoder() {
         this(new RaftPb(description -> Optional.empty()));
@@ -49,8 +52,17 @@ public final class EtcdDecoder implements WireProtocol.Decoder {
         return FILES;
     }
 
+    /**
+     * A product may keep the WAL in a subdirectory. One that lies deeper than another, such as that of a restored
+     * backup, is not the member's.
+     */
     @Override
-    public RaftDecoder.FileDecoder file(Node node, String path, RaftDecoder.FileContent content) {
-        return new WalSegment(raft, node, content);
+    public FileDecoder file(Node node, String path, RaftDecoder.FileContent content) {
+        long depth = path.substring(0, Math.max(0, path.lastIndexOf("member/wal")))
+                .chars()
+                .filter(character -> character == '/')
+                .count();
+        walDepth = Math.min(walDepth, depth);
+        return depth == walDepth ? new WalSegment(raft, node, content) : (offset, bytes) -> {};
     }
 }

@@ -53,6 +53,19 @@ final class EtcdDecoderTest {
 
     private final List<RaftMessage> messages = new ArrayList<>();
 
+    @Test
+    void ignoresAWalThatLiesDeeperThanAnother() throws IOException {
+        EtcdDecoder decoder = new EtcdDecoder();
+        DecoderFixture member = new DecoderFixture();
+        DecoderFixture backup = new DecoderFixture();
+
+        decoder.file(N1, "db/member/wal.tmp/0.wal", member).write(0, WAL);
+        decoder.file(N2, "db/restored/member/wal/0.wal", backup).write(0, WAL);
+
+        assertThat(member.records).isNotEmpty();
+        assertThat(backup.records).isEmpty();
+    }
+
     /** Encodes pairs of a field number and a value. Numbers and lengths must be below 128. */
     private static byte[] proto(Object... fields) {
         byte[] encoded = new byte[0];
