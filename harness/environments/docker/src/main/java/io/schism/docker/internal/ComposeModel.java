@@ -397,6 +397,19 @@ final class ComposeModel {
                 .toList();
     }
 
+    /** Returns whether a directory of a service starts with copied files. It may lie inside a mount. */
+    boolean hasCopiedFiles(String name, String directory) {
+        Path path = Path.of(directory);
+        return binds(service(name)).stream().filter(ComposeModel::isReplaced).anyMatch(mount -> {
+            Path target = Path.of(mount.path("target").asText());
+            return path.startsWith(target)
+                    && Substitute.of(source(mount)) == Substitute.COPY
+                    && Substitute.of(new File(
+                                    source(mount), target.relativize(path).toString()))
+                            == Substitute.COPY;
+        });
+    }
+
     private static boolean isReplaced(JsonNode bind) {
         return !source(bind).isFile() && !bind.path("read_only").asBoolean();
     }

@@ -9,7 +9,6 @@ import io.schism.api.environment.provider.EnvironmentRequest;
 import io.schism.api.environment.provider.EnvironmentRequest.Compose;
 import io.schism.api.system.DataFiles;
 import io.schism.api.system.DatabaseProvider;
-import io.schism.docker.internal.ComposeModel.Substitute;
 import io.schism.docker.internal.TrialStartResult.Replica;
 import io.schism.nemesis.control.Node;
 import java.nio.file.Path;
@@ -153,7 +152,7 @@ final class ComposeProject implements UserContainers {
 
     @Override
     public Optional<String> diskUnsupportedReason(Node node, String directory) {
-        if (model.mounts(service(node), Substitute.COPY).contains(directory)) {
+        if (model.hasCopiedFiles(service(node), directory)) {
             return Optional.of("a disk would hide the files that " + node + " mounts at " + directory
                     + "; keep its data in an empty directory or a named volume");
         }

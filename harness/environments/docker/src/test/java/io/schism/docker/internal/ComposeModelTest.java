@@ -74,6 +74,16 @@ class ComposeModelTest {
                 .allMatch(mount -> mount.path("read_only").asBoolean());
     }
 
+    @ParameterizedTest
+    @CsvSource({"/x, true", "/x/group/current, true", "/x/new, false", "/xy, false", "/, false"})
+    void findsCopiedFilesThatADiskWouldHide(String data, boolean expected) throws IOException {
+        Files.createFile(
+                Files.createDirectories(directory.resolve("group/current")).resolve("log"));
+        ComposeModel model = model("{services: {a: {volumes: [{type: \"bind\", source: \"DIR\", target: \"/x\"}]}}}");
+
+        assertThat(model.hasCopiedFiles("a", data)).isEqualTo(expected);
+    }
+
     @Test
     void replacesEverythingThatAnotherInstanceCouldShare() throws IOException {
         Files.createFile(directory.resolve("config"));
