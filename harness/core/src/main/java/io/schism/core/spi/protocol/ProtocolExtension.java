@@ -299,12 +299,19 @@ public final class ProtocolExtension implements RunExtension {
 
     /**
      * Waits until the messages of ready nodes show their library and their leader. If they show no library, the
-     * {@link #gate} becomes unsupported. Returns at once for a system that is known to be decodable.
+     * {@link #gate} becomes unsupported. Does not wait for a system whose library is known.
      *
      * @return the leader, if the messages show it
      */
     public Optional<Node> awaitRecognition(Consumer<String> progress) {
-        if (system instanceof RaftProtocol || gate.unsupportedReason().isPresent()) {
+        if (gate.unsupportedReason().isPresent()) {
+            return Optional.empty();
+        }
+        if (system instanceof RaftProtocol) {
+            // The system does not know whether the user's containers turn on TLS between peers.
+            if (traffic.library().isEmpty() && traffic.isOpaque()) {
+                gate.withdraw(whyUnrecognized());
+            }
             return Optional.empty();
         }
         // Followers send nothing before their first election timeout.
