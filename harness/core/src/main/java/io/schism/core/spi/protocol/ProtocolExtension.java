@@ -231,7 +231,9 @@ public final class ProtocolExtension implements RunExtension {
                     try {
                         follow(tap, assembler, groups, guard);
                     } finally {
-                        if (guard.ended() || traffic.library().isEmpty()) {
+                        if (guard.ended()
+                                || assembler.encrypted.hidden().isPresent()
+                                || traffic.library().isEmpty()) {
                             groups.discard();
                         } else {
                             groups.close(roles.followedGroup());
@@ -274,7 +276,7 @@ public final class ProtocolExtension implements RunExtension {
                 groupCount = groups.count();
                 report = guard.filter(
                         traffic.library().isPresent()
-                                ? excuse(groups.report())
+                                ? assembler.encrypted.filter(excuse(groups.report()))
                                 : ProtocolReport.notChecked(assembler.failure().orElseGet(this::whyUnrecognized)));
                 reported = System.nanoTime();
             }

@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Turns what a tap observed into the Raft events of each group, with the decoders of all libraries. Not thread-safe. */
 final class TraceAssembler {
+    final EncryptedLinks encrypted = new EncryptedLinks();
+
     private final boolean skipsSyncs;
     private final List<Node> nodes;
     private final PeerTraffic traffic;
@@ -182,13 +184,18 @@ final class TraceAssembler {
             return new DecodedPiece(List.of(), bytes.length, false);
         }
         List<SentInGroup> messages = new ArrayList<>();
+        Link opened = (direction.request == null ? direction : direction.request).link();
         for (PeerConnection.Message decoded : connection.decode(time, direction.request == null, bytes)) {
             Sent sent = new Sent(time, decoded.message(), direction.incarnation);
+            encrypted.sent(opened, direction.link(), decoded.message());
             decoded.trace().ifPresent(trace -> {
                 trace.accept(sent);
                 traffic.sent(decoded.library(), decoded.group(), direction.from, sent);
             });
             messages.add(new SentInGroup(sent, decoded.trace()));
+        }
+        if (connection.framing() == PeerConnection.Framing.TLS) {
+            encrypted.handshake(opened);
         }
         if (messages.isEmpty()) {
             traffic.carried(connection.framing());

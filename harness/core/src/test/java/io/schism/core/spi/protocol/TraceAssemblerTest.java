@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Recognizes a toy library, whose peer IDs are the node names in upper case. */
 final class TraceAssemblerTest {
     private static final String OPENING = "a toy Raft, v1.0";
+    private static final String TLS = "\u0016\u0003\u0001 and the rest of a handshake";
     private static final List<Node> NODES =
             Stream.of("a", "b", "c", "d").map(Node::new).toList();
 
@@ -292,8 +293,53 @@ final class TraceAssemblerTest {
         assertThat(traffic.isOpaque()).isTrue();
         assertThat(traffic.whyUnrecognized()).endsWith("no Raft protocol that Schism decodes (Toy)");
 
-        transfer("a", "b", "\u0016\u0003\u0001 and the rest of a handshake");
+        transfer("a", "b", TLS);
         assertThat(traffic.whyUnrecognized()).contains("encrypted");
+    }
+
+    @Test
+    void reportsAGapInsteadOfAViolationIfTlsHidesAVote() throws IOException {
+        send("b", "c", "g PRE_VOTE 1");
+        transfer("a", "c", TLS);
+        send("a", "b", "g VOTE 1");
+        send("a", "b", "g APPEND 1 A B C");
+
+        assertThat(groups.report().findings()).isNotEmpty();
+        ProtocolReport report = assembler.encrypted.filter(groups.report());
+        assertThat(report.findings()).isEmpty();
+        assertThat(report.notChecked()).singleElement().asString().startsWith("a connects to c with TLS");
+    }
+
+    @Test
+    void reportsAGapIfTlsHidesTheLeader() throws IOException {
+        transfer("b", "a", TLS);
+        Direction stream = new Direction(new Node("a"), new Node("b"));
+
+        assembler.encrypted.sent(
+                stream.link(), stream.opposite().link(), RaftMessage.of(MessageType.APPEND_RESPONSE, "b", "a", 1));
+
+        assertThat(assembler.encrypted.hidden()).contains(stream.opposite().link());
+    }
+
+    @Test
+    void checksEverythingIfTlsIsOnAnotherPort() throws IOException {
+        for (String link : List.of("ab", "ac", "ba", "bc", "ca", "cb")) {
+            transfer(link.substring(0, 1), link.substring(1), TLS);
+        }
+        send("a", "b", "g VOTE 1");
+        send("a", "b", "g APPEND 1 A B C");
+        assertThat(assembler.encrypted.filter(groups.report()).findings()).isEmpty();
+
+        send("a", "c", "g APPEND 1 A B C");
+
+        ProtocolReport report = assembler.encrypted.filter(groups.report());
+        assertThat(report.findings()).isNotEmpty();
+        assertThat(report.notChecked()).isEmpty();
+
+        transfer("a", "d", TLS);
+        assertThat(assembler.encrypted.filter(groups.report()).findings())
+                .as("found before a link was hidden")
+                .isEqualTo(report.findings());
     }
 
     @Test
