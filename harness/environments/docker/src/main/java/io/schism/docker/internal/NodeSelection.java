@@ -352,6 +352,14 @@ final class NodeSelection {
                     .forEach(target ->
                             notes.add(target + " of service " + service + " is too large to copy, and starts empty"));
         }
+        List<String> others = leftOut.rest().services().stream()
+                .filter(service -> !needed.contains(service) && model.replicas(service) > 0)
+                .toList();
+        if (!others.isEmpty()) {
+            notes.add("other services run beside the nodes: " + String.join(", ", others)
+                    + "; their writes are missing from the history and can make a correct system invalid;"
+                    + " to leave one out, give it profiles: [manual]");
+        }
         notes.addAll(leftOut.notes());
         return new Result(leftOut.rest(), ports, needed, seen, List.copyOf(notes));
     }

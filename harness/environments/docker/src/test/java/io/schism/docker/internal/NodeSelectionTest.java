@@ -36,7 +36,7 @@ class NodeSelectionTest {
                 decide(askable(FOUR), member("a", "x", 2), member("b", "y", 1), member("c", "x", 2));
 
         assertThat(result.ports()).containsOnlyKeys("a", "c");
-        assertThat(result.notes()).singleElement().asString().contains("[a, c] and [b]");
+        assertThat(result.notes()).first().asString().contains("[a, c] and [b]");
     }
 
     @Test
@@ -97,6 +97,19 @@ class NodeSelectionTest {
         assertThat(result.ports()).containsOnlyKeys("a", "b", "c");
         assertThat(result.needed()).containsExactly("a", "b", "c", "db");
         assertThat(result.notes()).anyMatch(note -> note.startsWith("inferred that [a, b, c]"));
+    }
+
+    @Test
+    void namesOtherServicesThatCouldWrite() throws IOException {
+        NodeSelection selection = silent("""
+                {services: {a: {image: "store"}, db: {image: "db"}, load: {image: "x"}, off: {image: "x", scale: 0}}}
+                """);
+
+        assertThat(decide(selection, server("a", "db"), other("db"), other("load", "a"))
+                        .notes())
+                .singleElement()
+                .asString()
+                .contains("beside the nodes: load;", "profiles: [manual]");
     }
 
     @Test
