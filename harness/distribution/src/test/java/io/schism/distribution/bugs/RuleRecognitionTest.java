@@ -94,6 +94,22 @@ final class RuleRecognitionTest extends RecognitionFixture {
     }
 
     @ParameterizedTest
+    @CsvSource({"ratis", "etcd"})
+    void assumesNoLeaseInTheStrictMode(String library) {
+        Map<String, String> product = Map.of("raft-library", library);
+        call("a", 0, 1, "write", 1L, 1L);
+        call("a", 0, 2, "read", null, 1L);
+        ProtocolReport report = ApplicableBugs.excusable(PLUGINS.system("custom"), product)
+                .excuse(reportOf(finding("read-index-confirmed", "retried", 1)));
+        assertThat(report.result(ProtocolMode.AUTO).verdict()).isEqualTo(Verdict.VALID);
+
+        others = List.of(report.result(ProtocolMode.STRICT));
+
+        assertThat(verdict("custom", product, Baseline.EMPTY).verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(verdict("custom", product, shippedBaseline()).verdict()).isEqualTo(Verdict.INVALID);
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "etcd, 3.7.5, unsafe-no-fsync, on, etcd-unsafe-no-fsync",
         "ratis, 3.3.0, flush, unsafe, ratis-unsafe-flush"
