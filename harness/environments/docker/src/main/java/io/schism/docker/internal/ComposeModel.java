@@ -243,7 +243,12 @@ final class ComposeModel {
                         service.hasNonNull("command") ? words(service, "command") : null,
                         variables,
                         service.path("working_dir").textValue()),
-                Optional.ofNullable(root.at("/x-schism/data").textValue()));
+                namedData());
+    }
+
+    /** Returns the data directory in {@code x-schism}. */
+    Optional<String> namedData() {
+        return Optional.ofNullable(root.at("/x-schism/data").textValue());
     }
 
     private static List<String> words(JsonNode parent, String key) {
@@ -407,6 +412,17 @@ final class ComposeModel {
                     && Substitute.of(new File(
                                     source(mount), target.relativize(path).toString()))
                             == Substitute.COPY;
+        });
+    }
+
+    /** Returns whether a file of a service starts as a copy of a mounted one. */
+    boolean isCopiedFile(String name, String file) {
+        Path path = Path.of(file);
+        return binds(service(name)).stream().filter(ComposeModel::isReplaced).anyMatch(mount -> {
+            Path target = Path.of(mount.path("target").asText());
+            return path.startsWith(target)
+                    && new File(source(mount), target.relativize(path).toString()).isFile()
+                    && Substitute.of(source(mount)) == Substitute.COPY;
         });
     }
 

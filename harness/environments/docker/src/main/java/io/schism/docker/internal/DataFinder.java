@@ -87,6 +87,11 @@ record DataFinder(List<String> added, Optional<String> likeliest) {
                 : likeliest.filter(directory -> matching.isEmpty() || matching.contains(directory));
     }
 
+    /** Returns whether a file lies in a directory that may hold data. */
+    static boolean mayBeData(String file) {
+        return !NOT_DATA.matcher(String.valueOf(Path.of(file).getParent())).matches();
+    }
+
     /** Counts each new path for its outermost new directory, or else for the directory that holds it. */
     static Optional<String> amongAdded(List<String> added) {
         Map<String, Long> files = new TreeMap<>();

@@ -330,6 +330,7 @@ final class NodeSelection {
                 containers.size() < declaredSize(containers),
                 "the cluster has " + declaredSize(containers) + " members, but only " + nodes
                         + " are named as nodes; name them all");
+        containers.forEach(this::refuseOldData);
         Set<String> needed = model.withDependencies(Stream.concat(
                         nodes.stream(),
                         containers.stream()
@@ -347,7 +348,8 @@ final class NodeSelection {
         for (String service : needed) {
             model.mounts(service, Substitute.COPY)
                     .forEach(target ->
-                            notes.add(target + " of service " + service + " starts with a copy of the mounted files"));
+                            notes.add(target + " of service " + service + " starts with a copy of the mounted files"
+                                    + "; old data among them can make a correct system invalid"));
             model.mounts(service, Substitute.NOT_COPIED)
                     .forEach(target ->
                             notes.add(target + " of service " + service + " is too large to copy, and starts empty"));
@@ -362,6 +364,24 @@ final class NodeSelection {
         }
         notes.addAll(leftOut.notes());
         return new Result(leftOut.rest(), ports, needed, seen, List.copyOf(notes));
+    }
+
+    /** The checkers assume an empty cluster. A copied file is data if the node changes it, or stores data beside it. */
+    private void refuseOldData(TrialStartResult node) {
+        String service = node.service();
+        Optional<String> named = model.namedData().filter(path -> path.startsWith("/"));
+        Optional<String> old =
+                named.or(node.data()::likeliest).filter(directory -> model.hasCopiedFiles(service, directory));
+        if (old.isEmpty() && named.isEmpty()) {
+            old = node.data().added().stream()
+                    .filter(file -> DataFinder.mayBeData(file) && model.isCopiedFile(service, file))
+                    .findFirst();
+        }
+        model.refuseIf(
+                old.isPresent(),
+                "service " + service + " would start with old data in " + old.orElse("")
+                        + "; mount an empty directory or a named volume there, and configuration files one by one;"
+                        + " if its data is elsewhere, name that with x-schism: {data: PATH}");
     }
 
     private EnvironmentException notServing(String node, String log) {

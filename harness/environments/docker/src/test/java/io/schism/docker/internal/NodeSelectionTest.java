@@ -10,6 +10,7 @@ import io.schism.docker.internal.TrialStartResult.Connection;
 import io.schism.docker.internal.TrialStartResult.Identity;
 import io.schism.docker.internal.TrialStartResult.Replica;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import shaded.schism.com.fasterxml.jackson.core.json.JsonReadFeature;
@@ -154,6 +156,33 @@ class NodeSelectionTest {
 
         assertThatThrownBy(() -> decide(selection, server("a", "db"), other("db")))
                 .hasMessageContaining("service db exits with status 1");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {}               | /x/old/new     | /x/old | /x/old
+            {}               | /x/old/wal     | /other | /x/old/wal
+            {data: "/x/old"} | /other/wal     | /other | /x/old
+            {data: "/other"} | /x/old/wal     | /x/old | ''
+            {}               | /x/new/wal     | /x/new | ''
+            {}               | /x/logs/output | /other | ''
+            """)
+    void refusesNodeWithOldData(String extension, String written, String likeliest, String old, @TempDir Path mounted)
+            throws IOException {
+        Files.createFile(Files.createDirectory(mounted.resolve("old")).resolve("wal"));
+        Files.createFile(Files.createDirectory(mounted.resolve("logs")).resolve("output"));
+        NodeSelection selection = silent("""
+                {services: {a: {image: "store", volumes: [{type: "bind", source: "%s", target: "/x"}]}}, "x-schism": %s}
+                """.formatted(mounted, extension));
+        TrialStartResult node = server("a").withData(new DataFinder(List.of(written), Optional.of(likeliest)));
+
+        if (old.isEmpty()) {
+            assertThat(decide(selection, node).ports()).containsOnlyKeys("a");
+        } else {
+            assertThatThrownBy(() -> decide(selection, node))
+                    .isInstanceOf(UsageException.class)
+                    .hasMessageContaining("a would start with old data in " + old + ";");
+        }
     }
 
     @Test
