@@ -3,6 +3,7 @@ package io.schism.docker.internal;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.system.ClusterIdentity.Member;
 import io.schism.docker.internal.ComposeModel.Substitute;
+import io.schism.docker.internal.TrialStartResult.Connection;
 import io.schism.docker.internal.TrialStartResult.Replica;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -208,6 +209,32 @@ final class NodeSelection {
         return mayServe && !isCandidate(container);
     }
 
+    /**
+     * Returns the containers that the file describes like the nodes, but that do not serve clients yet. Servers that
+     * cannot be asked do not reveal that a member is missing.
+     */
+    List<TrialStartResult> starting(List<TrialStartResult> seen) {
+        if (askable || !named.isEmpty()) {
+            return List.of();
+        }
+        List<TrialStartResult> servers = seen.stream().filter(this::isCandidate).toList();
+        return seen.stream()
+                .filter(container -> container.running() && isAwaited(container))
+                .filter(container ->
+                        expected.stream().map(model::program).anyMatch(model.program(container.service())::equals))
+                .filter(container -> !isOnlyClient(container, servers))
+                .toList();
+    }
+
+    private boolean isOnlyClient(TrialStartResult container, List<TrialStartResult> servers) {
+        return servers.stream().noneMatch(server -> server.connectsTo(container))
+                && servers.stream()
+                        .anyMatch(server -> clientPort(server)
+                                .filter(port ->
+                                        container.connections().contains(new Connection(server.replica(), port)))
+                                .isPresent());
+    }
+
     private static int declaredSize(List<TrialStartResult> cluster) {
         return cluster.stream()
                 .flatMap(container -> member(container).stream())
@@ -310,6 +337,11 @@ final class NodeSelection {
     Result decide(List<TrialStartResult> seen, Function<Replica, String> logs) {
         requireExpected();
         List<List<TrialStartResult>> clusters = clusters(seen);
+        List<TrialStartResult> starting = starting(seen);
+        if (!clusters.isEmpty() && !starting.isEmpty()) {
+            TrialStartResult late = starting.get(0);
+            throw notServing(late.service(), "; if it is not a node, " + HINT + logs.apply(late.replica()));
+        }
         List<String> notes = new ArrayList<>();
         List<String> nodes = named.isEmpty() && !clusters.isEmpty() ? choose(clusters, notes) : expected;
         model.refuseIf(

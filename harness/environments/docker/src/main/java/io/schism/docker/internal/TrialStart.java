@@ -214,7 +214,9 @@ final class TrialStart {
         long changed = System.nanoTime();
         List<TrialStartResult> seen = observer.observe();
         while (!selection.isSettled(seen) && System.nanoTime() - deadline < 0) {
-            if (selection.hasCandidates(seen) && System.nanoTime() - changed > QUIET_TIME.toNanos()) {
+            if (selection.hasCandidates(seen)
+                    && selection.starting(seen).isEmpty()
+                    && System.nanoTime() - changed > QUIET_TIME.toNanos()) {
                 break;
             }
             if (!Polling.sleep(POLL_INTERVAL)) {

@@ -130,6 +130,20 @@ class NodeSelectionTest {
     }
 
     @Test
+    void doesNotTestPartOfClusterWhileNodeIsStarting() throws IOException {
+        NodeSelection selection = silent("""
+                {services: {a: {image: "store"}, b: {image: "store"}, c: {image: "store"},
+                  shell: {image: "store", command: ["sleep", "600"]}}}
+                """);
+        TrialStartResult[] seen = {server("a", "b"), server("b"), other("c"), other("shell")};
+
+        assertThatThrownBy(() -> decide(selection, seen))
+                .isInstanceOf(EnvironmentException.class)
+                .hasMessageContainingAll("c accepts no connections on port 7000", "if it is not a node");
+        assertThat(selection.starting(List.of(seen))).containsExactly(other("c"));
+    }
+
+    @Test
     void commonClientDoesNotJoinServers() throws IOException {
         NodeSelection selection = silent(FOUR);
         TrialStartResult[] seen = {server("a"), server("b"), other("db", "a", "b")};
