@@ -13,6 +13,7 @@ import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.check.OperationLabel;
 import io.schism.checkers.spi.check.ViolationCollector;
 import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.checkers.spi.history.Literal;
 import io.schism.checkers.spi.history.OperationPair;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -33,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Every read returns what clients had written, and no element twice.
  *   <li>The last reads of each key, on every node, reflect all acknowledged writes. A stale one is a violation only if
  *       it is <em>settled</em>: invoked at least {@link #SETTLE_TIME} after the last write and the last fault.
- *       Otherwise the verdict is unknown. A settled read returns no write of an aborted transaction.
+ *       Otherwise the verdict is unknown. A settled read returns no write of an aborted transaction, and agrees
+ *       with the other settled reads on the order of the transactions' writes.
  *   <li>The writes, successful compare-and-sets and last reads of a {@link Shape#REGISTER} are linearizable.
  * </ul>
  *
@@ -157,7 +160,8 @@ public record Convergence(Shape shape) implements Checker {
     }
 
     /** The last read of a key on one node, among those that follow all writes. */
-    private record LastRead(OperationPair call, Optional<KeyWrites.Missed> missed, boolean settled) {}
+    private record LastRead(
+            OperationPair call, @Nullable Object value, Optional<KeyWrites.Missed> missed, boolean settled) {}
 
     /** One pass over a history. Not thread-safe. */
     private static final class Pass {
@@ -233,7 +237,7 @@ public record Convergence(Shape shape) implements Checker {
                 // A later read, even a correct one, does not excuse a settled one.
                 byNode.merge(
                         call.response().origin(),
-                        new LastRead(call, missed, settled),
+                        new LastRead(call, read.value(), missed, settled),
                         (earlier, later) ->
                                 earlier.settled() && earlier.missed().isPresent() ? earlier : later);
             }
@@ -291,6 +295,31 @@ public record Convergence(Shape shape) implements Checker {
                 findings.unchecked(OperationLabel.of(stale.get(0).call().response())
                         + " was stale, and the run ended before the replicas had " + SETTLE_TIME.toSeconds()
                         + " s to converge");
+            } else if (shape.transactional()) {
+                reportConflict(key, reads.stream().filter(LastRead::settled).toList());
+            }
+        }
+
+        /** Weak isolation levels allow replicas to apply concurrent writes in different orders, but not for good. */
+        private void reportConflict(@Nullable Object key, List<LastRead> settled) {
+            KeyWrites writes = Objects.requireNonNull(keys.get(key));
+            for (LastRead first : settled) {
+                for (LastRead second : settled) {
+                    if (writes.conflict(first.value(), second.value())) {
+                        Anomaly anomaly = Anomaly.REPLICAS_DIVERGED;
+                        String phrase = "returned " + Literal.of(second.value()) + ", but "
+                                + OperationLabel.of(first.call().response()) + " returned " + Literal.of(first.value())
+                                + ", after " + SETTLE_TIME.toSeconds() + " s without writes or faults";
+                        findings.add(
+                                anomaly,
+                                message(anomaly, key, second.call(), phrase),
+                                Stream.of(first, second)
+                                        .flatMap(read -> read.call().operations().stream())
+                                        .toList(),
+                                Map.of("failing", second.call().response().index()));
+                        return;
+                    }
+                }
             }
         }
 

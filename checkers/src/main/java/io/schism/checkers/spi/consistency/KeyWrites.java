@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -31,6 +32,11 @@ sealed interface KeyWrites {
 
     /** Returns what a possible result lacks, although it was known before the operation with the given index. */
     Optional<Missed> missed(@Nullable Object result, long index);
+
+    /** Returns whether two possible results differ in a way that no late, indeterminate write explains. */
+    default boolean conflict(@Nullable Object result, @Nullable Object other) {
+        return false;
+    }
 
     /**
      * What a stale read lacks.
@@ -85,6 +91,12 @@ sealed interface KeyWrites {
                     .map(write -> new Missed(
                             "returned " + Literal.of(result) + ", which " + label(write) + " had overwritten", write));
         }
+
+        @Override
+        public boolean conflict(@Nullable Object result, @Nullable Object other) {
+            return !Objects.equals(result, other)
+                    && Math.max(ends.getOrDefault(result, -1L), ends.getOrDefault(other, -1L)) < Long.MAX_VALUE;
+        }
     }
 
     /** A set or a list of unique elements. Null is the empty one. */
@@ -134,6 +146,13 @@ sealed interface KeyWrites {
                             "did not return " + Literal.of(element.getKey()) + ", which " + label(element.getValue())
                                     + " had confirmed",
                             element.getValue()));
+        }
+
+        /** Applies only to lists, one of which must be a prefix of the other. */
+        @Override
+        public boolean conflict(@Nullable Object result, @Nullable Object other) {
+            int common = Math.min(elements(result).size(), elements(other).size());
+            return !elements(result).subList(0, common).equals(elements(other).subList(0, common));
         }
 
         private static List<?> elements(@Nullable Object result) {

@@ -122,6 +122,27 @@ class GuaranteedWorkloadTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "wr, w, read-committed, OK, INVALID",
+        "wr, w, read-committed, INFO, VALID",
+        "append, append, read-uncommitted, OK, INVALID"
+    })
+    void reportsReplicasThatOrderConcurrentWritesDifferently(
+            String name, String f, String guarantee, Type outcome, Verdict verdict) {
+        startWithStaleRead(name);
+        List<?> concurrent = List.of(step(f, 0, 3L));
+        add(0, Type.INVOKE, "n2", "txn", concurrent);
+        write(4);
+        add(0, outcome, "n2", "txn", concurrent);
+        settle();
+        readValue("n1", name.equals("wr") ? 4L : List.of(1L, 2L, 3L, 4L));
+        assertThat(check(guarantee).verdict()).isEqualTo(Verdict.VALID);
+
+        readValue("n2", name.equals("wr") ? 3L : List.of(1L, 2L, 4L, 3L));
+        assertThat(check(guarantee).verdict()).isEqualTo(verdict);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"set", "append"})
     void reportsADuplicatedWrite(String name) {
         startWithStaleRead(name);
