@@ -13,6 +13,7 @@ import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.check.OperationLabel;
 import io.schism.checkers.spi.check.ViolationCollector;
 import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.checkers.spi.history.FaultTimeline;
 import io.schism.checkers.spi.history.Literal;
 import io.schism.checkers.spi.history.OperationPair;
 import java.time.Duration;
@@ -58,7 +59,7 @@ public record Convergence(Shape shape) implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        Pass pass = new Pass(shape, new ViolationCollector(NAME, budget));
+        Pass pass = new Pass(shape, FaultTimeline.of(history), new ViolationCollector(NAME, budget));
         for (int i = 0; i < history.size(); i++) {
             pass.accept(history, i);
         }
@@ -166,6 +167,7 @@ public record Convergence(Shape shape) implements Checker {
     /** One pass over a history. Not thread-safe. */
     private static final class Pass {
         private final Shape shape;
+        private final FaultTimeline faults;
         private final ViolationCollector findings;
         private final Map<@Nullable Object, KeyWrites> keys = new LinkedHashMap<>();
         private final Set<@Nullable Object> acknowledged = new HashSet<>();
@@ -175,8 +177,9 @@ public record Convergence(Shape shape) implements Checker {
         private long quietSinceNanos;
         private long staleReads;
 
-        Pass(Shape shape, ViolationCollector findings) {
+        Pass(Shape shape, FaultTimeline faults, ViolationCollector findings) {
             this.shape = shape;
+            this.faults = faults;
             this.findings = findings;
         }
 
@@ -216,7 +219,7 @@ public record Convergence(Shape shape) implements Checker {
                 return;
             }
             boolean last = call.invocation().index() > lastWriteIndex;
-            boolean settled = last && call.invocation().time() - quietSinceNanos >= SETTLE_TIME.toNanos();
+            boolean settled = last && settledAt(call.invocation().time());
             Optional<String> impossible =
                     key.impossible(read.value()).or(() -> settled ? abortedWriteIn(read) : Optional.empty());
             if (impossible.isPresent()) {
@@ -241,6 +244,17 @@ public record Convergence(Shape shape) implements Checker {
                         (earlier, later) ->
                                 earlier.settled() && earlier.missed().isPresent() ? earlier : later);
             }
+        }
+
+        /**
+         * A stall of the harness also stops the nodes or the proxy between them. It must leave half of the time, so that
+         * a short one does not excuse a loss.
+         */
+        private boolean settledAt(long time) {
+            long quiet = time - quietSinceNanos;
+            return quiet >= SETTLE_TIME.toNanos()
+                    && quiet - faults.nanosDuring(FaultPeriod::stallsHarness, quietSinceNanos, time)
+                            >= SETTLE_TIME.toNanos() / 2;
         }
 
         /** The values that transactions write to a key are unique, so each identifies its transaction. */

@@ -11,6 +11,7 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.checkers.spi.consistency.Convergence;
 import io.schism.checkers.spi.consistency.HeldGuarantee;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -170,6 +171,21 @@ class GuaranteedWorkloadTest {
         read("n2", 1);
 
         assertThat(check("eventual").verdict()).isEqualTo(Verdict.UNKNOWN);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"9, UNKNOWN", "1, INVALID"})
+    void doesNotCountALongStallOfTheHarnessAsTimeToConverge(long seconds, Verdict verdict) {
+        startWithStaleRead("set");
+        settle();
+        long since = time - Duration.ofSeconds(seconds).toNanos();
+        for (String phase : List.of("begun", "healed")) {
+            Map<String, Object> stall = Map.of("id", -1L, "phase", phase, "since", since);
+            history.add(new Operation(history.size(), time, Operation.NEMESIS, Type.INFO, "stall", null, stall, null));
+        }
+        read("n2", 1);
+
+        assertThat(check("eventual").verdict()).isEqualTo(verdict);
     }
 
     @ParameterizedTest
