@@ -5,6 +5,7 @@ import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.spi.consistency.Convergence;
 import io.schism.checkers.spi.consistency.Convergence.Shape;
 import io.schism.checkers.spi.consistency.StrongestGuarantee;
+import io.schism.checkers.txn.IsolationOptions;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Session;
@@ -63,7 +64,11 @@ record GuaranteedWorkload(SessionWorkload original, Shape shape) implements Deri
         // The further options of schism check ask for something other than one guarantee.
         if (options.consistency().size() > 1
                 || !Set.of(CheckerOptions.Name.CONSISTENCY).containsAll(options.overrides())) {
-            return original.checkers(options);
+            List<Checker> checkers = new ArrayList<>(original.checkers(options));
+            if (needsConvergence(options)) {
+                checkers.add(new Convergence(shape));
+            }
+            return checkers;
         }
         List<Checker> checkers = new ArrayList<>(original.checkers(options.withConsistency(List.of())));
         checkers.set(
@@ -74,6 +79,15 @@ record GuaranteedWorkload(SessionWorkload original, Shape shape) implements Deri
                         guarantee -> original.checkers(options.withConsistency(List.of(guarantee)))
                                 .get(0)));
         return checkers;
+    }
+
+    /** A weak isolation level alone allows a lost write. {@link Convergence} needs keys that start empty. */
+    private boolean needsConvergence(CheckerOptions options) {
+        List<String> models = options.consistency();
+        return shape.transactional()
+                && options.initial() == null
+                && !models.contains(StrongestGuarantee.strongest(shape))
+                && models.stream().anyMatch(model -> IsolationOptions.includes(model, "read-uncommitted"));
     }
 
     private String required(CheckerOptions options) {

@@ -85,6 +85,29 @@ class GuaranteedWorkloadTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"1, true", "2, false"})
+    void reportsALostWriteWhenAnotherOptionIsGiven(long writes, boolean invalid) {
+        startWithStaleRead("append");
+        settle();
+        read("n1", writes);
+        CheckerOptions options = new CheckerOptions(
+                null,
+                CheckerOptions.ofDefaults().nullRead(),
+                List.of("read-committed"),
+                List.of("G1a"),
+                false,
+                false,
+                false,
+                false,
+                true);
+
+        assertThat(ClientWorkloads.operation(workload, "").checkers(options).stream()
+                        .map(checker -> checker.check(History.of(history), Budget.ofDefaults()))
+                        .anyMatch(result -> result.verdict() == Verdict.INVALID))
+                .isEqualTo(invalid);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"register", "set", "counter", "append", "wr"})
     void reportsAReplicaThatNeverCatchesUp(String name) {
         startWithStaleRead(name);
