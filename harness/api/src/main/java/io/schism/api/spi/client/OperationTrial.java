@@ -136,7 +136,12 @@ public final class OperationTrial {
     public Result run(WorkloadOptions options, Duration timeout) {
         Generator rest = draw(options);
         try {
-            awaitServed(Math.min(options.nodes(), options.concurrency()), timeout);
+            int nodes = Math.min(options.nodes(), options.concurrency());
+            awaitServed(nodes, timeout);
+            if (pending().isEmpty()) {
+                repeat();
+                awaitServed(nodes, timeout);
+            }
             if (concluded()) {
                 return new Result(history, rest, Optional.empty());
             }
@@ -144,7 +149,6 @@ public final class OperationTrial {
                 pending().forEach(this::requireSystemAtFault);
                 return new Result(history, rest, Optional.of(describe(pending().get(0))));
             }
-            repeat();
             return new Result(history, rest, Optional.empty());
         } finally {
             List.copyOf(clients.keySet()).forEach(this::disconnect);
@@ -215,13 +219,19 @@ public final class OperationTrial {
                 && Set.of(Symptom.PROGRAMMING_ERROR, Symptom.REFUSED).containsAll(symptoms);
     }
 
-    /** Repeats the operations on the nodes that served them, until a call fails. */
+    /**
+     * Repeats the operations on the nodes that served them, until a call fails. After a programming error, the
+     * operation is pending again: a read may work only as long as its key is missing.
+     */
     private void repeat() {
         for (int round = 0; round < REPETITIONS; round++) {
             for (Candidate candidate : candidates) {
                 candidate.lastFailures.clear();
                 attempt(candidate, candidate.served.orElseThrow().node());
                 if (!candidate.lastFailures.isEmpty()) {
+                    if (hasOnlyProgrammingErrors(candidate)) {
+                        candidate.served = Optional.empty();
+                    }
                     return;
                 }
             }

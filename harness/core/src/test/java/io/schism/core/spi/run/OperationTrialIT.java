@@ -83,6 +83,20 @@ class OperationTrialIT {
     }
 
     @Test
+    void stopsIfOnlyAReadOfAWrittenValueThrows() {
+        AtomicBoolean first = new AtomicBoolean(true);
+
+        assertThatThrownBy(() -> run("register", (node, operation, arguments) -> {
+                    if (operation.equals("read") && !first.getAndSet(false)) {
+                        throw new ClassCastException("a mistake");
+                    }
+                    return register(operation, arguments);
+                }))
+                .isInstanceOf(AdapterException.class)
+                .hasMessageContainingAll("no node served read of register", "a mistake");
+    }
+
+    @Test
     void stopsIfATransactionHasTheWrongShape() {
         assertThatThrownBy(() -> run("append", (node, operation, arguments) -> true))
                 .isInstanceOf(AdapterException.class)
