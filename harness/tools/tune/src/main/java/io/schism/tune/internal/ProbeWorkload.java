@@ -1,5 +1,6 @@
 package io.schism.tune.internal;
 
+import io.schism.api.cluster.Adapter;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
@@ -78,10 +79,16 @@ final class ProbeWorkload implements DerivedWorkload {
                         .equals(Optional.of(workload.name())));
         List<SessionWorkload> supported =
                 SystemWorkloads.of(system).withSettings(conditions.settings()).nightlyWorkloads();
+        Stream<SessionWorkload> declared = supported.stream()
+                .limit(1)
+                .filter(workload -> system instanceof Adapter adapter
+                        && adapter.supportedWorkloads()
+                                .ownWorkload(workload.name())
+                                .isPresent());
         Stream<SessionWorkload> builtIn = SUITABLE.stream()
                 .flatMap(name ->
                         supported.stream().filter(workload -> workload.name().equals(name)));
-        return Stream.concat(own, builtIn)
+        return Stream.concat(own, Stream.concat(declared, builtIn))
                 .findFirst()
                 .orElseThrow(() -> new UsageException("tune needs " + system.name() + " to have a ModelWorkload as its"
                         + " default, or to support one of " + String.join(", ", SUITABLE)));
