@@ -101,12 +101,13 @@ final class ClientLoad {
      * @throws AdapterException if the adapter fails
      */
     void tryOperations(Environment environment) {
+        Workload tried = workload instanceof PacedWorkload paced ? paced.original() : workload;
         // The typed client of a state machine is Schism's own, so its errors are the system's.
-        if (workload instanceof UserWorkload
-                || (OperationTrial.supports(workload) && !(configuration.system() instanceof StateMachineCluster))) {
+        if (tried instanceof UserWorkload
+                || (OperationTrial.supports(tried) && !(configuration.system() instanceof StateMachineCluster))) {
             run.progressLog().accept("trying each operation of " + workload.name());
             OperationTrial.Result result = new OperationTrial(
-                            environment, run.system(), workload, configuration.callTimeout())
+                            environment, run.system(), tried, configuration.callTimeout())
                     .run(options, configuration.readyTimeout());
             result.unserved().ifPresent(reason -> run.problems().addUnknown("workload", reason));
             trial = Optional.of(result);
@@ -151,9 +152,13 @@ final class ClientLoad {
                 .flatMap(result -> result.calls().stream())
                 .forEach(call -> clients.adopt(call.node(), call.invocation(), call.outcome()));
         ended(clients.run(
-                trial.map(result -> options.pace(result.rest())).orElseGet(() -> workload.pacedGenerator(options)),
+                trial.map(result -> pace(result.rest())).orElseGet(() -> workload.pacedGenerator(options)),
                 () -> run.events().behind() || run.planning().idle().clientsPaused(),
                 done));
+    }
+
+    private Generator pace(Generator operations) {
+        return workload instanceof PacedWorkload paced ? paced.pace(operations, options) : options.pace(operations);
     }
 
     /** Returns whether the guarantee allows stale reads, so that the final reads demand that the replicas converge. */

@@ -6,6 +6,7 @@ import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.history.Operation;
+import io.schism.core.spi.run.PacedWorkload;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Client;
@@ -16,7 +17,6 @@ import io.schism.workloads.generate.Context;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
 import io.schism.workloads.generate.Task;
-import io.schism.workloads.spi.DerivedWorkload;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * the recovery. With {@code register}, writes go through each node in turn, and every node is also asked for the latest
  * key. Any other workload keeps its own operations, which go to random nodes. Thread-safe.
  */
-final class ProbeWorkload implements DerivedWorkload {
+final class ProbeWorkload implements PacedWorkload {
     private static final String REGISTER = "register";
 
     /** The built-in workloads whose clients keep no state, so that processes can share them. The first is preferred. */
@@ -155,16 +155,10 @@ final class ProbeWorkload implements DerivedWorkload {
     }
 
     @Override
-    public Generator pacedGenerator(WorkloadOptions options) {
-        return generator(options);
-    }
-
-    @Override
-    public Generator generator(WorkloadOptions options) {
+    public Generator pace(Generator operations, WorkloadOptions options) {
         if (!name().equals(REGISTER)) {
             // Up to half of the operations are reads.
-            return Generators.until(
-                    any -> finished, Generators.delay(interval.dividedBy(2), original.generator(options)));
+            return Generators.until(any -> finished, Generators.delay(interval.dividedBy(2), operations));
         }
         Generator reads =
                 Generators.unfold("read", (f, random) -> finished ? null : new Task(f, latestKey, null).then(f));
