@@ -7,4 +7,8 @@ final class ProgramException extends Exception {
     ProgramException(String message) {
         super(message);
     }
+
+    ProgramException(String message, Throwable cause) {
+        super(message, cause);
+    }
 }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /** One process of a client program, which handles one request at a time. Not thread-safe. */
@@ -67,8 +68,10 @@ final class ProgramProcess implements AutoCloseable {
         }
         String line = output.poll(limit.toNanos(), TimeUnit.NANOSECONDS);
         if (line == null) {
-            throw new ProgramException("did not respond to " + request.type() + " within "
-                    + Formats.duration(limit.toNanos()) + "; flush each line, and return error 0 after timeout_ms");
+            throw new ProgramException(
+                    "did not respond to " + request.type() + " within " + Formats.duration(limit.toNanos())
+                            + "; flush each line, and return error 0 after timeout_ms",
+                    new TimeoutException());
         }
         if (line.startsWith(EXITED)) {
             close();

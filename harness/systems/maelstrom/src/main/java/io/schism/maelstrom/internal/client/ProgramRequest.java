@@ -33,6 +33,9 @@ record ProgramRequest(ObjectNode body, String workload) {
     /** The optional request for the program's workloads. It goes to a process of its own, which gets no init. */
     static final String DESCRIBE = "describe";
 
+    /** A request that no program implements. It shows how a program that does not know {@link #DESCRIBE} behaves. */
+    static final String UNKNOWN = "unknown";
+
     /** The optional request that prepares the store, for example by creating a table. */
     static final String SETUP = "setup";
 

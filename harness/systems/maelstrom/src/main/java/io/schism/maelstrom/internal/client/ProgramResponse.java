@@ -109,9 +109,12 @@ sealed interface ProgramResponse {
     private static ProgramResponse error(ObjectNode body, ProgramRequest request) throws ProgramException {
         require(body.path("code").isInt(), "\"code\" must be an integer");
         int code = body.path("code").intValue();
-        require(
-                code != ErrorCodes.NOT_SUPPORTED && code != ErrorCodes.MALFORMED_REQUEST,
-                "implement this request, or choose another --workload");
+        if (code == ErrorCodes.NOT_SUPPORTED || code == ErrorCodes.MALFORMED_REQUEST) {
+            require(
+                    List.of(ProgramRequest.DESCRIBE, ProgramRequest.UNKNOWN).contains(request.type()),
+                    "implement this request, or choose another --workload");
+            return new Completed(null);
+        }
         String message = "error " + code + ": "
                 + ProtocolViolations.excerpt(body.path("text").asText("no text"));
         if (!ErrorCodes.DEFINITE.contains(code)) {
