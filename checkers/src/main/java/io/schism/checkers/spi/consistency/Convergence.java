@@ -160,7 +160,7 @@ public record Convergence(Shape shape) implements Checker {
         }
     }
 
-    /** The last read of a key on one node, among those that follow all writes. */
+    /** The last read of a key on one node, among those that follow all writes and faults, or are settled. */
     private record LastRead(
             OperationPair call, @Nullable Object value, Optional<KeyWrites.Missed> missed, boolean settled) {}
 
@@ -173,7 +173,8 @@ public record Convergence(Shape shape) implements Checker {
         private final Set<@Nullable Object> acknowledged = new HashSet<>();
         private final Set<Access> aborted = new HashSet<>();
         private final Map<@Nullable Object, Map<String, LastRead>> lastReads = new LinkedHashMap<>();
-        private long lastWriteIndex = -1;
+        private final Set<@Nullable Object> readSinceChange = new HashSet<>();
+        private long lastChangeIndex = -1;
         private long quietSinceNanos;
         private long staleReads;
 
@@ -186,14 +187,17 @@ public record Convergence(Shape shape) implements Checker {
         void accept(History history, int position) {
             Operation operation = history.get(position);
             if (!operation.ofClient()) {
-                quietSinceNanos = operation.f().equals(FaultPeriod.STALL) ? quietSinceNanos : operation.time();
+                if (!operation.f().equals(FaultPeriod.STALL)) {
+                    // A fault does not excuse what settled reads have already shown.
+                    lastReads.values().forEach(byNode -> byNode.values().removeIf(read -> !read.settled()));
+                    changed(operation);
+                }
                 return;
             }
             OperationPair call = call(history, position);
             if (Access.of(call.invocation()).stream().anyMatch(access -> !access.reads())) {
-                lastWriteIndex = operation.index();
-                quietSinceNanos = operation.time();
                 lastReads.clear();
+                changed(operation);
             }
             // Whether a transaction may observe an aborted one depends on the isolation level.
             boolean observable = call.outcome() != Operation.Type.FAIL || shape.transactional();
@@ -213,12 +217,19 @@ public record Convergence(Shape shape) implements Checker {
             }
         }
 
+        /** Records a write or a fault, about whose effect earlier reads say nothing. */
+        private void changed(Operation operation) {
+            lastChangeIndex = operation.index();
+            quietSinceNanos = operation.time();
+            readSinceChange.clear();
+        }
+
         private void read(KeyWrites key, Access read, OperationPair call) {
             if (!shape.wellFormed(read.value())) {
                 findings.malformed(call.response(), "a read returned a value of the wrong type");
                 return;
             }
-            boolean last = call.invocation().index() > lastWriteIndex;
+            boolean last = call.invocation().index() > lastChangeIndex;
             boolean settled = last && settledAt(call.invocation().time());
             Optional<String> impossible =
                     key.impossible(read.value()).or(() -> settled ? abortedWriteIn(read) : Optional.empty());
@@ -235,6 +246,7 @@ public record Convergence(Shape shape) implements Checker {
                 key.observed(read.value(), call);
             }
             if (last) {
+                readSinceChange.add(read.key());
                 Map<String, LastRead> byNode = lastReads.computeIfAbsent(read.key(), name -> new LinkedHashMap<>());
                 byNode.values().removeIf(earlier -> settled && !earlier.settled());
                 // A later read, even a correct one, does not excuse a settled one.
@@ -253,6 +265,7 @@ public record Convergence(Shape shape) implements Checker {
         private boolean settledAt(long time) {
             long quiet = time - quietSinceNanos;
             return quiet >= SETTLE_TIME.toNanos()
+                    && faults.nanosDuring(fault -> !fault.stallsHarness(), quietSinceNanos, time) == 0
                     && quiet - faults.nanosDuring(FaultPeriod::stallsHarness, quietSinceNanos, time)
                             >= SETTLE_TIME.toNanos() / 2;
         }
@@ -273,16 +286,16 @@ public record Convergence(Shape shape) implements Checker {
 
         CheckResult result() {
             lastReads.forEach((key, byNode) -> report(key, List.copyOf(byNode.values())));
-            acknowledged.removeAll(lastReads.keySet());
+            acknowledged.removeAll(readSinceChange);
             if (!acknowledged.isEmpty()) {
                 findings.unchecked("no read of " + Formats.count(acknowledged.size(), "key")
-                        + " succeeded after the last write, so a lost write would go unnoticed");
+                        + " succeeded after the last write or fault, so a lost write would go unnoticed");
             }
             int count = lastReads().size();
             findings.guarantee(NAME).checked(count);
             return findings.result(
                     new Details(staleReads, count),
-                    count == 0 ? "no read succeeded after the last write" : null,
+                    count == 0 ? "no read succeeded after the last write or fault" : null,
                     Formats.count(count, "last read") + " reflected every acknowledged write");
         }
 

@@ -86,7 +86,7 @@ public final class CounterWorkload implements SessionWorkload {
 
     @Override
     public List<Checker> checkers(CheckerOptions options) {
-        return List.of(CheckerCatalog.named("counter-bounds", options));
+        return List.of(CheckerCatalog.named("counter-bounds", options), FinalReads.ofKeys(READ));
     }
 
     /** Increments a counter with a read followed by a compare-and-set. A missing counter counts as 0. */

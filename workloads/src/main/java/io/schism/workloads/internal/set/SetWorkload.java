@@ -147,7 +147,9 @@ public final class SetWorkload implements SessionWorkload {
 
     @Override
     public List<Checker> checkers(CheckerOptions options) {
-        return List.of(CheckerCatalog.named("set-full", options.withConsistency(List.of("linearizable"))));
+        return List.of(
+                CheckerCatalog.named("set-full", options.withConsistency(List.of("linearizable"))),
+                FinalReads.ofKeys(READ));
     }
 
     /** Adds an element by reading the whole set and extending it with a compare-and-set. */

@@ -196,6 +196,51 @@ class GuaranteedWorkloadTest {
         assertThat(check("eventual").verdict()).isEqualTo(Verdict.UNKNOWN);
     }
 
+    @Test
+    void doesNotCountAnActiveFaultAsTimeToConverge() {
+        startWithStaleRead("set");
+        fault("begun");
+        settle();
+        read("n2", 1);
+        fault("healed");
+        settle();
+        read("n2", 2);
+
+        assertThat(check("eventual").verdict()).isEqualTo(Verdict.VALID);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, UNKNOWN", "1, INVALID"})
+    void letsAReadBeforeTheLastFaultShowALossButNotConvergence(long writes, Verdict verdict) {
+        startWithStaleRead("set");
+        settle();
+        read("n2", writes);
+        fault("begun");
+        fault("healed");
+
+        assertThat(check("eventual").verdict()).isEqualTo(verdict);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"register", "set", "counter"})
+    void isUnknownIfEveryFinalReadFails(String name) {
+        workload = name;
+        write(1);
+        read("n1", 1);
+        fault("begun");
+        fault("healed");
+        settle();
+        for (int attempt = 0; attempt < 5; attempt++) {
+            add(++process, Type.INVOKE, "n1", "read", null);
+            add(process, Type.INFO, "n1", "read", null);
+        }
+
+        assertThat(ClientWorkloads.operation(workload, "").checkers(CheckerOptions.ofDefaults()).stream()
+                        .map(checker -> checker.check(History.of(history), Budget.ofDefaults()))
+                        .map(CheckResult::verdict))
+                .contains(Verdict.UNKNOWN);
+    }
+
     @ParameterizedTest
     @CsvSource({"9, UNKNOWN", "1, INVALID"})
     void doesNotCountALongStallOfTheHarnessAsTimeToConverge(long seconds, Verdict verdict) {
@@ -319,6 +364,12 @@ class GuaranteedWorkloadTest {
     private void add(int caller, Type type, String node, String f, @Nullable Object value) {
         history.add(
                 new Operation(history.size(), ++time, caller, type, f, transactional() ? null : 0L, value, null, node));
+    }
+
+    private void fault(String phase) {
+        Map<String, Object> value = Map.of("id", 1L, "phase", phase);
+        history.add(
+                new Operation(history.size(), ++time, Operation.NEMESIS, Type.INFO, "partition", null, value, null));
     }
 
     private void settle() {
