@@ -42,8 +42,11 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>Earlier stale reads are only counted. Keys must start empty.
+ *
+ * @param dirtyReads whether a transaction may read uncommitted writes. If not, an indeterminate append that was read
+ *     counts as acknowledged.
  */
-public record Convergence(Shape shape) implements Checker {
+public record Convergence(Shape shape, boolean dirtyReads) implements Checker {
     /** How long replicas have to converge. */
     public static final Duration SETTLE_TIME = Duration.ofSeconds(10);
 
@@ -59,7 +62,7 @@ public record Convergence(Shape shape) implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        Pass pass = new Pass(shape, FaultTimeline.of(history), new ViolationCollector(NAME, budget));
+        Pass pass = new Pass(shape, dirtyReads, FaultTimeline.of(history), new ViolationCollector(NAME, budget));
         for (int i = 0; i < history.size(); i++) {
             pass.accept(history, i);
         }
@@ -167,6 +170,7 @@ public record Convergence(Shape shape) implements Checker {
     /** One pass over a history. Not thread-safe. */
     private static final class Pass {
         private final Shape shape;
+        private final boolean dirtyReads;
         private final FaultTimeline faults;
         private final ViolationCollector findings;
         private final Map<@Nullable Object, KeyWrites> keys = new LinkedHashMap<>();
@@ -178,8 +182,9 @@ public record Convergence(Shape shape) implements Checker {
         private long quietSinceNanos;
         private long staleReads;
 
-        Pass(Shape shape, FaultTimeline faults, ViolationCollector findings) {
+        Pass(Shape shape, boolean dirtyReads, FaultTimeline faults, ViolationCollector findings) {
             this.shape = shape;
+            this.dirtyReads = dirtyReads;
             this.faults = faults;
             this.findings = findings;
         }
@@ -242,7 +247,7 @@ public record Convergence(Shape shape) implements Checker {
             Optional<KeyWrites.Missed> missed =
                     key.missed(read.value(), call.invocation().index());
             staleReads += missed.isPresent() && !settled ? 1 : 0;
-            if (!shape.transactional()) {
+            if (!shape.transactional() || (!dirtyReads && abortedWriteIn(read).isEmpty())) {
                 key.observed(read.value(), call);
             }
             if (last) {

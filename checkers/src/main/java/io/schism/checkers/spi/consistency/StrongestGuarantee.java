@@ -114,12 +114,17 @@ public sealed class StrongestGuarantee implements Checker {
         }
         Budget optional =
                 budget.withTime(budget.time().compareTo(OPTIONAL_CHECK_TIME) < 0 ? budget.time() : OPTIONAL_CHECK_TIME);
-        CheckResult converged = new Convergence(shape).check(history.get(), isStrict() ? optional : budget);
+        CheckResult converged =
+                new Convergence(shape, allowsDirtyReads()).check(history.get(), isStrict() ? optional : budget);
         CheckResult result = isStrict() ? strict : weak(converged, history.get(), budget);
         Optional<String> held = converged.verdict() == Verdict.VALID
                 ? strongestHeld(result.verdict() == Verdict.VALID, history.get(), optional)
                 : Optional.empty();
         return result.withDetails(new HeldGuarantee(required, held, isStrict() ? Map.of() : tolerated(result)));
+    }
+
+    private boolean allowsDirtyReads() {
+        return shape.transactional() && !IsolationOptions.includes(required, "read-committed");
     }
 
     private CheckResult weak(CheckResult converged, History history, Budget budget) {
@@ -134,6 +139,10 @@ public sealed class StrongestGuarantee implements Checker {
     private Optional<String> strongestHeld(boolean requiredHeld, History history, Budget budget) {
         if (!shape.transactional()) {
             return Optional.of(EVENTUAL);
+        }
+        if (allowsDirtyReads()
+                && new Convergence(shape, false).check(history, budget).verdict() != Verdict.VALID) {
+            return requiredHeld ? Optional.of(required) : Optional.empty();
         }
         return ISOLATION_LEVELS.stream()
                 .skip(1)

@@ -66,7 +66,9 @@ record GuaranteedWorkload(SessionWorkload original, Shape shape) implements Deri
                 || !Set.of(CheckerOptions.Name.CONSISTENCY).containsAll(options.overrides())) {
             List<Checker> checkers = new ArrayList<>(original.checkers(options));
             if (needsConvergence(options)) {
-                checkers.add(new Convergence(shape));
+                boolean dirtyReads = options.consistency().stream()
+                        .noneMatch(model -> IsolationOptions.includes(model, "read-committed"));
+                checkers.add(new Convergence(shape, dirtyReads));
             }
             return checkers;
         }

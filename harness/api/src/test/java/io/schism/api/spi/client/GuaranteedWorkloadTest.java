@@ -145,6 +145,21 @@ class GuaranteedWorkloadTest {
         assertInvalid("read-uncommitted", "unexpected-write");
     }
 
+    @Test
+    void reportsAnIndeterminateAppendThatVanishesUnlessItsReadMayBeDirty() {
+        startWithStaleRead("append");
+        List<?> indeterminate = List.of(step("append", 0, 3L));
+        add(++process, Type.INVOKE, "n1", "txn", indeterminate);
+        add(process, Type.INFO, "n1", "txn", indeterminate);
+        read("n1", 3);
+        settle();
+        read("n1", 2);
+
+        assertInvalid("read-committed", "lost-write");
+        assertThat(check("read-uncommitted").verdict()).isEqualTo(Verdict.VALID);
+        assertThat(held(check("read-uncommitted")).strongestHeld()).contains("read-uncommitted");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "wr, w, read-committed, OK, INVALID",
