@@ -27,7 +27,8 @@ public final class ClientSetUp {
      * Sets up a cluster at its leader, and then at each node in turn for as long as they refuse.
      *
      * @throws AdapterException if the step throws, or is refused until the timeout
-     * @throws EnvironmentException if the step times out or loses its connection, which the system may have caused
+     * @throws EnvironmentException if the step times out or loses its connection, which the system may have caused.
+     *     That includes a last refusal with such a cause.
      */
     public static void run(Step step, List<Node> nodes, Node leader, Duration timeout) {
         try {
@@ -39,7 +40,7 @@ public final class ClientSetUp {
             }
             Throwable cause =
                     e.getCause() instanceof ExecutionException thrown ? Objects.requireNonNull(thrown.getCause()) : e;
-            if (!(cause instanceof NotAppliedException) && UserCalls.kindOf(cause) != ErrorKind.UNCLASSIFIED) {
+            if (UserCalls.kindOf(cause) != ErrorKind.UNCLASSIFIED) {
                 throw new EnvironmentException(
                         "the cluster did not respond to its set-up (" + Linkage.describe(cause)
                                 + "); see the logs of the nodes, or raise --ready-timeout",

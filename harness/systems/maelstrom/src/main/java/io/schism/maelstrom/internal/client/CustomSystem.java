@@ -16,6 +16,7 @@ import io.schism.api.system.Lifecycle;
 import io.schism.checkers.Checker;
 import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.Session;
+import io.schism.workloads.client.StoreException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -93,19 +94,33 @@ final class CustomSystem implements Database, Leadership, Lifecycle {
         }
     }
 
-    /** Reports every error response as a refusal, because a program's {@code setup} is idempotent. */
+    /**
+     * Reports every error response as a refusal, so that it is retried, because a program's {@code setup} is idempotent.
+     * A timeout is kept as the cause, so that the program is not blamed for it.
+     */
     private void requestSetUp(ClientContext context) throws Exception {
         long start = System.nanoTime();
-        ProgramResponse response = pool(context)
-                .submit(
-                        ProgramRequest.optional(ProgramRequest.SETUP),
-                        start + context.timeout().toNanos())
-                .get();
+        long deadline = start + context.timeout().toNanos();
+        ProgramResponse response;
+        try {
+            response = pool(context)
+                    .submit(ProgramRequest.optional(ProgramRequest.SETUP), deadline)
+                    .get();
+        } catch (NotAppliedException unconnected) {
+            response = new ProgramResponse.Indeterminate(
+                    StoreException.Kind.TIMEOUT, String.valueOf(unconnected.getMessage()));
+        }
         if (!(response instanceof ProgramResponse.Completed)) {
             Optional<String> failure = program.failure(context.node(), Duration.ofNanos(System.nanoTime() - start));
-            throw failure.isPresent()
-                    ? new ProgramException(failure.get())
-                    : new NotAppliedException(response.reason());
+            if (failure.isPresent()) {
+                throw new ProgramException(failure.get());
+            }
+            NotAppliedException refusal = new NotAppliedException(response.reason());
+            if (response instanceof ProgramResponse.Indeterminate error
+                    && error.kind() == StoreException.Kind.TIMEOUT) {
+                refusal.initCause(new TimeoutException(error.reason()));
+            }
+            throw refusal;
         }
     }
 
