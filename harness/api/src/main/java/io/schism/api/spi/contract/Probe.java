@@ -169,8 +169,13 @@ final class Probe {
                 Collections.min(List.of(MAX_STALENESS, contract.readyTimeout().dividedBy(2)));
         Optional<String> last = Polling.until(Optional::isEmpty, mismatch, RETRY_INTERVAL, limit);
         if (last.isPresent()) {
+            String observed = what + " " + last.get() + ", even after " + Durations.format(limit);
             throw CheckEnded.failed(
-                    "lost write: " + what + " " + last.get() + ", even after " + Durations.format(limit) + "; " + hint);
+                    limit.equals(MAX_STALENESS)
+                            ? "lost write: " + observed + "; " + hint
+                            : "write not visible: " + observed + "; raise --ready-timeout to "
+                                    + Durations.format(MAX_STALENESS.multipliedBy(2))
+                                    + " to tell lag from a loss; if it is lost, " + hint);
         }
         if (contract.workload().settleTime(contract.guarantee()).isZero()) {
             throw CheckEnded.failed("stale read: " + what + " " + first.get() + ", which it did "

@@ -39,7 +39,8 @@ class ContractTest {
         assertThat(check(FakeCluster.Mistake.STALE_AFTER_RESTART, eventual).passed())
                 .isTrue();
         assertThat(check(FakeCluster.Mistake.DATA_IN_MEMORY, eventual).toString())
-                .contains("lost write");
+                .contains("write not visible", "even after 150ms", "raise --ready-timeout")
+                .doesNotContain("lost write");
     }
 
     @ParameterizedTest

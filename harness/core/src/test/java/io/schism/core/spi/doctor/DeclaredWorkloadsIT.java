@@ -35,7 +35,8 @@ class DeclaredWorkloadsIT {
     void reportsACounterThatForgets() {
         assertThat(check(new Counter(false)).with(ContractReport.Status.FAILED))
                 .singleElement()
-                .satisfies(result -> assertThat(result.message()).contains("lost write", "should return at least"));
+                .satisfies(
+                        result -> assertThat(result.message()).contains("write not visible", "should return at least"));
     }
 
     private static ContractReport check(Cluster cluster) {
