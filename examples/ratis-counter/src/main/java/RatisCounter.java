@@ -1,6 +1,5 @@
 import io.schism.api.cluster.ClusterClient;
 import io.schism.api.cluster.Guarantees;
-import io.schism.api.cluster.Guarantees;
 import io.schism.api.process.ProcessCluster;
 import io.schism.api.process.ProcessNode;
 import io.schism.api.workload.ModelWorkload;
