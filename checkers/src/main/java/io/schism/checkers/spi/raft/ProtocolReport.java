@@ -260,8 +260,8 @@ public record ProtocolReport(
                 parts.add("known issues: " + known);
             }
         } else if (!findings.isEmpty()) {
-            parts.add("no violation except tolerated known issues: " + known);
-            parts.add(checked);
+            parts.add("no new violation in " + checked);
+            parts.add("known issues of this software, which do not fail the run: " + known);
         } else if (elections > 0) {
             parts.add("no violation in " + checked);
         }

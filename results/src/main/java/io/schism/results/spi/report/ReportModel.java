@@ -110,9 +110,16 @@ record ReportModel(
             return guarantees.notTested().orElse(null);
         }
 
-        /** Counts the broken rules of Raft that leave the verdict alone; null if there are none. */
+        /** Explains the broken rules of Raft that leave the verdict alone; null if there are none. */
         @Nullable String brokenRules() {
-            return protocol.isEmpty() ? null : Formats.count(protocol.size(), "rule");
+            if (protocol.isEmpty()) {
+                return null;
+            }
+            return protocol.stream().allMatch(ProtocolSection::known)
+                    ? "The messages between the nodes showed a known issue of this software. On its own, it does not"
+                            + " fail the run; a wrong result to a client would."
+                    : "The messages between the nodes broke " + Formats.count(protocol.size(), "rule")
+                            + " of Raft. With --protocol advisory, that does not fail the run.";
         }
     }
 

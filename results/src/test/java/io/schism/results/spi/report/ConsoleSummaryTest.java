@@ -259,7 +259,7 @@ class ConsoleSummaryTest {
         }
         assertThat(summaryWith(findings).lines())
                 .hasSizeLessThanOrEqualTo(15)
-                .anyMatch(line -> line.startsWith("raft    no violation except tolerated known issues"));
+                .anyMatch(line -> line.startsWith("raft    no new violation in"));
 
         RunInfo product = SampleRuns.info().withVersions(Map.of(RunInfo.RAFT_LIBRARY, "ratis"));
         assertThat(summaryWith(findings, product)).contains("a-well-known-bug-29", "9 messages");
