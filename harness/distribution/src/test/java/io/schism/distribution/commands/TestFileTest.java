@@ -65,6 +65,7 @@ class TestFileTest {
             optional-faults: false
             scenarios: builtin:a,b
             keep-timeouts: true
+            keep-settings: true
             crash-points: points.jsonl
             max-p99: 1us
             max-outage: 5s
@@ -192,6 +193,15 @@ class TestFileTest {
         assertThat(List.of(run.test(), stored.with(TestKey.SEED, 5L), given("@" + write("arguments", options))))
                 .map(TestFileTest::target)
                 .allMatch(target -> target.matches("ratis \\S+ read=stale, local"));
+    }
+
+    @Test
+    void targetedRunThatKeepsItsSettingsImpliesNone() {
+        assertThat(new RunOptions()
+                        .with(given("--workload", "store", "--keep-settings"))
+                        .build()
+                        .impliedSettings())
+                .isEmpty();
     }
 
     @Test

@@ -49,6 +49,10 @@ public final class TestKey<T> {
                     "System setting, such as election-timeout=2s; repeatable.",
                     "Settings: {values}. See docs/reference/systems.md.");
 
+    public static final TestKey<Boolean> KEEP_SETTINGS = key(Section.CLUSTER, "keep-settings", ValueTypes.SWITCH)
+            .byDefault(false)
+            .declare("Use only the given settings and the defaults, instead of also varying others.");
+
     public static final TestKey<List<String>> ENDPOINTS = key(Section.CLUSTER, "endpoints", ValueTypes.NAMES)
             .label("LIST")
             .byDefault(List.of())

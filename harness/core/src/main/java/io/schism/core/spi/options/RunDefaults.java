@@ -79,10 +79,10 @@ record RunDefaults(
 
     /**
      * Returns the settings that the faults call for and the test does not have. They depend on the seed and on the load
-     * of the machine. A cluster that Schism does not start has none.
+     * of the machine. A cluster that Schism does not start has none, and neither does one with {@code --keep-settings}.
      */
     Map<String, String> impliedSettings() {
-        if (containers.definedByUser() || test.has(TestKey.ENDPOINTS)) {
+        if (containers.definedByUser() || test.has(TestKey.ENDPOINTS) || test.get(TestKey.KEEP_SETTINGS)) {
             return Map.of();
         }
         Map<String, String> explicit = test.get(TestKey.SET);
