@@ -1,8 +1,10 @@
 package io.schism.results.spi.comparison;
 
 import io.schism.checkers.Anomaly;
+import io.schism.results.spi.verdict.Diagnosis;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -55,17 +57,18 @@ public record ReferenceComparison(
     }
 
     /**
-     * The violations of one known bug, or of unexplained anomalies that occurred in the same episodes.
+     * The violations of a run that have one cause.
      *
      * @param anomaly the most harmful of their anomalies, which the reproducer shows
-     * @param episodes the number of episodes that had it
+     * @param episodes the number of episodes that had it; 1 in a real-time run
      * @param message describes the violation in the reproducer
-     * @param reproducer the name of its schedule in the run directory
+     * @param reproducer the name of its schedule in the run directory; empty in a real-time run
      * @param steps the length of that schedule
      * @param otherAnomalies the remaining anomalies
      * @param bug the id of the known bug that explains it; empty if it is unexplained
      * @param caveat such as {@code known up to 3.7.5}, if the tested version is newer; otherwise empty
      * @param comparison the evidence on whether the reference has it too
+     * @param diagnosis its cause, and what the reproducer needs
      */
     public record Finding(
             Anomaly anomaly,
@@ -76,9 +79,11 @@ public record ReferenceComparison(
             List<Anomaly> otherAnomalies,
             String bug,
             String caveat,
-            ReferenceEvidence comparison) {
+            ReferenceEvidence comparison,
+            Diagnosis diagnosis) {
         public Finding {
             otherAnomalies = List.copyOf(otherAnomalies);
+            Objects.requireNonNull(diagnosis, "diagnosis");
         }
 
         /** Returns the id of the known bug with its caveat, or {@code unexplained}. */

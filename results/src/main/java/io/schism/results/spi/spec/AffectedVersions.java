@@ -49,6 +49,11 @@ public record AffectedVersions(List<String> seen, List<String> fixed) {
         return numbered().stream().max(OLDEST_FIRST).filter(newest -> fixed.isEmpty() && compare(version, newest) > 0);
     }
 
+    /** Returns the oldest fixed release that is newer than a version. */
+    public Optional<String> firstFixAfter(String version) {
+        return fixed.stream().filter(fix -> isOlder(version, fix)).min(OLDEST_FIRST);
+    }
+
     /** Returns text such as {@code 3.5 to 3.7.5} or {@code before 3.4.31, 3.5.13}; empty if all are affected. */
     public String describe() {
         List<String> numbered = numbered();

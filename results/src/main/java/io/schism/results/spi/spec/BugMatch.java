@@ -111,7 +111,7 @@ public record BugMatch(
         REVOCATION_SKIPPED
     }
 
-    private static <E extends Enum<E>> E constant(InputValue input, E[] constants) {
+    static <E extends Enum<E>> E constant(InputValue input, E[] constants) {
         List<String> ids = Stream.of(constants)
                 .map(constant -> constant.name().toLowerCase(Locale.ROOT).replace('_', '-'))
                 .toList();

@@ -1,5 +1,6 @@
 package io.schism.results.spi.spec;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.spi.input.InputValue;
 import java.time.LocalDate;
@@ -8,7 +9,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonCreator;
@@ -47,13 +50,14 @@ public final class KnownBug {
             Map.entry("documented", ValueTypes.SWITCH),
             Map.entry("replaces-rule", ValueTypes.SWITCH),
             Map.entry("corrupts", ValueTypes.SWITCH),
+            Map.entry("leads-to", ValueTypes.matching("[\\w-]+", "must be an anomaly such as lost-write")),
             Map.entry("workaround", ValueTypes.TEXT),
             Map.entry("standalone", ValueTypes.TEXT),
             Map.entry("reproduced", ValueTypes.matching("\\d{1,6} of [1-9]\\d{0,5}", "must be a rate such as 4 of 5")),
             Map.entry("canary", ValueTypes.SWITCH),
             Map.entry("builtin", ValueTypes.SWITCH));
     private static final List<String> KEYS = Stream.concat(
-                    SCALARS.keySet().stream(), Stream.of("settings", "match", "reproducer", "control"))
+                    SCALARS.keySet().stream(), Stream.of("settings", "match", "symptoms", "reproducer", "control"))
             .sorted()
             .toList();
     private static final String RELEASE = "\\d+\\.\\d+\\.\\d+";
@@ -68,6 +72,7 @@ public final class KnownBug {
     private final String reason;
     private final ValuePattern settings;
     private final List<BugMatch> matches;
+    private final List<SymptomMatch> symptoms;
     private final Optional<TestSpec> reproducer;
     private final Optional<TestSpec> control;
 
@@ -85,6 +90,10 @@ public final class KnownBug {
         matches = input.find("match").stream()
                 .flatMap(list -> list.items().stream())
                 .map(BugMatch::read)
+                .toList();
+        symptoms = input.find("symptoms").stream()
+                .flatMap(list -> list.items().stream())
+                .map(SymptomMatch::read)
                 .toList();
         reproducer = input.find("reproducer").filter(test -> !test.isScalar()).map(TestFile::read);
         control = input.find("control").map(TestFile::read);
@@ -201,6 +210,16 @@ public final class KnownBug {
         return matches;
     }
 
+    /** Returns the further ways in which the bug shows, by which a survey names an old failure. */
+    public List<SymptomMatch> symptoms() {
+        return symptoms;
+    }
+
+    /** Returns the worst anomaly that a client has seen because of the bug, if its matches show less than that. */
+    public Optional<Anomaly> leadsTo() {
+        return input.find("leads-to").map(InputValue::text).map(Anomaly::of);
+    }
+
     /** Returns whether this is no bug, but the documented effect of a setting or of a misuse. */
     public boolean documented() {
         return input.flag("documented");
@@ -222,6 +241,11 @@ public final class KnownBug {
     /** Returns how to avoid the bug, as a clause such as {@code run with --set read=logged}; may be empty. */
     public String workaround() {
         return text("workaround");
+    }
+
+    /** Returns the release that a version should be upgraded to, as a clause, or else the {@link #workaround}. */
+    public String advice(String version) {
+        return versions().firstFixAfter(version).map(fix -> "upgrade to " + fix).orElse(workaround());
     }
 
     /** Returns the path of a reproduction that does not need Schism; may be empty. */
@@ -286,6 +310,14 @@ public final class KnownBug {
     /** Returns whether the bug can occur with these settings, by their names in the {@code versions} of a run. */
     public boolean appliesTo(Map<String, String> actual) {
         return settings.matches(actual);
+    }
+
+    /** Returns the names of the settings that the bug or its {@link #symptoms} depend on. */
+    public Set<String> settingNames() {
+        return Stream.concat(Stream.of(input), input.find("symptoms").stream().flatMap(list -> list.items().stream()))
+                .flatMap(entry -> entry.find("settings").stream())
+                .flatMap(names -> names.members().keySet().stream())
+                .collect(Collectors.toSet());
     }
 
     /** Returns whether a version is known or {@linkplain AffectedVersions presumed} to have the bug. */

@@ -16,7 +16,9 @@ import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.verdict.Decision;
+import io.schism.results.spi.verdict.Diagnosis;
 import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.Needs;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.results.spi.verdict.Status;
@@ -35,7 +37,16 @@ class ChangeSummaryTest {
     private static final String HOSTILE = "<img src=x>|\n# [a](b)\u001b[2J";
     private static final Anomaly LOST = Anomaly.of("lost-write");
     private static final ReferenceComparison.Finding LISTED = new ReferenceComparison.Finding(
-            LOST, 1, "lost", "1.schedule", 3, List.of(), "", "", ReferenceEvidence.Sampled.PENDING);
+            LOST,
+            1,
+            "lost",
+            "1.schedule",
+            3,
+            List.of(),
+            "",
+            "",
+            ReferenceEvidence.Sampled.PENDING,
+            new Diagnosis("", "", "", Anomaly.LOST_WRITE, new Needs(List.of(), Map.of(), false)));
     private static final RunVerdict VALID = RunVerdict.of(CheckResult.valid("search", "no violation"));
     private static final RunInfo INFO = new RunInfo(
             "explore",

@@ -20,6 +20,14 @@ public interface VariedSettings {
         return SettingSpace.EMPTY;
     }
 
+    /**
+     * Returns the defaults of the software itself, for the settings whose default in Schism works around a known bug.
+     * A failure that needs one of these values can hurt a cluster that has changed nothing. None by default.
+     */
+    default Map<String, String> upstreamDefaults() {
+        return Map.of();
+    }
+
     /** Returns the provider's implementation, or one that varies nothing. */
     static VariedSettings of(DatabaseProvider provider) {
         return provider instanceof VariedSettings varied ? varied : new VariedSettings() {};

@@ -207,6 +207,11 @@ public final class RatisProvider
     }
 
     @Override
+    public Map<String, String> upstreamDefaults() {
+        return RatisSettings.UPSTREAM_DEFAULTS;
+    }
+
+    @Override
     public SettingSpace realTimeSettings(Map<String, String> explicit) {
         return RatisVariations.REAL_TIME;
     }

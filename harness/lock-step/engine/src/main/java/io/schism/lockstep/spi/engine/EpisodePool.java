@@ -57,6 +57,7 @@ public final class EpisodePool implements AutoCloseable {
 
     private Optional<String> disksUnsupportedReason = Optional.empty();
     private volatile ClassLoading loading = ClassLoading.WARM;
+    private volatile boolean keepsSettings;
     private volatile boolean closed;
     private volatile Consumer<Episode> stuckListener = episode -> {};
 
@@ -108,9 +109,19 @@ public final class EpisodePool implements AutoCloseable {
         return sibling(((SteppedApplication) system).control(), program, overrides);
     }
 
+    /** Limits the episodes of a search to the user's settings. Call this before the first episode. */
+    public void keepSettings() {
+        keepsSettings = true;
+    }
+
+    /** Returns whether {@link #keepSettings} was called. */
+    public boolean keepsSettings() {
+        return keepsSettings;
+    }
+
     /** Returns the settings that episodes draw from. */
     public SettingSpace settingSpace() {
-        return system.lockStepSettings(overrides);
+        return keepsSettings ? SettingSpace.EMPTY : system.lockStepSettings(overrides);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.schism.explore.internal.command;
 
+import io.schism.api.system.TestDefaults;
 import io.schism.checkers.UsageException;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
@@ -89,6 +90,7 @@ public final class ExploreCommand extends LockStepCommand {
                         TestKey.BINARY,
                         TestKey.AGAINST,
                         TestKey.SET_BOTH,
+                        TestKey.KEEP_SETTINGS,
                         TestKey.EXPECT_SAME,
                         TestKey.DIFF,
                         TestKey.SEED,
@@ -129,6 +131,10 @@ public final class ExploreCommand extends LockStepCommand {
         long drawnSeed = test.find(TestKey.SEED).orElseGet(() -> (long) new SecureRandom().nextInt(SEED_BOUND));
         LockStepTarget target =
                 target(test, test.has(TestKey.SEED) ? List.of() : List.of("--seed", Long.toString(drawnSeed)));
+        boolean keepsSettings = test.get(TestKey.KEEP_SETTINGS);
+        if (nodes == null && keepsSettings) {
+            nodes = Math.min(TestDefaults.of(target.system()).defaultNodeCount(), ClusterShape.MAX_VOTERS);
+        }
         Exploration.Options options = new Exploration.Options(
                 nodes == null ? OptionalInt.empty() : OptionalInt.of(nodes),
                 timeLimit,
@@ -146,6 +152,9 @@ public final class ExploreCommand extends LockStepCommand {
         try (ProgressLine line = ProgressLine.onErr(json ? new PrintWriter(Writer.nullWriter()) : err())) {
             Exploration exploration = new Exploration(target, options, line::println);
             exploration.useJobs(Jobs.of(jobs));
+            if (keepsSettings) {
+                exploration.keepSettings();
+            }
             try (Interrupts interrupts = Interrupts.handledBy(exploration::stop)) {
                 line.follow(exploration::status);
                 result = exploration.execute();

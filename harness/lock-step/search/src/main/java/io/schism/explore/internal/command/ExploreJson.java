@@ -10,6 +10,7 @@ import io.schism.lockstep.spi.engine.Tolerance;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.verdict.Decision;
+import io.schism.results.spi.verdict.Needs;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -111,12 +112,14 @@ record ExploreJson(
     record SavedFiles(
             @Nullable String reproducer,
             @Nullable Integer reproducerSteps,
+            @Nullable Needs needs,
             @Nullable Integer confirmedReplays,
             @Nullable String harm) {
         static SavedFiles of(Exploration.Result result) {
             return new SavedFiles(
                     result.reproducer().map(saved -> saved.file().toString()).orElse(null),
                     result.reproducer().map(SavedSchedule::steps).orElse(null),
+                    result.needs().orElse(null),
                     result.found()
                             .map(found -> Collections.frequency(result.replays(), true))
                             .orElse(null),

@@ -107,7 +107,11 @@ final class ExploreOutput {
         output.row("note", change.caveat());
         if (comparison.reference().unchanged()) {
             // The old failures are all that a survey of one build finds.
-            comparison.old().forEach(old -> output.row("old", describe(old)));
+            comparison
+                    .old()
+                    .forEach(old -> output.row(
+                            "old",
+                            describe(old) + "; " + old.diagnosis().needs().summarize()));
         } else {
             output.row("old", change.old());
         }

@@ -209,9 +209,10 @@ public final class BuildComparison {
 
     private void clear(Episode episode, List<Occurrence> violations, ReferenceEvidence evidence) {
         catalog.symptomsIn(episode, violations)
-                .forEach(
-                        (symptom, hit) -> cleared.computeIfAbsent(symptom, first -> new Suspect(symptom, hit, evidence))
-                                .count(searchEpisode, hit));
+                .forEach((symptom, hit) -> cleared.computeIfAbsent(
+                                symptom, first -> new Suspect(symptom, hit, evidence))
+                        .count(new Suspect.Example(
+                                hit, searchEpisode, catalog.needs().of(hit, false))));
     }
 
     /** These trials detect a new bug even if it is rare, and even if an old one has the same symptom. */

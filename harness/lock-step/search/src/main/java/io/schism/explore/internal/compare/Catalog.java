@@ -2,15 +2,18 @@ package io.schism.explore.internal.compare;
 
 import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.system.DatabaseProvider;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
+import io.schism.checkers.spi.check.Harm;
 import io.schism.core.spi.verdict.BugLookup;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.ScheduleShrinker;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
+import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.Occurrence;
 import io.schism.lockstep.spi.schedule.ScheduleFile;
 import io.schism.nemesis.control.Node;
@@ -19,6 +22,7 @@ import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.Needs;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,12 +46,70 @@ public final class Catalog {
     private final DatabaseProvider system;
     private final EpisodePool tested;
     private final Reference reference;
+    private final StepNeeds needs;
 
-    /** Creates the catalog of the bugs that are listed for the version of either build. */
-    public Catalog(DatabaseProvider system, EpisodePool tested, Reference reference) {
+    /**
+     * Creates the catalog of the bugs that are listed for the version of either build.
+     *
+     * @param choseVoters whether the user has set the number of voters
+     */
+    public Catalog(DatabaseProvider system, EpisodePool tested, Reference reference, boolean choseVoters) {
         this.system = system;
         this.tested = tested;
         this.reference = reference;
+        needs = new StepNeeds(system, tested, choseVoters);
+    }
+
+    /** Returns the name of the system. */
+    String system() {
+        return system.name();
+    }
+
+    /** Returns the version of the reference. */
+    String version() {
+        return reference.version();
+    }
+
+    Optional<KnownBug> find(String id) {
+        return KnownBugs.listedBy(system).stream()
+                .filter(bug -> bug.id().equals(id))
+                .findFirst();
+    }
+
+    StepNeeds needs() {
+        return needs;
+    }
+
+    /**
+     * Returns the known bug behind an unexplained old failure. A custom build may have other
+     * bugs with the same symptoms, so it gets none, and only a bug that is known to lose or duplicate writes can explain that.
+     */
+    Optional<KnownBug> bugBehind(MinimalSchedules.Minimal minimal) {
+        ClusterShape shape = minimal.hit().episode().shape();
+        if (KnownBugs.CUSTOM.equals(reference.describe(shape.settings()).get(KnownBugs.BUILD))) {
+            return Optional.empty();
+        }
+        Anomaly anomaly = minimal.hit().failure().anomaly();
+        Map<String, String> used = new HashMap<>(tested.overridden(shape.settings()));
+        used.put(Needs.NODES, Integer.toString(shape.voters()));
+        List<Anomaly> shown = Stream.concat(
+                        Stream.of(anomaly), minimal.companions().stream().map(Symptom::anomaly))
+                .toList();
+        Stream<KnownBug> alike = KnownBugs.listedBy(system).stream()
+                .filter(bug -> bug.affects(version()))
+                .filter(bug -> shown.stream().anyMatch(each -> isSymptom(bug, each, minimal.needs(), used)));
+        Stream<KnownBug> inseparable = minimal.companions().stream().flatMap(other -> find(other.bug()).stream());
+        Harm harm = Harm.of(anomaly);
+        return Stream.concat(alike, inseparable)
+                .filter(bug -> harm.compareTo(Harm.DUPLICATE) > 0
+                        || bug.corrupts()
+                        || bug.leadsTo().map(Harm::of).equals(Optional.of(harm))
+                        || isSymptom(bug, anomaly, minimal.needs(), used))
+                .findFirst();
+    }
+
+    private static boolean isSymptom(KnownBug bug, Anomaly anomaly, Needs needed, Map<String, String> used) {
+        return bug.symptoms().stream().anyMatch(match -> match.matches(anomaly, needed, used));
     }
 
     Symptom symptomOf(Hit hit) {

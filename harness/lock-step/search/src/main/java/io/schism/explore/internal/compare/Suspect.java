@@ -3,11 +3,14 @@ package io.schism.explore.internal.compare;
 import io.schism.checkers.spi.check.Harm;
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.results.spi.verdict.Needs;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.ReferenceEvidence.Sampled;
 import io.schism.results.spi.verdict.Status;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.random.RandomGenerator;
@@ -29,7 +32,24 @@ public final class Suspect {
             .thenComparingInt(hit -> hit.episode().failures().size())
             .thenComparingInt(Hit::step);
 
+    /** How many examples of an unexplained old failure are kept, in case they have different causes. */
+    private static final int MAX_EXAMPLES = 3;
+
+    /**
+     * A violation that the reference has in the same steps.
+     *
+     * @param episode the number of its episode in the search
+     * @param needs what the whole episode has, up to the violation
+     */
+    record Example(Hit hit, int episode, Needs needs) {}
+
+    /** Shrinking removes most settings, but rarely adds voters, and its cost grows with the square of the length. */
+    private static final Comparator<Example> EASIEST_TO_SHRINK = Comparator.comparing(
+                    (Example old) -> old.needs().settings().containsKey(Needs.NODES))
+            .thenComparingInt(old -> old.hit().step());
+
     private final Symptom symptom;
+    private final List<Example> oldExamples = new ArrayList<>();
     private final BitSet episodes = new BitSet();
     private Hit example;
 
@@ -131,6 +151,22 @@ public final class Suspect {
         if (!isShrunk() && CLARITY.compare(hit, example) < 0) {
             example = hit;
         }
+    }
+
+    /** Counts an episode in which the failure is old, and keeps the best examples. */
+    void count(Example old) {
+        episodes.set(old.episode());
+        oldExamples.add(old);
+        oldExamples.sort(EASIEST_TO_SHRINK);
+        if (oldExamples.size() > (symptom.explained() ? 1 : MAX_EXAMPLES)) {
+            oldExamples.remove(oldExamples.size() - 1);
+        }
+        example = oldExamples.get(0).hit();
+    }
+
+    /** Returns the further examples of an unexplained old failure, the best first. */
+    List<Example> furtherExamples() {
+        return oldExamples.stream().skip(1).toList();
     }
 
     /** Keeps the better of this and the waiting schedule: one that the reference has followed, or else the shorter. */

@@ -13,6 +13,7 @@ import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.explore.internal.compare.Reference;
+import io.schism.explore.internal.compare.StepNeeds;
 import io.schism.explore.internal.compare.Suspect;
 import io.schism.explore.internal.search.RandomSearch;
 import io.schism.explore.internal.search.RandomSearch.Hit;
@@ -29,6 +30,7 @@ import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.Needs;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.Status;
 import java.io.IOException;
@@ -60,6 +62,7 @@ public final class Exploration {
 
     private Optional<String> sought = Optional.empty();
     private boolean seeksOld;
+    private boolean keepsSettings;
     private Jobs jobs = Jobs.of(Optional.empty());
 
     /**
@@ -89,6 +92,7 @@ public final class Exploration {
      * @param serialTime the work within {@code searchTime} that more jobs do not speed up
      * @param found the failure that makes the run invalid
      * @param reproducer the schedule of that failure, or of the difference in behavior that fails the run
+     * @param needs the faults and the other settings in the schedule of that failure
      * @param replays for each replay of that failure, whether it recurred and the nodes reacted as recorded
      * @param harm a continuation of the reproducer in which a broken rule harms a client
      * @param comparison the old and the undecided failures; empty without a reference
@@ -107,6 +111,7 @@ public final class Exploration {
             Duration serialTime,
             Optional<Suspect> found,
             Optional<SavedSchedule> reproducer,
+            Optional<Needs> needs,
             List<Boolean> replays,
             Optional<SavedSchedule> harm,
             Optional<ReferenceComparison> comparison,
@@ -142,6 +147,11 @@ public final class Exploration {
         jobs = newJobs;
     }
 
+    /** Draws no settings, so that every episode has only the user's. Call this before {@link #execute}. */
+    public void keepSettings() {
+        keepsSettings = true;
+    }
+
     /** Ends the current phase soon, and skips the remaining ones. */
     public void stop() {
         progress.stop();
@@ -160,7 +170,10 @@ public final class Exploration {
      */
     public Result execute() throws IOException {
         EpisodePool pool = new EpisodePool(target.lockStep(), target.program(), target.settings(), jobs.lockStep());
-
+        if (keepsSettings) {
+            pool.keepSettings();
+            skipped.add("other settings, and the scenarios that need them: not played with --keep-settings");
+        }
         SettingSpace variants = pool.settingSpace();
         options.focus().requireSupport(pool.servers(variants.usual()));
         Reference reference = selectReference(pool, variants.usual());
@@ -215,6 +228,10 @@ public final class Exploration {
                 failures.found(),
                 failures.reproducer()
                         .map(saved -> new SavedSchedule(saved.file(), saved.lines(), lead.orElse(saved.story()))),
+                failures.found()
+                        .map(found -> new StepNeeds(
+                                        target.system(), pool, options.voters().isPresent())
+                                .of(found.example(), false)),
                 failures.replays(),
                 failures.harm(),
                 failures.listing().map(FailureListing::comparison),

@@ -2,6 +2,8 @@ package io.schism.explore.internal.run;
 
 import io.schism.checkers.CheckResult;
 import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.explore.internal.compare.Diagnoser;
+import io.schism.explore.internal.compare.Diagnoser.Cause;
 import io.schism.explore.internal.compare.FailureGroup;
 import io.schism.explore.internal.compare.Suspect;
 import io.schism.explore.internal.search.RandomSearch.Hit;
@@ -24,13 +26,19 @@ import java.util.stream.Stream;
  * @param firstOld the example of the most urgent old failure
  */
 record FailureListing(ReferenceComparison comparison, Optional<Hit> firstOld) {
-    /** Writes or replaces {@value ReferenceComparison#FILE} and a schedule for each group of failures. */
+    /**
+     * Writes or replaces {@value ReferenceComparison#FILE} and a schedule for each cause.
+     *
+     * @param oldCauses the causes of the {@code old} failures
+     */
     static FailureListing store(
             LockStepRun run,
             ReferenceComparison.Build reference,
             long episodes,
             List<FailureGroup> old,
-            List<FailureGroup> undecided)
+            List<Cause> oldCauses,
+            List<FailureGroup> undecided,
+            Diagnoser diagnoser)
             throws IOException {
         Set<Integer> undecidedEpisodes = FailureGroup.episodesOf(membersOf(undecided));
         Set<Integer> oldEpisodes = FailureGroup.episodesOf(membersOf(old));
@@ -41,17 +49,17 @@ record FailureListing(ReferenceComparison comparison, Optional<Hit> firstOld) {
         List<FailureGroup> mostSuspectFirst = undecided.stream()
                 .sorted(Comparator.comparingLong(FailureListing::excessFailures).reversed())
                 .toList();
+        run.deleteSchedules("old-");
         ReferenceComparison comparison = new ReferenceComparison(
                 reference,
                 episodes,
                 oldEpisodes.size(),
                 slipped.size(),
                 undecidedEpisodes.size(),
-                save(run, "old-", old),
-                save(run, "undecided-", mostSuspectFirst));
+                save(run, "old-", oldCauses),
+                save(run, "undecided-", diagnoser.unshrunk(mostSuspectFirst)));
         run.store(ReferenceComparison.FILE, comparison);
-        return new FailureListing(
-                comparison, old.stream().findFirst().map(group -> group.first().example()));
+        return new FailureListing(comparison, oldCauses.stream().findFirst().map(Cause::example));
     }
 
     private static Stream<Suspect> membersOf(List<FailureGroup> groups) {
@@ -65,21 +73,21 @@ record FailureListing(ReferenceComparison comparison, Optional<Hit> firstOld) {
                 : 0;
     }
 
-    private static List<Finding> save(LockStepRun run, String prefix, List<FailureGroup> groups) throws IOException {
+    private static List<Finding> save(LockStepRun run, String prefix, List<Cause> causes) throws IOException {
         List<Finding> findings = new ArrayList<>();
-        for (FailureGroup group : groups) {
-            SavedSchedule saved =
-                    run.save(prefix + (findings.size() + 1), group.first().example(), List.of());
+        for (Cause cause : causes) {
+            SavedSchedule saved = run.save(prefix + (findings.size() + 1), cause.example(), List.of());
             findings.add(new Finding(
-                    group.anomalies().get(0),
-                    group.episodes().size(),
+                    cause.anomalies().get(0),
+                    cause.episodes().size(),
                     saved.story().violation(),
                     saved.file().getFileName().toString(),
                     saved.steps(),
-                    group.anomalies().stream().skip(1).toList(),
-                    group.bug(),
-                    run.caveatOf(group.bug()).orElse(""),
-                    group.first().evidence()));
+                    cause.anomalies().stream().skip(1).toList(),
+                    cause.bug(),
+                    run.caveatOf(cause.bug()).orElse(""),
+                    cause.evidence(),
+                    cause.diagnosis()));
         }
         return findings;
     }

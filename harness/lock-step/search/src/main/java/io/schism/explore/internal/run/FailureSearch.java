@@ -8,8 +8,10 @@ import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.explore.internal.compare.Attribution;
 import io.schism.explore.internal.compare.BuildComparison;
 import io.schism.explore.internal.compare.Catalog;
+import io.schism.explore.internal.compare.Diagnoser;
 import io.schism.explore.internal.compare.FailureGroup;
 import io.schism.explore.internal.compare.Fixes;
+import io.schism.explore.internal.compare.MinimalSchedules;
 import io.schism.explore.internal.compare.Reference;
 import io.schism.explore.internal.compare.Suspect;
 import io.schism.explore.internal.search.EpisodeSource;
@@ -21,6 +23,7 @@ import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Stepper;
 import io.schism.lockstep.spi.schedule.Occurrence;
+import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.results.spi.verdict.Status;
@@ -118,7 +121,10 @@ final class FailureSearch {
     void searchAgainst(Reference reference, RandomSearch search, SettingSpace variants) throws IOException {
         reference.open(options.voters().orElse(3));
         Deadline budget = running.within(options.timeLimit().plus(options.shrinkLimit()));
-        Catalog catalog = new Catalog(target.system(), pool, reference);
+        Catalog catalog =
+                new Catalog(target.system(), pool, reference, options.voters().isPresent());
+        Diagnoser diagnoser = new Diagnoser(
+                catalog, new MinimalSchedules(pool, catalog, target.runs().resolve(RunStore.SHRUNK)));
         EpisodeSource source = search.episodes(options.voters(), variants);
         BuildComparison comparison = new BuildComparison(
                 pool,
@@ -142,7 +148,7 @@ final class FailureSearch {
                 reportIfConfirmed(comparison.finish());
             }
         } finally {
-            list(reference, comparison.failures(Status.OLD), comparison.failures(Status.UNDECIDED));
+            list(reference, comparison, diagnoser.unshrunk(comparison.failures(Status.OLD)), diagnoser);
         }
 
         if (found.isPresent()) {
@@ -162,8 +168,7 @@ final class FailureSearch {
         } else if (differs) {
             change.orElseThrow().rejectDifference(budget.within(options.shrinkLimit()));
         } else if (options.reference().acceptsOld()) {
-            shrinkUnexplained(old, catalog, budget);
-            list(reference, old, undecided);
+            list(reference, comparison, diagnose(old, diagnoser, reference, budget), diagnoser);
         } else {
             reportMostUrgent(undecided.isEmpty() ? old : undecided, catalog, search);
         }
@@ -310,25 +315,30 @@ final class FailureSearch {
         return confirmed;
     }
 
-    private void list(Reference reference, List<FailureGroup> old, List<FailureGroup> undecided) throws IOException {
-        listing = Optional.of(
-                FailureListing.store(run, reference.build(), progress.totals().episodes(), old, undecided));
+    private void list(Reference reference, BuildComparison comparison, List<Diagnoser.Cause> old, Diagnoser diagnoser)
+            throws IOException {
+        listing = Optional.of(FailureListing.store(
+                run,
+                reference.build(),
+                progress.totals().episodes(),
+                comparison.failures(Status.OLD),
+                old,
+                comparison.failures(Status.UNDECIDED),
+                diagnoser));
     }
 
-    /** Shrinks the old failures that no report explains. They do not fail the run, so they get little of its time. */
-    private void shrinkUnexplained(List<FailureGroup> old, Catalog catalog, Deadline budget) throws IOException {
-        Duration limit = followUpLimit().dividedBy(2);
-        ShrunkFailures shrunk = new ShrunkFailures(target, pool);
-        Deadline deadline = budget.within(limit);
-        for (FailureGroup group : old) {
-            if (!group.explained()) {
-                Hit example = group.first().example();
-                progress.enter("shrinking " + example.failure().anomaly());
-                group.first()
-                        .shrinkTo(shrunk.shrink(
-                                example, catalog.sameSymptomAs(example), deadline.within(limit.dividedBy(2))));
-            }
-        }
+    /** Old failures are all that a survey finds, so there they get the shrink limit. Otherwise, they get little time. */
+    private List<Diagnoser.Cause> diagnose(
+            List<FailureGroup> old, Diagnoser diagnoser, Reference reference, Deadline budget) throws IOException {
+        Duration limit = reference.build().unchanged()
+                ? Collections.min(List.of(options.shrinkLimit(), options.timeLimit()))
+                : followUpLimit().dividedBy(2);
+        return diagnoser.diagnose(
+                old,
+                progress.totals().episodes(),
+                budget.within(limit),
+                limit.dividedBy(3),
+                anomaly -> progress.enter("shrinking " + anomaly));
     }
 
     /** Makes an undecided or an old failure that of the run, because the user accepts neither. */

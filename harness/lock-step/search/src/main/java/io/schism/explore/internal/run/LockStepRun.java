@@ -37,6 +37,7 @@ import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.RunVerdict;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -121,6 +122,8 @@ final class LockStepRun {
                 .withOptional(
                         TestKey.EXPECT_SAME,
                         Optional.of(reference.expectsSame()).filter(Boolean::booleanValue))
+                .withOptional(
+                        TestKey.KEEP_SETTINGS, Optional.of(pool.keepsSettings()).filter(Boolean::booleanValue))
                 .with(TestKey.SYSTEM, info.system())
                 .withOptional(TestKey.NODES, search.voters().stream().boxed().findFirst())
                 .with(TestKey.TIME_LIMIT, search.timeLimit())
@@ -155,6 +158,15 @@ final class LockStepRun {
             throws IOException {
         ScheduleFile schedule = scheduleOf(episode, target::over, old, shows);
         return writeSchedule(name, schedule, info.software(), failure);
+    }
+
+    /** Deletes the schedules whose names start with a prefix. */
+    void deleteSchedules(String prefix) throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory.path(), prefix + "*.schedule")) {
+            for (Path file : files) {
+                Files.delete(file);
+            }
+        }
     }
 
     private ScheduleFile scheduleOf(
@@ -199,7 +211,7 @@ final class LockStepRun {
     }
 
     /** Replaces a file atomically, and returns it. */
-    static Path write(Path file, String text) throws IOException {
+    private static Path write(Path file, String text) throws IOException {
         try {
             AtomicFile.write(file, text);
             return file;

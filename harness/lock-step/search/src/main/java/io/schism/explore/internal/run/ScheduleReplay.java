@@ -134,7 +134,7 @@ public final class ScheduleReplay {
         try (Reference control = Reference.controlOf(pool)) {
             control.open(episode.shape().voters());
             control.compareWith(pool);
-            return Attribution.of(episode, control, new Catalog(target.system(), pool, control))
+            return Attribution.of(episode, control, new Catalog(target.system(), pool, control, true))
                     .ofLibrary()
                     .keySet();
         }

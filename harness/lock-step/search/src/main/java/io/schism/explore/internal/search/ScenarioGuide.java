@@ -95,7 +95,9 @@ public final class ScenarioGuide implements SearchGuide {
         parksThreads = !unsupported.contains(ExtraSteps.PREEMPTION);
         earlyRounds = earlyRounds(pool, servers);
         boolean hasDisks = pool.disksUnsupportedReason().isEmpty();
-        LockStepScenario.allOf(servers, chosenVoters, hasDisks, !unsupported.contains(ExtraSteps.CRASH_POINTS))
+        LockStepScenario.allOf(servers, chosenVoters, hasDisks, !unsupported.contains(ExtraSteps.CRASH_POINTS)).stream()
+                .filter(scenario ->
+                        !pool.keepsSettings() || scenario.setup.settings().isEmpty())
                 .forEach(scenario -> scenarios.add(new Progress(scenario)));
     }
 
@@ -186,7 +188,9 @@ public final class ScenarioGuide implements SearchGuide {
 
     private Map<String, String> withOverrides(Map<String, String> chosen) {
         Map<String, String> settings = new HashMap<>(chosen);
-        settings.putAll(pool.servers(chosen).scenarioSettings());
+        if (!pool.keepsSettings()) {
+            settings.putAll(pool.servers(chosen).scenarioSettings());
+        }
         return settings;
     }
 

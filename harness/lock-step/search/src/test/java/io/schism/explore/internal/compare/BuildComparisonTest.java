@@ -98,7 +98,7 @@ class BuildComparisonTest {
             BuildComparison comparison = new BuildComparison(
                     tested,
                     reference,
-                    new Catalog(store(testedFlaw), tested, reference),
+                    new Catalog(store(testedFlaw), tested, reference, false),
                     source,
                     new BuildComparison.Limits(new Deadline(() -> !stopped), budget, budget, Duration.ofHours(1)),
                     Episode::violations);

@@ -37,7 +37,7 @@ class FixesTest {
     private Fixes find(String system, String testedFlaw, String referenceFlaw, String... episodes) throws IOException {
         try (ToyBuilds builds = new ToyBuilds(system, testedFlaw, referenceFlaw)) {
             Fixes fixes = new Fixes(
-                    builds.reference, new Catalog(builds.system, builds.tested, builds.reference), new Reads());
+                    builds.reference, new Catalog(builds.system, builds.tested, builds.reference, false), new Reads());
             for (String steps : episodes) {
                 Episode episode = builds.play(steps);
                 fixes.addOfBuild(episode);

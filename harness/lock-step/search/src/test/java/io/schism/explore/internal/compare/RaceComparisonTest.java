@@ -157,7 +157,7 @@ class RaceComparisonTest {
             BuildComparison comparison = new BuildComparison(
                     tested,
                     reference,
-                    new Catalog(store("window"), tested, reference),
+                    new Catalog(store("window"), tested, reference, false),
                     new QuietSource(),
                     new BuildComparison.Limits(running, budget, budget, Duration.ofHours(1)),
                     Episode::violations);

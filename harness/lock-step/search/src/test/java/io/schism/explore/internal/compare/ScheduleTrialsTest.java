@@ -100,7 +100,7 @@ class ScheduleTrialsTest {
 
     private Result shrinkAndPlay(ToyStore system, EpisodePool tested, Reference reference, Hit hit) throws IOException {
         reference.observe(ofReference::add);
-        Catalog catalog = new Catalog(system, tested, reference);
+        Catalog catalog = new Catalog(system, tested, reference, false);
         Deadline never = new Deadline(() -> true);
         Hit shrunk = new FailureShrinker(tested, reference, catalog, new ReferenceFailures(reference, catalog), never)
                 .shrink(hit, never);

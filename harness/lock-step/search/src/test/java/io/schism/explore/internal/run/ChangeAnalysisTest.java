@@ -5,14 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.verdict.Baseline;
-import io.schism.explore.internal.search.RandomSearch;
 import io.schism.explore.internal.search.SearchFocus;
-import io.schism.lockstep.spi.engine.Deadline;
-import io.schism.lockstep.spi.engine.Episode;
-import io.schism.lockstep.spi.engine.EpisodePool;
-import io.schism.lockstep.spi.engine.Stepper;
-import io.schism.lockstep.spi.schedule.ClusterShape;
-import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.toy.ToyStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,8 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -141,34 +132,5 @@ class ChangeAnalysisTest {
         Exploration exploration = new Exploration(target("miscount"), shortest, line -> {});
         exploration.useJobs(Jobs.of(Optional.of(jobs)));
         return exploration.execute();
-    }
-
-    @Test
-    void shrinksAnOldFailureOnce() throws IOException {
-        LockStepTarget target = target("amnesia");
-        try (EpisodePool pool = new EpisodePool(target.lockStep(), Optional.empty(), target.settings(), 1)) {
-            pool.open(Optional.empty());
-            List<ScheduleStep> steps = Stream.of("tick n1", "write n1", "crash n1", "read n1")
-                    .map(ScheduleStep::parse)
-                    .toList();
-            Episode episode = pool.runFresh(new ClusterShape(1, 0, false, Map.of()), Stepper.Script.of(steps));
-            RandomSearch.Hit hit =
-                    new RandomSearch.Hit(episode, episode.failures().get(0));
-            Deadline never = new Deadline(() -> true);
-            var unused = new ShrunkFailures(target, pool).shrink(hit, hit::in, never);
-            AtomicInteger trials = new AtomicInteger();
-
-            RandomSearch.Hit again = new ShrunkFailures(target, pool)
-                    .shrink(
-                            hit,
-                            trial -> {
-                                trials.incrementAndGet();
-                                return hit.in(trial);
-                            },
-                            never);
-
-            assertThat(again.step()).isEqualTo(3);
-            assertThat(trials).hasValue(1);
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.schism.ratis.spi.cluster;
 
+import java.util.TreeMap;
 import io.schism.api.spi.system.Settings;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.Parameter;
@@ -105,6 +106,10 @@ public final class RatisSettings {
             CLIENT,
             NATIVE);
 
+    /** The values with which the nodes work around no bug of Ratis. */
+    public static final Map<String, String> UPSTREAM_DEFAULTS =
+            Map.of(APPEND.name(), "composed", BOOTSTRAP.name(), "per-node", SNAPSHOT_INSTALL.name(), "plain");
+
     private RatisSettings() {}
 
     /** The values of {@link #FLUSH}. */
@@ -174,10 +179,8 @@ public final class RatisSettings {
 
     /** Returns the further settings, each as {@code KEY=VALUE}, with which the nodes work around no bug of Ratis. */
     public static List<String> withoutWorkarounds(Map<String, String> settings) {
-        return Stream.of(
-                        Map.entry(APPEND.name(), "composed"),
-                        Map.entry(BOOTSTRAP.name(), "per-node"),
-                        Map.entry(SNAPSHOT_INSTALL.name(), "plain"))
+        return new TreeMap<>(UPSTREAM_DEFAULTS)
+.entrySet().stream()
                 .filter(usual -> !usual.getValue().equals(settings.get(usual.getKey())))
                 .map(Object::toString)
                 .toList();
