@@ -83,7 +83,7 @@
   match:
     - anomaly: renewed-after-revocation
       matcher: unapplied-revocation
-  workaround: run with --set flag=--feature-gates=FastLeaseKeepAlive=false
+  workaround: start etcd with --feature-gates=FastLeaseKeepAlive=false
   standalone: docs/found/etcd/leases.py
   reproducer: {binary: 3.7, nodes: 3, workload: lease, call-timeout: 3s, time-limit: 34s, plan: builtin:slow-db-fsync}
   control: {set: {flag: --feature-gates=FastLeaseKeepAlive=false}}
@@ -115,6 +115,7 @@
   issue: https://github.com/etcd-io/etcd/issues/20418
   fixed: [3.4.42, 3.5.28, 3.6.9]
   settings: {read: linearizable}
+  leads-to: stale-read
   match:
     - anomaly: [read-index-confirmed, read-index-current]
       evidence: {retried: true}
@@ -160,6 +161,10 @@
 - id: etcd-removed-leader-stale-read
   reason: A leader that was removed from a cluster of two serves stale linearizable reads
   versions: [3.4, 3.7.5]
+  symptoms:
+    - anomaly: [stale-read, G-single-item-realtime]
+      needs: membership-change
+      settings: {nodes: 2}
   workaround: transfer leadership before you remove the leader
   standalone: findings/etcd-removed-leader-stale-read.sh
   reproducer: etcd-removed-leader-stale-read.schedule
@@ -257,6 +262,8 @@
 - id: etcd-wal-checksum-mismatch
   reason: An etcd member cannot read its own WAL
   versions: [3.7, 3.7.5]
+  symptoms:
+    - anomaly: "failed-restart (*walpb: crc mismatch*"
   workaround: replace the member
 
 - id: etcd-failed-cancel-succeeds
@@ -278,6 +285,12 @@
       matcher: withheld-crash
   max-violations: 10
   workaround: give each member a supervisor that restarts it
+
+- id: etcd-missing-local-member
+  reason: A member panics because it cannot find its own ID
+  versions: [3.7, 3.7.5]
+  symptoms:
+    - anomaly: ["*failed to find local ID in cluster members*", "*failed to update; member unknown*"]
 
 - id: etcd-skipped-snapshot
   reason: A power failure undoes an installed snapshot, and the member takes its old data to be current

@@ -8,6 +8,7 @@
     read. See [the report](../found/ratis-stale-linearizable-reads.md).
   versions: [3.0.1, 3.1.1, 3.1.3, 3.2.1, 3.2.2, 3.3.0]
   settings: {read: [linearizable, lease]}
+  leads-to: stale-read
   match:
     - anomaly: read-index-confirmed
       evidence: {reportedCommitted: true}
@@ -26,7 +27,7 @@
       settings: {read: lease, build: release}
       cause: stale-leader
       after: {fault: any, within: 19s, node: any}
-  workaround: run with --set read=logged
+  workaround: send reads through the log like writes, as --set read=logged does
   standalone: docs/found/ratis
   reproducer: {nodes: 3, rate: 300, concurrency: 20n, time-limit: 23s, plan: builtin:drop-inbound-then-partition-leader}
   control: {set: {read: logged}}
@@ -38,7 +39,7 @@
   match:
     - anomaly: [read-index-current, read-index-confirmed]
       evidence: {firstEntry: true, staleLeader: absent}
-  workaround: run with --set read=logged
+  workaround: send reads through the log like writes, as --set read=logged does
 
 - id: ratis-unwritten-acks
   reason: After a truncation, a follower acknowledges entries that it has not written
@@ -68,7 +69,8 @@
   match:
     - anomaly: ack-synced
       evidence: {replacedEntry: true, recovered: absent}
-  workaround: leave out --set append=composed
+  leads-to: lost-write
+  workaround: set raft.server.log.append-entries.compose.enabled=false, as --set append=direct does
 
 - id: ratis-unsynced-term
   reason: A candidate responds to leaders with its new term before syncing it
@@ -93,7 +95,6 @@
       evidence: {powerLost: true, votedFirst: true}
     - anomaly: [term-decreased, vote-changed, two-leaders]
       after: {fault: power, within: 20s, node: involved, span: between-responses}
-  workaround: leave out --faults power
   reproducer: ratis-forgotten-vote.schedule
 
 - id: ratis-double-vote
@@ -144,6 +145,11 @@
 - id: ratis-single-voter-stale-read
   reason: A single voter serves a stale linearizable read after a restart
   versions: [3.0.1, 3.1.3, 3.2.2, 3.3.0]
+  symptoms:
+    - anomaly: [stale-read, G-single-item-realtime]
+      needs: restart
+      settings: {nodes: 1}
+  workaround: run at least three voters
   standalone: findings/ratis-single-voter-stale-read.sh
   reproducer: ratis-single-voter-stale-read.schedule
 
@@ -151,10 +157,12 @@
   reason: With REPLIED_INDEX, a new leader announces uncommitted entries as committed
   versions: [3.3.0]
   settings: {raft.server.read.read-index.type: REPLIED_INDEX}
+  leads-to: stale-read
   corrupts: true # followers apply entries that a later leader can replace
   match:
     - anomaly: commit-by-quorum
       evidence: {firstEntry: true}
+  workaround: leave raft.server.read.read-index.type at its default
   standalone: findings/ratis-replied-index-applies-uncommitted.sh
   reproducer: ratis-replied-index.schedule
 
@@ -166,6 +174,7 @@
     - anomaly: lost-member*
       settings: {build: release}
       evidence: {signature: learner}
+  workaround: name the listeners in each request, or use the mode COMPARE_AND_SET
   standalone: findings/ratis-add-drops-listeners.sh
   reproducer: ratis-add-drops-listeners.schedule
 
@@ -203,6 +212,7 @@
     - anomaly: election-restriction
       settings: {build: release}
       evidence: {ownVote: true, restarted: absent}
+  leads-to: lost-write
   reproducer: ratis-append-after-vote.schedule
 
 - id: ratis-votes-during-snapshot-reload
@@ -212,6 +222,7 @@
     - anomaly: [election-restriction, ack-survives-restart]
       settings: {build: release}
       evidence: {onlySnapshot: true, votedFirst: absent, neverSynced: absent}
+  workaround: override getLatestSnapshot() in the state machine to read the snapshot directory
   standalone: findings/ratis-votes-during-snapshot-reload.sh
 
 - id: ratis-stale-entries-after-snapshot
@@ -223,6 +234,12 @@
   reason: A leader that has restarted from a snapshot applies a retried write again
   versions: [3.2.2, 3.3.0]
   settings: {client: ratis}
+  symptoms:
+    - anomaly: [write-applied-twice, duplicate-elements]
+      needs: [retry, restart]
+    - anomaly: [write-applied-twice, duplicate-elements]
+      needs: [retry, snapshot]
+  workaround: detect duplicates in the state machine, by client ID and call ID, and keep those in its snapshots
   reproducer:
     nodes: 3
     set: {client: ratis}
@@ -236,6 +253,7 @@
   reason: A new leader reorders the asynchronous writes of one client
   versions: [3.3.0]
   settings: {client: ratis}
+  workaround: wait for a write's reply before sending one that depends on it
   reproducer:
     nodes: 3
     set: {client: ratis}
@@ -272,22 +290,28 @@
     - anomaly: failed-restart*EOFException*
       settings: {build: release}
       evidence: {log: "*ReplicatedStore.load(*"}
-  workaround: give the group an empty member in place of that server
+  workaround: replace that server with an empty member
 
 - id: ratis-log-checksum-mismatch
   reason: A server cannot start because an entry of its log has a wrong checksum
   versions: [3.3.0]
-  workaround: give the group an empty member in place of that server
+  symptoms:
+    - anomaly: failed-restart (*ChecksumException*
+  workaround: replace that server with an empty member
 
 - id: ratis-unreadable-log
   reason: A server cannot read its own intact log
   versions: [3.3.0]
-  workaround: give the group an empty member in place of that server
+  symptoms:
+    - anomaly: "*Resetting to invalid mark*"
+  workaround: replace that server with an empty member
 
 - id: ratis-unreadable-metadata
   reason: A server can be left with an unreadable metadata file
   versions: [3.3.0]
-  workaround: give the group an empty member in place of that server
+  symptoms:
+    - anomaly: "failed-restart (*'term' not found in properties*"
+  workaround: replace that server with an empty member
 
 - id: ratis-log-worker-assertion
   reason: A follower closes itself after an assertion in its log worker fails
@@ -315,7 +339,7 @@
   reason: The first leader of a group never catches up with its successors
   description: The nodes work around it by default.
   versions: [3.3.0]
-  workaround: give the group an empty member in place of that server
+  workaround: replace that server with an empty member
 
 - id: ratis-leaderless-groups
   reason: Connected servers elect no leader
@@ -359,6 +383,26 @@
 - id: ratis-idle-leader
   reason: A new leader stays in office without ever accepting a write
   versions: [3.3.0]
+
+- id: ratis-log-gap
+  reason: A server cannot start because its log has a gap
+  versions: [3.3.0]
+  symptoms:
+    - anomaly: "*Found a gap between logs*"
+  workaround: replace that server with an empty member
+
+- id: ratis-ignored-listener
+  reason: A leader stops replicating to a member
+  versions: [3.3.0]
+  symptoms:
+    - anomaly: no-progress (ignored member)
+
+- id: ratis-stalled-requests
+  reason: A member or a request stalls under a stable leader
+  description: These stalls have been observed only in lock-step, and may have several causes.
+  versions: [3.3.0]
+  symptoms:
+    - anomaly: [no-progress (message loop), no-progress (unanswered write), no-progress (unanswered administration)]
 
 - id: ratis-stale-reads
   documented: true
