@@ -85,7 +85,7 @@ class BusyLoopTrialsIT {
             assertThat(hit.failure().anomaly()).isEqualTo(BusyLoops.ANOMALY);
 
             Files.writeString(restart, commands);
-            Catalog catalog = new Catalog(etcd, tested, reference);
+            Catalog catalog = new Catalog(etcd, tested, reference, false);
             return (Sampled) new ScheduleTrials(tested, reference, catalog, new Deadline(() -> true))
                     .play(hit, 1, new Deadline(() -> false));
         }

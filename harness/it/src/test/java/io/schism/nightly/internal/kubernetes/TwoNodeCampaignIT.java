@@ -104,7 +104,7 @@ class TwoNodeCampaignIT {
 
         assertThat(callers.output())
                 .contains("node node2 does not respond", "replaces " + pod, "the release that it derives from")
-                .containsPattern("Not available on .*disk");
+                .containsPattern("Not available on some targets: power");
         assertThat(runsOf("cut"))
                 .filteredOn(run -> !run.canary() && !run.inconclusive())
                 .extracting(CampaignRun::exploration)

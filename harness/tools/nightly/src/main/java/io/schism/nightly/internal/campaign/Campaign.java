@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -87,7 +88,7 @@ public final class Campaign {
      * @param matrix what to test
      * @param planOptions the source of the plan, and the runs of it to execute
      * @param baseline the failures that do not fail the campaign
-     * @param keep the directory size in bytes above which valid runs are reduced to their summaries
+     * @param keep the directory size in bytes above which runs are reduced to their summaries
      * @param progress receives a progress line for each run
      * @param clock a monotonic clock in nanoseconds
      * @throws UsageException if the matrix or the plan is invalid, or the campaign was started with another
@@ -146,7 +147,13 @@ public final class Campaign {
         this.planOptions = planOptions;
         this.baseline = baseline;
         this.gate = this.matrix.gate(baseline);
-        List<CampaignTarget> found = findTargets.apply(this.matrix, progress);
+        // Several targets can have the same thing to say.
+        Set<String> said = ConcurrentHashMap.newKeySet();
+        List<CampaignTarget> found = findTargets.apply(this.matrix, line -> {
+            if (said.add(line)) {
+                progress.accept(line);
+            }
+        });
         this.campaignDirectory = directoryFor(campaignDirectory, written, found, progress);
         this.storedPlan = loadOrMakePlan(found);
         this.targets = storedPlan.targets();
@@ -160,7 +167,7 @@ public final class Campaign {
                 clock,
                 startNanos);
         this.sizer = new RunSizer(time, targets);
-        this.disk = new DiskBudget(this.campaignDirectory, keep, progress);
+        this.disk = new DiskBudget(this.campaignDirectory, keep, gate, progress);
         this.progress = progress;
         this.process = runners.apply(this.campaignDirectory.path());
         this.triage = new Triage(plugins, schism, runners, targets, this.campaignDirectory, time, disk, progress);
@@ -302,7 +309,7 @@ public final class Campaign {
         Scope scope = CampaignTarget.scope(targets, "", List.of());
         scope.references().forEach(progress);
         if (planOptions.shard() == 1) {
-            scope.describeUnavailable().forEach(progress);
+            scope.describeUnavailable().ifPresent(progress);
         }
         EarlierCampaigns earlier = EarlierCampaigns.before(campaignDirectory);
         earlier.warnings().forEach(progress);
@@ -373,7 +380,8 @@ public final class Campaign {
         }
         scheduler.cleanKilledRuns(progress);
         executor.removeLeakedContainers();
-        disk.releaseData(gate);
+        disk.releaseData();
+        disk.enforce();
         return report(earlier, missing(), time.stopped());
     }
 

@@ -7,8 +7,11 @@ import io.schism.core.spi.run.Replayer;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.store.RunStoreException;
+import io.schism.results.spi.verdict.Need;
+import io.schism.results.spi.verdict.Needs;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -108,6 +111,19 @@ final class CampaignShrinker {
         }
     }
 
+    /** Replaces the faults that preceded a failure with those of its reproducer. Shrinking keeps the settings. */
+    private void recordNeeds(String id, CampaignRun run, RunReproducer reproducer) {
+        List<Need> faults = reproducer.faults().stream()
+                .map(step -> Need.of(step.fault().fault(), step.fault().variant()))
+                .toList();
+        campaignDirectory.runs().stream()
+                .filter(run::isSameAttempt)
+                .findFirst()
+                .map(recorded ->
+                        recorded.withNeeds(id, before -> new Needs(faults, before.settings(), before.ownSettings())))
+                .ifPresent(campaignDirectory::update);
+    }
+
     /** Searches for the smallest run that fails in the same way. */
     private void shrink(String id, CampaignRun run, Duration share) {
         if (share.compareTo(MIN_SHRINK_TIME) < 0) {
@@ -128,7 +144,9 @@ final class CampaignShrinker {
             shrink.useMachine(capacity);
             stopTrials = shrink::stop;
             if (!time.stopped()) {
-                shrink.run().lines().forEach(line -> progress.accept("        " + line));
+                RunShrinker.Result result = shrink.run();
+                result.lines().forEach(line -> progress.accept("        " + line));
+                result.reproducer().ifPresent(file -> recordNeeds(id, run, new RunReproducer(TestFile.read(file))));
             }
         } catch (EnvironmentException | RunStoreException | UsageException e) {
             progress.accept("cannot shrink " + run.directory() + ": " + e.getMessage());

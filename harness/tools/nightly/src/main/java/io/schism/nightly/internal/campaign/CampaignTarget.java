@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -94,7 +95,22 @@ record CampaignTarget(
 
     /** Returns whether this is its own reference, so that none of its failures can be a regression. */
     boolean unchanged() {
-        return builds.identical() && !options.has(TestKey.SET);
+        return builds.identical() && changedSettings().isEmpty();
+    }
+
+    /** Returns the names of the settings that the reference runs without. Kept settings are no part of the change. */
+    Set<String> changedSettings() {
+        return keepsSettings() ? Set.of() : options.get(TestKey.SET).keySet();
+    }
+
+    /** Returns whether its runs have only the user's settings. */
+    boolean keepsSettings() {
+        return options.get(TestKey.KEEP_SETTINGS);
+    }
+
+    /** Returns whether a run may add settings of its own. A Compose file configures its nodes itself. */
+    private boolean variesSettings() {
+        return !options.has(TestKey.COMPOSE) && !keepsSettings();
     }
 
     /** Returns a target that has what either this one or the same one on another shard has. */
@@ -157,7 +173,7 @@ record CampaignTarget(
         }
         return name + ": " + builds.tested().description() + " against "
                 + builds.reference().description() + (builds.released() ? ", the release that it derives from" : "")
-                + (options.has(TestKey.SET) ? ", without your settings" : "");
+                + (changedSettings().isEmpty() ? "" : ", without your settings");
     }
 
     /** Returns the scope of a campaign on these targets, given what else it lacks. */
@@ -281,9 +297,9 @@ record CampaignTarget(
         return rows;
     }
 
-    /** Returns whether some runs make snapshots frequent, as targeted ones do. A Compose file has its own settings. */
+    /** Returns whether some runs make snapshots frequent, as targeted ones do. */
     boolean provokesSnapshots(Plugins plugins) {
-        return !options.has(TestKey.COMPOSE)
+        return variesSettings()
                 && (allowsTargetedFaults() || !frequentSnapshots(plugins).isEmpty());
     }
 
@@ -294,7 +310,7 @@ record CampaignTarget(
         Map<String, String> settings = new TreeMap<>();
         options.find(TestKey.SYSTEM)
                 .flatMap(plugins::findSystem)
-                .filter(system -> !options.has(TestKey.COMPOSE))
+                .filter(system -> variesSettings())
                 .ifPresent(system -> settings.putAll(TestDefaults.of(system).frequentSnapshotSettings()));
         settings.keySet().removeAll(options.get(TestKey.SET).keySet());
         return settings;
@@ -302,14 +318,14 @@ record CampaignTarget(
 
     /**
      * Returns the settings that enable the system's internal assertions; empty if the target already has one of them,
-     * or if a Compose file configures its nodes.
+     * or if its settings do not vary.
      */
     Map<String, String> selfChecks(Plugins plugins) {
         Map<String, String> settings = options.find(TestKey.SYSTEM)
                 .flatMap(plugins::findSystem)
                 .map(system -> TestDefaults.of(system).selfCheckSettings())
                 .orElse(Map.of());
-        return options.has(TestKey.COMPOSE)
+        return !variesSettings()
                         || !Collections.disjoint(
                                 settings.keySet(), options.get(TestKey.SET).keySet())
                 ? Map.of()

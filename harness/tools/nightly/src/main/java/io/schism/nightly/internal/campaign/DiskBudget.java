@@ -1,10 +1,11 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.Formats;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Gate;
 import io.schism.results.spi.comparison.ChangeReport;
+import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.file.DirectoryTree;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.store.RunStoreException;
@@ -18,28 +19,40 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Limits a campaign's disk usage by reducing the oldest valid runs to their summaries. Runs that are not valid, or that
- * exceeded a latency, outage or error limit, are kept in full.
+ * Limits a campaign's disk usage by reducing runs to their summaries: first the valid ones, and then those that were
+ * inconclusive or had only old or accepted failures, each the oldest first. A run that the gate rejects is kept in full.
  */
 final class DiskBudget {
-    private static final Set<String> SUMMARY =
-            Set.of(TestFile.NAME, "run.json", "verdict.json", "faults.jsonl", "report.html", ChangeReport.FILE);
+    private static final Set<String> SUMMARY = Set.of(
+            TestFile.NAME,
+            "run.json",
+            "verdict.json",
+            "faults.jsonl",
+            "report.html",
+            ChangeReport.FILE,
+            ReferenceComparison.FILE,
+            "shrunk");
 
     private final CampaignDirectory campaignDirectory;
     private final long maxBytes;
+    private final Gate gate;
     private final Consumer<String> progress;
+    private boolean warned;
 
     /** Creates a budget of {@code maxBytes} bytes for the directory. */
-    DiskBudget(CampaignDirectory campaignDirectory, long maxBytes, Consumer<String> progress) {
+    DiskBudget(CampaignDirectory campaignDirectory, long maxBytes, Gate gate, Consumer<String> progress) {
         this.campaignDirectory = campaignDirectory;
         this.maxBytes = maxBytes;
+        this.gate = gate;
         this.progress = progress;
     }
 
@@ -49,16 +62,22 @@ final class DiskBudget {
             long size = size(campaignDirectory.path());
             long goal =
                     Math.min(maxBytes, (size + campaignDirectory.path().toFile().getUsableSpace()) / 2);
-            for (CampaignRun run : campaignDirectory.runs()) {
-                if (size <= goal) {
-                    return;
-                }
+            List<CampaignRun> expendable = campaignDirectory.runs().stream()
+                    .filter(run -> !gate.rejects(run))
+                    .sorted(Comparator.comparing(run -> run.hasFailure() || run.inconclusive()))
+                    .toList();
+            for (CampaignRun run : expendable) {
                 Optional<Path> directory = run.trustedDirectory()
                         .map(campaignDirectory.path()::resolve)
                         .filter(Files::isDirectory);
-                if (run.verdict() == Verdict.VALID && !run.hasFailure() && directory.isPresent()) {
+                if (size > goal && directory.isPresent()) {
                     size -= prune(directory.get());
                 }
+            }
+            if (size > maxBytes && !warned) {
+                warned = true;
+                progress.accept("the summaries and the failing runs take " + Formats.bytes(size)
+                        + ", which is more than --keep; they are kept");
             }
         } catch (IOException | UncheckedIOException e) {
             progress.accept("cannot free disk space in " + campaignDirectory.path() + ": " + e.getMessage());
@@ -66,7 +85,7 @@ final class DiskBudget {
     }
 
     /** Deletes the nodes' data of every run but the first with each failure that the gate rejects. */
-    void releaseData(Gate gate) {
+    void releaseData() {
         Set<String> kept = new HashSet<>();
         for (CampaignRun run : campaignDirectory.runs()) {
             boolean first = kept.addAll(gate.decide(run).stream()

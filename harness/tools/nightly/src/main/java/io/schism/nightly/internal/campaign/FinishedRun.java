@@ -24,6 +24,7 @@ import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.Needs;
 import io.schism.results.spi.verdict.Status;
 import java.nio.file.Files;
 import java.time.Instant;
@@ -36,12 +37,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * A run of a campaign whose process has ended.
  *
+ * @param options the options of its target, as the user has given them
  * @param replay what the replay of a regression file has printed; empty for other runs
  * @param searched what a search has printed; empty for other runs
  */
 record FinishedRun(
         Purpose purpose,
         PlannedRun planned,
+        TestSpec options,
         Instant started,
         ProcessOutcome outcome,
         Optional<ReplayCounts> replay,
@@ -49,8 +52,8 @@ record FinishedRun(
     /** The part of the output of {@code replay --json} that says whether the recorded bug showed. */
     record ReplayCounts(long failed) {}
 
-    /** The part of the output of {@code explore --json} that a search without a reference may not have stored. */
-    record SearchCounts(long episodes) {}
+    /** The part of the output of {@code explore --json} that a search may not have stored. */
+    record SearchCounts(long episodes, @Nullable Needs needs) {}
 
     /**
      * Reads what the run has stored. The record does not depend on the baseline, which a merge may replace. A run with
@@ -126,9 +129,25 @@ record FinishedRun(
                         .map(found -> builds.tested().sha256().isEmpty()
                                 ? Explanation.of(found)
                                 : Explanation.of(found, builds.tested().description()))
+                        .map(found -> diagnosed(found, stored.get(), result, failures, plugins))
                         .orElse(Explanation.NONE)
                         .withObstacles(result.map(Assessment::obstacles).orElse(List.of())));
         return search.map(run::withSearch).orElse(run);
+    }
+
+    private Explanation diagnosed(
+            Explanation explanation,
+            RunDirectory run,
+            Optional<CheckResult> result,
+            List<Failure> failures,
+            Plugins plugins) {
+        return run.readInfo()
+                .flatMap(info -> plugins.findSystem(info.system())
+                        .map(system -> new RunDiagnoses(system, options, info, run.readFaults())))
+                .map(diagnoses -> explanation.withDiagnoses(
+                        diagnoses.of(failures, searched.map(SearchCounts::needs)),
+                        result.map(diagnoses::excused).orElse(List.of())))
+                .orElse(explanation);
     }
 
     /** Returns the test that the run has stored; empty if it stored none. */

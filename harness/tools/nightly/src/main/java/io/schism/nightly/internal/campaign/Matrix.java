@@ -24,6 +24,7 @@ import java.util.Optional;
  * @param faults the fault families or variants; empty for all
  * @param explore whether to explore the targets that support lock-step; empty if the file does not say
  * @param maxUnknown the percentage of the runs that may still be inconclusive after their retry
+ * @param failsOnNewHarm see {@link Gate#failsOnNewHarm}
  * @param requirements what the runs of each target must exercise
  * @param file the source file, for error messages
  * @param plugins the registry in which the names are looked up
@@ -35,12 +36,13 @@ record Matrix(
         List<String> faults,
         Optional<Boolean> explore,
         double maxUnknown,
+        boolean failsOnNewHarm,
         Requirements requirements,
         MatrixFile file,
         Plugins plugins) {
     /** Returns the matrix that selects everything. */
     static Matrix all(Plugins plugins) {
-        return MatrixFile.read(plugins, Optional.empty(), TestSpec.EMPTY);
+        return MatrixFile.read(plugins, Optional.empty(), TestSpec.EMPTY, List.of());
     }
 
     /**
@@ -89,7 +91,16 @@ record Matrix(
             moved.add(new Entry(test, target.weight()));
         }
         return new Matrix(
-                common, List.copyOf(moved), workloads, faults, explore, maxUnknown, requirements, file, plugins);
+                common,
+                List.copyOf(moved),
+                workloads,
+                faults,
+                explore,
+                maxUnknown,
+                failsOnNewHarm,
+                requirements,
+                file,
+                plugins);
     }
 
     /**
@@ -113,7 +124,7 @@ record Matrix(
     /** Returns the rules by which a campaign with this matrix and baseline passes today. */
     Gate gate(Baseline baseline) {
 
-        return new Gate(baseline, LocalDate.now(ZoneId.systemDefault()), maxUnknown);
+        return new Gate(baseline, LocalDate.now(ZoneId.systemDefault()), maxUnknown, failsOnNewHarm);
     }
 
     /**
@@ -152,8 +163,7 @@ record Matrix(
             parts.add(String.join("; ", missing) + " (increase --budget to cover more)");
         }
         if (!unavailable.isEmpty()) {
-            parts.add(String.join("; ", unavailable)
-                    + " (not available on any target; see the start of the output for the reason)");
+            parts.add(String.join("; ", unavailable) + " (not available on any target; the report says why)");
         }
         if (!parts.isEmpty()) {
             return "listed in the matrix but not tested: " + String.join("; ", parts);

@@ -45,16 +45,18 @@ import java.util.stream.Stream;
  *
  * @param path empty if there is no file
  * @param overrides the keys that the command line sets in the only target, which they add if there is none
+ * @param switches the keys at the top that the command line sets to true
  */
-record MatrixFile(Optional<Path> path, String text, InputValue root, TestSpec overrides) {
+record MatrixFile(Optional<Path> path, String text, InputValue root, TestSpec overrides, List<String> switches) {
+    private static final String FAIL_ON_NEW_HARM = "fail-on-new-harm";
     private static final String COPY = "nightly.yaml";
     private static final String TARGETS = "targets";
     private static final List<String> OWN_KEYS =
-            List.of(TARGETS, "workloads", "faults", "explore", "max-unknown", "waive");
+            List.of(TARGETS, "workloads", "faults", "explore", "max-unknown", FAIL_ON_NEW_HARM, "waive");
     private static final double DEFAULT_MAX_UNKNOWN = 5;
 
     static Matrix read(Plugins plugins, Path file) {
-        return read(plugins, Optional.of(file), TestSpec.EMPTY);
+        return read(plugins, Optional.of(file), TestSpec.EMPTY, List.of());
     }
 
     /**
@@ -62,10 +64,10 @@ record MatrixFile(Optional<Path> path, String text, InputValue root, TestSpec ov
      *
      * @throws UsageException if the file is unreadable or invalid; the message names the line
      */
-    static Matrix read(Plugins plugins, Optional<Path> file, TestSpec overrides) {
+    static Matrix read(Plugins plugins, Optional<Path> file, TestSpec overrides, List<String> switches) {
         try {
             String text = file.isPresent() ? Files.readString(file.get()) : "";
-            return new MatrixFile(file, text, InputValue.parse(text), overrides).matrix(plugins);
+            return new MatrixFile(file, text, InputValue.parse(text), overrides, switches).matrix(plugins);
         } catch (IOException e) {
             throw new UsageException(
                     "--matrix " + file.orElseThrow() + " cannot be read; check the path and its permissions", e);
@@ -76,11 +78,14 @@ record MatrixFile(Optional<Path> path, String text, InputValue root, TestSpec ov
 
     /** Returns the matrix of the campaign in this directory. */
     static Matrix of(Plugins plugins, CampaignDirectory directory) {
-        return read(plugins, Optional.of(directory.path().resolve(COPY)).filter(Files::exists), TestSpec.EMPTY);
+        return read(
+                plugins, Optional.of(directory.path().resolve(COPY)).filter(Files::exists), TestSpec.EMPTY, List.of());
     }
 
     private Matrix matrix(Plugins plugins) {
-        TestSpec common = test(root, OWN_KEYS);
+        TestSpec written = test(root, OWN_KEYS);
+        TestSpec common =
+                switches.contains(TestKey.KEEP_SETTINGS.name()) ? written.with(TestKey.KEEP_SETTINGS, true) : written;
         List<InputValue> listed = list(TARGETS);
         if (listed.size() > 1 && !overrides.equals(TestSpec.EMPTY)) {
             throw root.get(TARGETS)
@@ -113,6 +118,7 @@ record MatrixFile(Optional<Path> path, String text, InputValue root, TestSpec ov
                         .toList(),
                 root.find("explore").map(InputValue::isTrue),
                 maxUnknown,
+                switches.contains(FAIL_ON_NEW_HARM) || root.flag(FAIL_ON_NEW_HARM),
                 new Requirements(
                         names(root.find("waive").map(InputValue::items).orElse(List.of()), Requirements::requireKnown)),
                 this,
@@ -226,12 +232,15 @@ record MatrixFile(Optional<Path> path, String text, InputValue root, TestSpec ov
 
     /** Copies the file into the campaign's directory, with the keys from the command line. */
     void write(CampaignDirectory directory) {
-        if (!overrides.equals(TestSpec.EMPTY)) {
-            Map<Object, Object> target = new LinkedHashMap<>();
-            list(TARGETS).forEach(only -> target.putAll((Map<?, ?>) only.toJson()));
-            target.putAll(overrides.toMap());
+        if (!overrides.equals(TestSpec.EMPTY) || !switches.isEmpty()) {
             Map<Object, Object> all = new LinkedHashMap<>((Map<?, ?>) root.toJson());
-            all.put(TARGETS, List.of(target));
+            switches.forEach(key -> all.put(key, true));
+            if (!overrides.equals(TestSpec.EMPTY)) {
+                Map<Object, Object> target = new LinkedHashMap<>();
+                list(TARGETS).forEach(only -> target.putAll((Map<?, ?>) only.toJson()));
+                target.putAll(overrides.toMap());
+                all.put(TARGETS, List.of(target));
+            }
             directory.write(COPY, Json.indented(all) + "\n"); // JSON is also YAML
         } else if (!text.isEmpty()) {
             directory.write(COPY, text);

@@ -14,6 +14,7 @@ import java.util.Optional;
  * add one. Immutable.
  *
  * @param file the {@code nightly.yaml}
+ * @param switches the keys of the file that options set to true, such as {@code keep-settings}
  * @param sentBuilds where a shard has received the builds, by their paths in the matrix and the options
  */
 public record MatrixOptions(
@@ -22,6 +23,7 @@ public record MatrixOptions(
         Optional<String> binary,
         Optional<String> targetName,
         Optional<String> against,
+        List<String> switches,
         Map<String, String> sentBuilds) {
     /**
      * The keys of a test that a matrix can set. A campaign chooses the workload, the faults, the seed and the files of
@@ -48,7 +50,7 @@ public record MatrixOptions(
             Optional<String> binary,
             Optional<String> targetName,
             Optional<String> against) {
-        this(file, system, binary, targetName, against, Map.of());
+        this(file, system, binary, targetName, against, List.of(), Map.of());
     }
 
     /** Returns the options that select a file as it is, or else everything. */
@@ -69,6 +71,7 @@ public record MatrixOptions(
                         .withOptional(TestKey.SYSTEM, system)
                         .withOptional(TestKey.BINARY, binary)
                         .withOptional(TestKey.TARGET_NAME, targetName)
-                        .withOptional(TestKey.AGAINST, against));
+                        .withOptional(TestKey.AGAINST, against),
+                switches);
     }
 }

@@ -53,8 +53,8 @@ record PlannedRun(
     private static final int SWEEP_NODES = 3;
 
     /** The keys of a target that also apply in lock-step. */
-    private static final Set<TestKey<?>> LOCK_STEP_KEYS =
-            Set.of(TestKey.SYSTEM, TestKey.BINARY, TestKey.SET, TestKey.NODES, TestKey.TIME_LIMIT);
+    private static final Set<TestKey<?>> LOCK_STEP_KEYS = Set.of(
+            TestKey.SYSTEM, TestKey.BINARY, TestKey.SET, TestKey.KEEP_SETTINGS, TestKey.NODES, TestKey.TIME_LIMIT);
 
     /** The time limit of a search in lock-step, which needs almost no time for setup and checking. */
     private static final Duration EXPLORE_TIME_LIMIT = Duration.ofSeconds(60);
@@ -109,7 +109,7 @@ record PlannedRun(
         if (!targeted && !sweep) {
             test = test.with(TestKey.OPTIONAL_FAULTS, true).with(TestKey.FAULT_INTERVAL, RANDOM_FAULT_INTERVAL);
         }
-        if (sweep && defaultNodeCount(plugins, target, workload) > SWEEP_NODES) {
+        if (sweep && !target.keepsSettings() && defaultNodeCount(plugins, target, workload) > SWEEP_NODES) {
             test = test.with(TestKey.NODES, SWEEP_NODES);
         }
         test = test.withDefault(
@@ -172,6 +172,9 @@ record PlannedRun(
                 .with(TestKey.SEED, seed)
                 .withOptional(
                         TestKey.AGAINST, Optional.of(target.builds().against()).filter(program -> !program.isEmpty()));
+        if (target.keepsSettings()) {
+            test = test.without(TestKey.SET).withOptional(TestKey.SET_BOTH, test.find(TestKey.SET));
+        }
         return new PlannedRun(
                 target.exploredAs(),
                 CampaignRun.EXPLORE,
@@ -207,7 +210,17 @@ record PlannedRun(
 
     /** Returns the subcommand with its options, given how many episodes a search may run at once. */
     List<String> command(int episodes) {
-        return exploration() ? List.of(CampaignRun.EXPLORE, "--jobs=" + episodes) : command;
+        return exploration()
+                ? Stream.concat(command.stream(), Stream.of("--jobs=" + episodes))
+                        .toList()
+                : command;
+    }
+
+    /** Returns a search that may shrink its failures for as long as it has searched. */
+    PlannedRun withLongShrinking() {
+        List<String> longer =
+                List.of(CampaignRun.EXPLORE, "--shrink-limit=" + timeLimit().toSeconds() + "s");
+        return new PlannedRun(target, workload, faults, longer, test, extensible);
     }
 
     /** Returns whether it may share the machine, given the runs so far. The first search of a target gets all cores. */

@@ -100,7 +100,7 @@ final class ReferenceBuild {
      */
     boolean isKnownToHave(Sought sought, List<CampaignRun> runs) {
         // A bug that fits only under the user's settings says nothing about a reference that runs without them.
-        return (!sought.resembles.isEmpty() && !target.options().has(TestKey.SET))
+        return (!sought.resembles.isEmpty() && target.changedSettings().isEmpty())
                 || replays.stream().anyMatch(replay -> replay.has(found -> isSame(sought, found)))
                 || hadInLockStep(sought.failure, runs);
     }

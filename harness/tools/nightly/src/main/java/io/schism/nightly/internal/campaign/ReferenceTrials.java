@@ -259,7 +259,7 @@ final class ReferenceTrials {
         TestSpec test = new RunReplay(recorded, options)
                 .test(Optional.of(target.builds().against()));
         ReplayedRun replay = context.play(
-                ReferenceBuild.without(options.settings().keySet(), test),
+                ReferenceBuild.without(target.changedSettings(), test),
                 target.builds().reference());
         reference.add(replay);
         return replay;

@@ -225,12 +225,12 @@ public final class RemoteShards implements AutoCloseable {
     }
 
     /**
-     * Takes note that the runs of a shard have changed, and reduces its oldest valid ones to their summaries, until it
+     * Takes note that the runs of a shard have changed, and reduces its oldest ones to their summaries, until it
      * takes at most {@code keep} bytes.
      */
     public void runsChanged(int number, long keep, Consumer<String> progress) {
         findings.remove(number);
-        new DiskBudget(shard(number), keep, progress).enforce();
+        new DiskBudget(shard(number), keep, matrix.gate(baseline), progress).enforce();
     }
 
     /**

@@ -277,7 +277,7 @@ final class RunExecutor {
         disk.retryIfFull(time, () -> campaignDirectory.add(run));
         job.release();
         triage.reviseReport(run, gate);
-        disk.releaseData(gate);
+        disk.releaseData();
         long left = time.left().toMinutes();
         progress.accept(String.format(
                 "%-8s %4d s  %-22s %-18s %s%s",
@@ -394,8 +394,14 @@ final class RunExecutor {
         Optional<FinishedRun.SearchCounts> searched = planned.exploration() && outcome.directory() != null
                 ? process.printed(FinishedRun.SearchCounts.class)
                 : Optional.empty();
-        FinishedRun finished =
-                new FinishedRun(purpose, planned, attempt.assignment().started(), outcome, replay, searched);
+        FinishedRun finished = new FinishedRun(
+                purpose,
+                planned,
+                target.map(CampaignTarget::options).orElse(TestSpec.EMPTY),
+                attempt.assignment().started(),
+                outcome,
+                replay,
+                searched);
         CampaignRun run = finished.read(
                 campaignDirectory,
                 matrix.plugins(),

@@ -26,6 +26,11 @@ final class RunSizer {
 
     private static final Duration MIN_FIRST_SEARCH = Duration.ofSeconds(20);
     private static final Duration MAX_FIRST_SEARCH = Duration.ofMinutes(5);
+
+    /** The budget per target from which the searches of a survey can afford to shrink what they find. */
+    private static final Duration BUDGET_FOR_LONG_SHRINKING =
+            MAX_FIRST_SEARCH.multipliedBy(2).plusMinutes(2);
+
     private static final int RECENT_RUNS = 4;
 
     private final TimeBudget time;
@@ -42,6 +47,18 @@ final class RunSizer {
      * @param runs the runs of the campaign so far
      */
     Optional<PlannedRun> fit(PlannedRun planned, List<CampaignRun> runs) {
+        boolean shrinksLong = planned.exploration()
+                && time.perTarget().compareTo(BUDGET_FOR_LONG_SHRINKING) >= 0
+                && CampaignTarget.named(planned.target(), targets)
+                        .filter(CampaignTarget::unchanged)
+                        .isPresent();
+        return withTimeLimit(planned, runs)
+                .map(sized -> shrinksLong && time.fits(sized.timeLimit().multipliedBy(2))
+                        ? sized.withLongShrinking()
+                        : sized);
+    }
+
+    private Optional<PlannedRun> withTimeLimit(PlannedRun planned, List<CampaignRun> runs) {
         boolean first = plannedOn(planned.target(), runs).isEmpty();
         if (first && planned.exploration()) {
             PlannedRun search = planned.withTimeLimit(firstSearchLimit(runs));

@@ -258,8 +258,7 @@ final class Triage {
             }
             ReplayedRun replay = new Replays(target, directory, gate)
                     .play(
-                            ReferenceBuild.without(
-                                    target.options().get(TestKey.SET).keySet(), test.get()),
+                            ReferenceBuild.without(target.changedSettings(), test.get()),
                             target.builds().reference());
             referenceOf(target).add(replay);
             progress.accept("        on the reference, it is "

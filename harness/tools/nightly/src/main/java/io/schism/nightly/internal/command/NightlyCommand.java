@@ -70,7 +70,8 @@ public final class NightlyCommand extends Subcommand {
     @Option(
             names = "--keep",
             paramLabel = "SIZE",
-            description = "Disk quota. Above it, the oldest valid runs are reduced to their summaries (default: 20GB).")
+            description =
+                    "Disk quota. Above it, the oldest runs without a new failure are reduced to their summaries (default: 20GB).")
     private String keep = "20GB";
 
     @Option(
@@ -111,6 +112,16 @@ public final class NightlyCommand extends Subcommand {
             description =
                     "YAML file that selects targets, workloads and faults. See docs/how-to/run-nightly-campaigns.md.")
     private Optional<Path> matrixFile = Optional.empty();
+
+    @Option(
+            names = "--keep-settings",
+            description = "Test only the cluster that you run: the nodes and settings of the matrix, or the defaults.")
+    private boolean keepSettings;
+
+    @Option(
+            names = "--fail-on-new-harm",
+            description = "Also fail if an old failure harms a client in a way that no earlier campaign saw.")
+    private boolean failOnNewHarm;
 
     @Option(names = "--list", description = "Show what would be tested, without running anything.")
     private boolean list;
@@ -188,7 +199,8 @@ public final class NightlyCommand extends Subcommand {
         long limit = Sizes.parse("--keep", keep);
         Baseline accepted = baseline.load(plugins(), noSummary || kubernetes.dryRun() ? line -> {} : out::println)
                 .orElse(Baseline.EMPTY);
-        MatrixOptions matrix = new MatrixOptions(matrixFile, system, binary, targetName, against, sentBuilds());
+        MatrixOptions matrix =
+                new MatrixOptions(matrixFile, system, binary, targetName, against, switches(), sentBuilds());
         Optional<Path> reproducers = regressions.or(
                 () -> Optional.of(Path.of(Regressions.DEFAULT_DIRECTORY)).filter(Files::isDirectory));
         if (onKubernetes) {
@@ -227,6 +239,17 @@ public final class NightlyCommand extends Subcommand {
                     ? ExitCode.of(report.verdict()).number()
                     : printResult(campaign.campaignDirectory(), report, out);
         }
+    }
+
+    private List<String> switches() {
+        List<String> keys = new ArrayList<>();
+        if (keepSettings) {
+            keys.add("keep-settings");
+        }
+        if (failOnNewHarm) {
+            keys.add("fail-on-new-harm");
+        }
+        return keys;
     }
 
     private Map<String, String> sentBuilds() {

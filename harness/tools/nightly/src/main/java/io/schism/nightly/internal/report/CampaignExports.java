@@ -20,8 +20,8 @@ import shaded.schism.com.fasterxml.jackson.annotation.JsonUnwrapped;
 
 /** Exports a campaign as console text, a Markdown build summary, JSON and Prometheus metrics. */
 final class CampaignExports {
-    /** A release can have dozens of old failures, which must not push a new one off the screen. */
-    private static final int MAX_OLD_ON_CONSOLE = 5;
+    /** The width of the column with the harm of a row on the console. */
+    private static final int HARM_WIDTH = 20;
 
     /** The verdicts in the order of their exit codes. */
     private static final List<String> VERDICT_VALUES = List.of("valid", "invalid", "unknown");
@@ -38,10 +38,13 @@ final class CampaignExports {
         campaign.results()
                 .forEach(row -> text.append(
                         "| %s | %s | %s |\n".formatted(row.name(), row.verdict(), MarkdownText.escape(row.reason()))));
+        Overview overview = campaign.overview();
+        overview.answers().forEach(answer -> text.append("\n### " + answer.heading() + "\n" + markdown(answer)));
+        overview.further()
+                .forEach(answer -> text.append("\n<details><summary>" + answer.heading() + ": "
+                        + answer.rows().size() + "</summary>\n" + markdown(answer) + "\n</details>\n"));
         campaign.rejected().forEach(kind -> text.append(markdownCard(kind)));
         campaign.changes().forEach(change -> text.append(markdownAnswers(change)));
-        text.append(markdownTable("Undecided in lock-step", campaign.unclassified()));
-        text.append(markdownTable("Old failures", campaign.old()));
         campaign.fixed().forEach(fixed -> text.append("\nFixed: " + MarkdownText.escape(fixed.describe()) + ".\n"));
         campaign.accepted()
                 .forEach(kind -> text.append("\nAccepted: "
@@ -58,21 +61,26 @@ final class CampaignExports {
                     .forEach(line -> text.append("| %s on %s | %s |\n"
                             .formatted(line.workload(), MarkdownText.escape(line.target()), line.passed())));
         }
-        Stream.concat(campaign.scope().references().stream(), campaign.missed().stream())
-                .forEach(line -> text.append("\n" + MarkdownText.escape(line) + ".\n"));
+        campaign.scope().references().forEach(line -> text.append("\n" + MarkdownText.escape(line) + ".\n"));
         return text.toString();
     }
 
-    private static String markdownTable(String heading, List<ComparedFailure> failures) {
-        StringBuilder text = new StringBuilder("\n### " + heading
-                + "\n\n| status | failure | rate | harm | reproducer or report |\n| --- | --- | --- | --- | --- |\n");
-        for (ComparedFailure failure : failures) {
-            text.append(
-                    Stream.of(failure.status(), failure.title(), failure.rate(), failure.describeHarm(), failure.link())
-                            .map(MarkdownText::escape)
-                            .collect(Collectors.joining(" | ", "| ", " |\n")));
+    private static String markdown(Overview.Answer answer) {
+        StringBuilder text = new StringBuilder();
+        answer.sentences().forEach(sentence -> text.append("\n" + MarkdownText.escape(sentence) + "\n"));
+        if (!answer.rows().isEmpty()) {
+            text.append("\n| harm | cause | in | needs | what to do |\n| --- | --- | --- | --- | --- |\n");
         }
-        return failures.isEmpty() ? "" : text.toString();
+        for (Overview.Row row : answer.rows()) {
+            text.append(Stream.of(row.harm(), tagged(row), row.software(), row.needs(), row.action())
+                    .map(MarkdownText::escape)
+                    .collect(Collectors.joining(" | ", "| ", " |\n")));
+        }
+        return text.toString();
+    }
+
+    private static String tagged(Overview.Row row) {
+        return row.tag().isEmpty() ? row.title() : row.tag().toUpperCase(Locale.ROOT) + ": " + row.title();
     }
 
     private static String markdownAnswers(TargetChange change) {
@@ -93,19 +101,21 @@ final class CampaignExports {
         lines.add("");
     }
 
-    private static void listOld(List<ComparedFailure> failures, List<String> lines) {
-        list("old", failures.stream().limit(MAX_OLD_ON_CONSOLE).toList(), lines);
-        if (failures.size() > MAX_OLD_ON_CONSOLE) {
-            lines.add("old  " + (failures.size() - MAX_OLD_ON_CONSOLE) + " more; see the report");
-        }
-    }
-
-    private static void list(String label, List<ComparedFailure> failures, List<String> lines) {
-        for (ComparedFailure failure : failures) {
-            lines.add(label + "  " + failure.describe());
-            if (!failure.explained()) {
-                lines.add("        " + (failure.command().isEmpty() ? failure.evidence() : failure.command()));
+    private static void listOverview(Overview overview, List<String> lines) {
+        String indent = " ".repeat(2 + HARM_WIDTH);
+        for (Overview.Answer answer : overview.answers()) {
+            lines.add(answer.heading());
+            answer.sentences().forEach(sentence -> lines.add("  " + sentence));
+            for (Overview.Row row : answer.rows()) {
+                lines.add(("  %-" + HARM_WIDTH + "s%s (%s)").formatted(row.harm(), tagged(row), row.software()));
+                Stream.of(row.needs(), row.action())
+                        .filter(sentence -> !sentence.isEmpty())
+                        .forEach(sentence -> lines.add(indent + sentence));
             }
+            if (answer.equals(overview.risks()) && !overview.further().isEmpty()) {
+                lines.add("  " + overview.describeFurther() + " The report lists them.");
+            }
+            lines.add("");
         }
     }
 
@@ -131,7 +141,10 @@ final class CampaignExports {
         return text + "\n```sh\n" + card.command().replaceAll("[`\\r\\n]", " ") + "\n```\n";
     }
 
-    /** Returns the failures, the notes on the baseline and the verdict, as plain text. */
+    /**
+     * Returns the cards of the failures, the notes on the baseline, the overview and the verdict, as plain text. The
+     * last lines stay on the screen, so the details come first.
+     */
     static List<String> console(CampaignReport campaign) {
         List<String> lines = new ArrayList<>();
         for (FailureKind kind : campaign.rejected()) {
@@ -151,21 +164,22 @@ final class CampaignExports {
         }
         campaign.changes().forEach(change -> listAnswers(change, lines));
         int notesFrom = lines.size();
-        list("UNDECIDED", campaign.unclassified(), lines);
-        listOld(campaign.old(), lines);
+        for (Cause cause : campaign.unclassified()) {
+            lines.add("UNDECIDED  " + cause.id() + ": " + cause.lead().rate() + "; "
+                    + cause.lead().evidence());
+            lines.add("        " + cause.lead().command());
+        }
         campaign.fixed().forEach(fixed -> lines.add("FIXED  " + fixed.describe()));
         campaign.accepted()
                 .forEach(kind -> lines.add("accepted  " + kind.withCaveat(kind.id()) + "  " + kind.heading() + ", "
                         + Formats.count(kind.occurrences().violations(), "violation") + " in "
                         + Formats.count(kind.occurrences().times(), "run")));
         campaign.staleEntries().forEach(entry -> lines.add("baseline  " + entry.id() + " " + entry.note()));
-        if (campaign.rejected().isEmpty()) {
-            lines.addAll(campaign.missed());
-        }
         campaign.completeness().groups().forEach(group -> lines.add("inconclusive  " + group.describe()));
         if (lines.size() > notesFrom) {
             lines.add("");
         }
+        listOverview(campaign.overview(), lines);
         lines.add(campaign.status().toUpperCase(Locale.ROOT) + "  " + campaign.reason());
         campaign.results()
                 .forEach(row -> lines.add("        %-6s  %-7s  %s".formatted(row.name(), row.verdict(), row.reason())));
@@ -201,10 +215,11 @@ final class CampaignExports {
                         campaign.assessment(),
                         campaign.scope().references(),
                         CampaignMetrics.episodes(campaign.runs()),
+                        campaign.survey().firstOn(),
                         campaign.changes(),
                         new FailureLists(
                                 failures,
-                                campaign.old(),
+                                campaign.survey().causes(),
                                 campaign.unclassified(),
                                 campaign.fixed(),
                                 campaign.staleEntries()),
@@ -222,14 +237,15 @@ final class CampaignExports {
             Assessment results,
             List<String> references,
             long episodes,
+            List<String> firstCampaignOn,
             List<TargetChange> changes,
             @JsonUnwrapped FailureLists found,
             @JsonUnwrapped UntestedWork untested) {}
 
     private record FailureLists(
             List<FailureSummary> failures,
-            List<ComparedFailure> old,
-            List<ComparedFailure> undecided,
+            List<Cause> old,
+            List<Cause> undecided,
             List<EarlierCampaigns.Fixed> fixed,
             List<CampaignReport.StaleEntry> staleEntries) {}
 
@@ -278,13 +294,17 @@ final class CampaignExports {
             text.append("schism_campaign_failure_kinds{status=\"%s\"} %d\n".formatted(status, kinds));
         }
         metric(text, "upstream_bugs", "Known bugs that the reference build has too.");
-        text.append("schism_campaign_upstream_bugs %d\n".formatted(campaign.upstreamBugs()));
+        text.append(
+                "schism_campaign_upstream_bugs %d\n".formatted(campaign.survey().knownBugs()));
         metric(
                 text,
                 "unexplained_old_failures",
                 "Kinds of failure that the reference has too, and that no known bug explains.");
         text.append("schism_campaign_unexplained_old_failures %d\n"
-                .formatted(campaign.oldFailures() - campaign.upstreamBugs()));
+                .formatted(campaign.survey().unexplained()));
+        metric(text, "new_harm", "Causes of old failures that harmed a client as no earlier campaign saw.");
+        text.append("schism_campaign_new_harm %d\n"
+                .formatted(campaign.survey().newHarm().size()));
         metric(text, "retries", "Attempts that repeated an inconclusive one.");
         text.append(
                 "schism_campaign_retries %d\n".formatted(campaign.completeness().retries()));

@@ -50,8 +50,11 @@ final class CampaignJunit {
             }
             cases.add(completeness(runs));
         }
-        cases.add(whole("campaign completed", campaign.completeness().shortfall()));
-        cases.add(whole("canary", campaign.completeness().canaryProblem()));
+        cases.add(whole("campaign completed", campaign.completeness().shortfall(), CaseStatus.ERROR));
+        cases.add(whole("canary", campaign.completeness().canaryProblem(), CaseStatus.ERROR));
+        if (campaign.gate().failsOnNewHarm()) {
+            cases.add(newHarm());
+        }
         List<CampaignRun> failedCanaries = campaign.kinds().stream()
                 .map(FailureKind::representative)
                 .filter(CampaignRun::canary)
@@ -166,13 +169,20 @@ final class CampaignJunit {
                         .toList());
     }
 
-    private Case whole(String name, Optional<String> problem) {
+    private Case newHarm() {
+        return whole(
+                "no new harm",
+                Optional.of(campaign).filter(CampaignReport::failsOnNewHarm).map(CampaignReport::describeNewHarm),
+                CaseStatus.FAILURE);
+    }
+
+    private Case whole(String name, Optional<String> problem, CaseStatus ofProblem) {
         return new Case(
                 "schism",
                 name,
                 campaign.started(),
                 Duration.ZERO,
-                problem.isPresent() ? CaseStatus.ERROR : CaseStatus.PASSED,
+                problem.isPresent() ? ofProblem : CaseStatus.PASSED,
                 problem.orElse(""),
                 problem.orElse(""),
                 List.of(CampaignDirectory.PAGE));

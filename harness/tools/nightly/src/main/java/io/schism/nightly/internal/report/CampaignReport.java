@@ -32,6 +32,9 @@ public final class CampaignReport {
     private static final DateTimeFormatter CLOCK =
             DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
+    /** A longer list of what was left out would crowd the first screen. */
+    private static final int MAX_OMITTED_LENGTH = 120;
+
     private final String name;
     private final Path directory;
     private final List<CampaignRun> all;
@@ -40,8 +43,8 @@ public final class CampaignReport {
     private final Map<String, List<String>> sightings;
     private final List<FailureKind> kinds;
     private final List<EarlierCampaigns.Fixed> fixed;
-    private final List<ComparedFailure> old;
-    private final List<ComparedFailure> unclassified;
+    private final Survey survey;
+    private final List<Cause> unclassified;
     private final List<TargetChange> changes;
     private final Scope scope;
     private final Completeness completeness;
@@ -59,53 +62,62 @@ public final class CampaignReport {
         this.kinds = FailureKind.of(campaign.path(), all, earlier, gate);
         this.fixed = earlier.fixedBy(runs, gate);
         this.changes = TargetChange.of(directory, all, gate);
-        this.old = ComparedFailure.old(directory, all, earlier, gate);
-        this.unclassified = ComparedFailure.undecided(directory, runs);
+        this.survey = Survey.of(directory, all, earlier, gate);
+        this.unclassified = Survey.undecided(directory, runs);
         Optional<String> undecided = Stream.concat(
                         kinds.stream().filter(FailureKind::undecided).map(FailureKind::heading),
-                        unclassified.stream().map(failure -> failure.id() + " in " + failure.rate()))
+                        unclassified.stream()
+                                .map(cause -> cause.id() + " in " + cause.lead().rate()))
                 .findFirst()
                 .map(first -> "undecided whether this failure is old or new: " + first);
         this.completeness = new Completeness(all, undecided.or(scope::missing), gate.maxUnknown());
     }
 
-    /** Returns the failures that the reference build has too, or had in the previous campaign. */
-    List<ComparedFailure> old() {
-        return old;
+    /** Returns the failures that do not count against the tested builds. */
+    Survey survey() {
+        return survey;
     }
 
     /** Returns the failures that searches in lock-step could not classify. */
-    List<ComparedFailure> unclassified() {
+    List<Cause> unclassified() {
         return unclassified;
     }
 
-    /** Returns the number of old failures that occurred in this campaign. */
-    long oldFailures() {
-        return old.stream().filter(ComparedFailure::occurred).count();
+    Overview overview() {
+        return Overview.of(this);
     }
 
-    /** Returns how many of the {@link #oldFailures} a known bug explains. */
-    long upstreamBugs() {
-        return old.stream()
-                .filter(failure -> failure.occurred() && failure.explained())
-                .count();
+    Path directory() {
+        return directory;
     }
 
     private String describeOldFailures() {
-        long unexplained = oldFailures() - upstreamBugs();
         List<String> counts = new ArrayList<>();
-        if (upstreamBugs() > 0) {
-            counts.add(Formats.count(upstreamBugs(), "upstream bug"));
+        if (survey.knownBugs() > 0) {
+            counts.add(Formats.count(survey.knownBugs(), "known bug"));
         }
-        if (unexplained > 0) {
-            counts.add(Formats.count(unexplained, "unexplained old failure"));
+        if (survey.unexplained() > 0) {
+            counts.add(Formats.count(survey.unexplained(), "possible new bug"));
         }
-        return String.join(", ", counts);
+        return String.join(" and ", counts) + " of the reference";
+    }
+
+    /** Returns whether harm that no earlier campaign saw makes this one invalid. */
+    boolean failsOnNewHarm() {
+        return gate.failsOnNewHarm() && !survey.newHarm().isEmpty();
+    }
+
+    /** Names the worst of the harm that no earlier campaign saw. There must be some. */
+    String describeNewHarm() {
+        List<Cause> causes = survey.newHarm();
+        Cause worst = causes.get(0);
+        return "harm that no earlier campaign saw, in " + worst.software() + ": " + worst.title()
+                + (causes.size() == 1 ? "" : ", and " + (causes.size() - 1) + " more");
     }
 
     /** Returns the id of the verdict, but {@code accepted} if the campaign passes although it found old failures. */
     public String status() {
-        return verdict() == Verdict.VALID && oldFailures() > 0
+        return verdict() == Verdict.VALID && survey.hasOld()
                 ? "accepted"
                 : verdict().id();
     }
@@ -117,11 +129,15 @@ public final class CampaignReport {
 
     /**
      * Returns, by fingerprint, one run to shrink for each violation that is new in this campaign, is neither accepted
-     * nor a known bug, and has not been shrunk yet. An exploration shrinks its own failure.
+     * nor a known bug, and has not been shrunk yet. Without those, it returns the old ones that harm a client, to learn
+     * what they need. An exploration shrinks its own failure.
      */
     public Map<String, CampaignRun> toShrink() {
         Map<String, CampaignRun> selected = new LinkedHashMap<>();
-        for (FailureKind kind : regressions()) {
+        List<FailureKind> harmfulOld = kinds.stream()
+                .filter(kind -> kind.old() && kind.harm() != ClientHarm.NONE)
+                .toList();
+        for (FailureKind kind : rejected().isEmpty() ? harmfulOld : regressions()) {
             if (kind.isNew()
                     && kind.bug().isEmpty()
                     && kind.reproducer().isEmpty()
@@ -197,9 +213,12 @@ public final class CampaignReport {
         Result safety = result(
                 violations,
                 "violation",
-                kinds.size() == exceeded.size() && oldFailures() == 0 && unclassified.isEmpty()
+                kinds.size() == exceeded.size() && !survey.hasOld() && unclassified.isEmpty()
                         ? "no violations"
                         : "no violation known to be new");
+        if (safety.verdict() == Verdict.VALID && failsOnNewHarm()) {
+            safety = new Result(Verdict.INVALID, describeNewHarm());
+        }
         if (safety.verdict() == Verdict.VALID && complete.verdict() != Verdict.VALID) {
             safety = new Result(Verdict.UNKNOWN, safety.reason() + " in what was tested");
         }
@@ -321,13 +340,16 @@ public final class CampaignReport {
         }
         List<String> clauses = new ArrayList<>();
         Result complete = completeness.result();
+        if (!survey.newHarm().isEmpty()) {
+            clauses.add(describeNewHarm());
+        }
         if (complete.verdict() != Verdict.VALID) {
             clauses.add(complete.reason());
         }
-        if (rejected().isEmpty() && unclassified.isEmpty() && !runs.isEmpty()) {
+        if (survey.newHarm().isEmpty() && rejected().isEmpty() && unclassified.isEmpty() && !runs.isEmpty()) {
             clauses.add(
-                    oldFailures() > 0
-                            ? describeOldFailures() + " and no new failure in " + all
+                    survey.hasOld()
+                            ? "no new failure in " + all + ", but " + describeOldFailures()
                             : (kinds.isEmpty() ? "no failures in " : "only accepted failures in ") + all);
         }
         if (complete.verdict() == Verdict.VALID && !completeness.groups().isEmpty()) {
@@ -386,9 +408,36 @@ public final class CampaignReport {
         byTarget.forEach((target, own) -> CampaignMetrics.thoroughness(own)
                 .missed()
                 .ifPresent(missed -> lines.add("Not tested on " + target + ": " + missed)));
-        lines.addAll(scope.summarizeUnavailable());
         scope.omitted().forEach(omitted -> lines.add("Left out of this short campaign: " + omitted));
         return lines;
+    }
+
+    /** Summarizes in a few sentences what was not tested. The environments of one build count together. */
+    List<String> summarizeUntested() {
+        List<String> clauses = new ArrayList<>();
+        Result complete = completeness.result();
+        if (complete.verdict() != Verdict.VALID) {
+            clauses.add("the campaign is incomplete: " + complete.reason());
+        }
+        Map<String, List<CampaignRun>> bySoftware =
+                runs.stream().collect(Collectors.groupingBy(CampaignRun::software, TreeMap::new, Collectors.toList()));
+        bySoftware.forEach((software, own) -> CampaignMetrics.thoroughness(own)
+                .missed()
+                .ifPresent(missed -> clauses.add("on " + software + ": " + missed)));
+        scope.describeUnavailable().ifPresent(clauses::add);
+        if (!scope.omitted().isEmpty()) {
+            String omitted = String.join("; ", scope.omitted());
+            clauses.add("left out of this short campaign: "
+                    + (omitted.length() <= MAX_OMITTED_LENGTH
+                            ? omitted
+                            : "some of what a long one requires of each target; the report lists it"));
+        }
+        if (runs.stream().anyMatch(run -> run.request().test().get(TestKey.KEEP_SETTINGS))) {
+            clauses.add("settings other than yours, because of keep-settings");
+        }
+        return clauses.isEmpty()
+                ? List.of("Every guarantee and failure condition that the runs measure was exercised.")
+                : clauses.stream().map(Overview::sentence).toList();
     }
 
     /** A coverage condition, with its total count and the number of runs in which it occurred. */
@@ -444,14 +493,9 @@ public final class CampaignReport {
         return Page.plain("Nightly campaign " + name + ": " + status(), "campaign", this);
     }
 
-    /** Returns what an invalid campaign also left undone, which its reason omits. */
-    String alsoIncomplete() {
-        Result complete = completeness.result();
-        return verdict() == Verdict.INVALID && complete.verdict() != Verdict.VALID ? complete.reason() : "";
-    }
-
-    String verdictId() {
-        return verdict().id();
+    /** Returns the class of the page's banner. New harm is never green, even if it does not fail the campaign. */
+    String banner() {
+        return (verdict() == Verdict.VALID && !survey.newHarm().isEmpty() ? Verdict.UNKNOWN : verdict()).id();
     }
 
     String glyph() {

@@ -5,22 +5,28 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.StatusRule;
+import io.schism.nemesis.plan.FaultLabel;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.verdict.Diagnosis;
 import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.Need;
+import io.schism.results.spi.verdict.Needs;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.Status;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonProperty;
@@ -55,6 +61,8 @@ public record CampaignRun(
      * @param obstacles the ids of what kept the checkers from deciding; empty if the run stored no verdict
      * @param search the old and the undecided failures of a search in lock-step; null for other runs
      * @param referenceInconclusive whether the same test was inconclusive on the reference, for the same reason
+     * @param diagnoses what the failures need, by {@link #keyOf their keys}
+     * @param excused the broken rules of Raft in a real-time run that known bugs of a release explain
      */
     public record Explanation(
             String cause,
@@ -68,29 +76,81 @@ public record CampaignRun(
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ReferenceComparison search,
 
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean referenceInconclusive) {
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean referenceInconclusive,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Diagnosis> diagnoses,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ReferenceComparison.Finding> excused) {
         public static final Explanation NONE = new Explanation("", "", "", "", "", List.of());
 
         /** Creates the explanation of a run that was not compared with a reference. */
         public Explanation(
                 String cause, String bug, String reason, String workaround, String build, List<Failure.Card> cards) {
-            this(cause, bug, reason, workaround, build, "", cards, List.of(), null, false);
+            this(cause, bug, reason, workaround, build, "", cards, List.of(), null, false, Map.of(), List.of());
         }
 
         private Explanation with(@Nullable ReferenceComparison otherSearch, boolean inconclusive) {
             return new Explanation(
-                    cause, bug, reason, workaround, build, version, cards, obstacles, otherSearch, inconclusive);
+                    cause,
+                    bug,
+                    reason,
+                    workaround,
+                    build,
+                    version,
+                    cards,
+                    obstacles,
+                    otherSearch,
+                    inconclusive,
+                    diagnoses,
+                    excused);
         }
 
         /** Returns a copy with other obstacles. */
         public Explanation withObstacles(List<String> ids) {
             return new Explanation(
-                    cause, bug, reason, workaround, build, version, cards, ids, search, referenceInconclusive);
+                    cause,
+                    bug,
+                    reason,
+                    workaround,
+                    build,
+                    version,
+                    cards,
+                    ids,
+                    search,
+                    referenceInconclusive,
+                    diagnoses,
+                    excused);
+        }
+
+        /** Returns a copy with the diagnoses of the run's failures, and with its excused violations. */
+        public Explanation withDiagnoses(Map<String, Diagnosis> ofFailures, List<ReferenceComparison.Finding> rules) {
+            return new Explanation(
+                    cause,
+                    bug,
+                    reason,
+                    workaround,
+                    build,
+                    version,
+                    cards,
+                    obstacles,
+                    search,
+                    referenceInconclusive,
+                    ofFailures,
+                    rules);
         }
 
         Explanation withVersion(String tested) {
             return new Explanation(
-                    cause, bug, reason, workaround, build, tested, cards, obstacles, search, referenceInconclusive);
+                    cause,
+                    bug,
+                    reason,
+                    workaround,
+                    build,
+                    tested,
+                    cards,
+                    obstacles,
+                    search,
+                    referenceInconclusive,
+                    diagnoses,
+                    excused);
         }
 
         /** Returns what a run has stored about its failure. Only a confirmed label names a bug. */
@@ -134,6 +194,11 @@ public record CampaignRun(
     /** Returns {@link RunRequest#target}. */
     public String target() {
         return request.target();
+    }
+
+    /** Returns the target without its environment, such as {@code etcd 3.7.5}. */
+    String software() {
+        return target().replaceFirst(", .*", "");
     }
 
     /** Returns {@link RunRequest#workload}. */
@@ -189,6 +254,40 @@ public record CampaignRun(
     /** Returns the failures that a search has continued past because the reference has them too. */
     public List<ReferenceComparison.Finding> oldFindings() {
         return explanation.search == null ? List.of() : explanation.search.old();
+    }
+
+    /** Returns {@link Explanation#excused}. */
+    List<ReferenceComparison.Finding> excusedFindings() {
+        return explanation.excused;
+    }
+
+    /** Returns what tells a failure from the others of its run. */
+    public static String keyOf(Failure failure) {
+        return (failure.name() + " " + failure.bug()).strip();
+    }
+
+    /** Returns the diagnosis of one of its failures. One that only a trial has shown gets all faults of the run. */
+    Diagnosis diagnosisOf(Failure failure) {
+        Diagnosis stored = explanation.diagnoses.get(keyOf(failure));
+        if (stored != null) {
+            return stored;
+        }
+        List<Need> faults = execution.verifiedFaults().stream()
+                .map(FaultLabel::parse)
+                .map(label -> Need.of(label.fault(), label.variant()))
+                .toList();
+        return Diagnosis.of(failure.anomaly(), Optional.empty(), "", new Needs(faults, Map.of(), false));
+    }
+
+    /** Returns a copy in which the failures with an id have other needs. */
+    public CampaignRun withNeeds(String id, UnaryOperator<Needs> change) {
+        Map<String, Diagnosis> diagnoses = new HashMap<>(explanation.diagnoses);
+        for (Failure failure :
+                Fingerprint.group(target(), Failure.chronological(failures())).getOrDefault(id, List.of())) {
+            Diagnosis old = diagnosisOf(failure);
+            diagnoses.put(keyOf(failure), old.withNeeds(change.apply(old.needs())));
+        }
+        return copy(findings, explanation.withDiagnoses(diagnoses, explanation.excused));
     }
 
     /** Returns the failures that a search has left undecided. */
@@ -269,6 +368,11 @@ public record CampaignRun(
         return isExploration(workload(), request.faults());
     }
 
+    /** Returns whether this is a search, or the replay of a schedule. */
+    boolean inLockStep() {
+        return exploration() || target().endsWith(RunInfo.LOCK_STEP);
+    }
+
     /** Returns whether a workload and its faults stand for a run of {@code schism explore}. */
     public static boolean isExploration(String workload, List<String> faults) {
         return workload.equals(EXPLORE) && faults.isEmpty();
@@ -277,11 +381,6 @@ public record CampaignRun(
     /** Returns whether this is a test of the plan, whose failures the campaign itself compares and shrinks. */
     public boolean plannedTest() {
         return purpose instanceof Purpose.Planned && !exploration();
-    }
-
-    /** Returns false for a search that has stored no comparison with the reference. */
-    boolean wasCompared() {
-        return !exploration() || explanation.search != null;
     }
 
     /** Returns how many chances a failure had to occur, counted in {@link #unit}s. */

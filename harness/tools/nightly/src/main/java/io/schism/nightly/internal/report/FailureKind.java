@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -52,13 +53,14 @@ record FailureKind(
     private static final String PICTURE = "picture.svg";
 
     /**
-     * Puts violations before exceeded limits, unexplained before known bugs, new before old, earlier before later in a
-     * run, and accepted last.
+     * Puts violations before exceeded limits, unexplained before known bugs, the most harmful first, new before old,
+     * earlier before later in a run, and accepted last.
      */
     private static final Comparator<FailureKind> URGENCY = Comparator.comparing(FailureKind::accepted)
             .thenComparing(FailureKind::undecided)
             .thenComparing(kind -> kind.failure().exceedsLimit())
             .thenComparing(kind -> !kind.bug().isEmpty())
+            .thenComparing(FailureKind::harm)
             .thenComparing(kind -> !kind.isNew())
             .thenComparing(FailureKind::precedingFailures)
             .thenComparing(Comparator.comparingLong((FailureKind kind) -> kind.occurrences.times())
@@ -194,6 +196,17 @@ record FailureKind(
     /** Returns the {@link Fingerprint}. */
     String id() {
         return decision.id();
+    }
+
+    /** Returns the id of its card on the page. */
+    String anchor() {
+        return "failure-" + (id() + "-" + status() + "-" + representative.target()).replaceAll("\\W+", "-");
+    }
+
+    ClientHarm harm() {
+        return Collections.min(decision.failures().stream()
+                .map(failure -> ClientHarm.of(failure.anomaly()))
+                .toList());
     }
 
     /** Returns the failure in the representative run. */

@@ -15,8 +15,14 @@ import java.util.List;
  * @param baseline the accepted failures
  * @param today the day with which the expiry dates of the baseline are compared
  * @param maxUnknown the percentage of the runs that may still be inconclusive after their retry
+ * @param failsOnNewHarm whether an old failure counts if it harms a client as no earlier campaign has seen
  */
-public record Gate(Baseline baseline, LocalDate today, double maxUnknown) {
+public record Gate(Baseline baseline, LocalDate today, double maxUnknown, boolean failsOnNewHarm) {
+
+    /** Creates a gate that every old failure passes. */
+    public Gate(Baseline baseline, LocalDate today, double maxUnknown) {
+        this(baseline, today, maxUnknown, false);
+    }
 
     /** Returns one decision for each fingerprint of a run; for a canary, only of system failures. */
     public List<Decision> decide(CampaignRun run) {

@@ -1,9 +1,8 @@
 package io.schism.nightly.internal.report;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import io.schism.checkers.spi.Formats;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -21,6 +20,9 @@ public record Scope(
         List<LeftOut> leftOut,
         List<LeftOut> unavailable,
         List<String> references) {
+    private static final int MAX_NAMED = 5;
+    private static final String POWER = "power";
+
     public Scope {
         omitted = List.copyOf(omitted);
         leftOut = List.copyOf(leftOut);
@@ -28,28 +30,25 @@ public record Scope(
         references = List.copyOf(references);
     }
 
-    /** Returns a line for each reason why faults are unavailable, however many targets it applies to. */
-    public List<String> describeUnavailable() {
-        Map<String, List<String>> targets = new LinkedHashMap<>();
-        for (LeftOut row : unavailable) {
-            targets.computeIfAbsent(row.names() + ": " + row.reason(), first -> new ArrayList<>())
-                    .add(row.target());
-        }
-        return targets.entrySet().stream()
-                .map(reason -> "not available on " + String.join("; ", reason.getValue()) + ": " + reason.getKey())
+    /** Names the faults that some target lacks, in one line; empty if there are none. The report has the reasons. */
+    public Optional<String> describeUnavailable() {
+        List<String> faults = unavailable.stream()
+                .flatMap(row -> row.faults().stream())
+                .map(fault -> fault.split("@", 2)[0])
+                .distinct()
+                .sorted(Comparator.comparing((String fault) -> !fault.equals(POWER))
+                        .thenComparing(fault -> !fault.equals(CampaignRun.EXPLORE))
+                        .thenComparing(fault -> fault.contains(":")))
                 .toList();
-    }
-
-    /** Returns a line for each target with the faults that it lacks. */
-    List<String> summarizeUnavailable() {
-        Map<String, List<String>> faults = new LinkedHashMap<>();
-        for (LeftOut row : unavailable) {
-            faults.computeIfAbsent(row.target(), first -> new ArrayList<>()).addAll(row.faults());
+        if (faults.isEmpty()) {
+            return Optional.empty();
         }
-        return faults.entrySet().stream()
-                .map(target -> "Not available on " + target.getKey() + ": " + String.join(", ", target.getValue())
-                        + (target.getValue().contains("power") ? "; a missing fsync can go unnoticed" : ""))
-                .toList();
+        int more = faults.size() - MAX_NAMED;
+        return Optional.of("not available on some targets: "
+                + String.join(", ", faults.subList(0, Math.min(faults.size(), MAX_NAMED)))
+                + (more > 0 ? " and " + Formats.count(more, "more fault") : "")
+                + (faults.contains(POWER) ? "; without power, a missing fsync can go unnoticed" : "")
+                + "; the report says why");
     }
 
     /** Faults that were left out on a target for the same reason. */

@@ -78,7 +78,7 @@ class CampaignBudgetTest {
         assertThat(report.status()).isEqualTo("valid");
         assertThat(report.reason()).endsWith("a short campaign, with 70 episodes and partial coverage");
         assertThat(campaign.lines).contains("searching etcd 3.7.5 custom, lock-step for 225 s");
-        assertThat(report.consoleLines()).anyMatch(line -> line.startsWith("Left out of this short campaign: work"));
+        assertThat(report.consoleLines()).anyMatch(line -> line.startsWith("  Left out of this short campaign: work"));
         for (String file : List.of("summary.md", "summary.json", "campaign.html")) {
             assertThat(campaign.directory().path().resolve(file))
                     .content(StandardCharsets.UTF_8)
@@ -133,7 +133,8 @@ class CampaignBudgetTest {
         campaign.budget = Duration.ofSeconds(50);
 
         assertThat(runHealthy().consoleLines())
-                .contains("Left out of this short campaign: explore on etcd 3.7.5 custom, lock-step");
+                .anyMatch(line -> line.matches(
+                        "  Left out of this short campaign: .*; explore on etcd 3.7.5 custom, lock-step."));
     }
 
     @Test

@@ -335,7 +335,8 @@ class CampaignIT {
         assertThat(report.verdict()).as(report.reason()).isEqualTo(Verdict.VALID);
         assertThat(directory().runs()).hasSize(9).noneMatch(CampaignRun::exploration);
         assertThat(lines).anyMatch(line -> line.endsWith(": explore: " + LockStepService.MISSING));
-        assertThat(report.consoleLines()).anyMatch(line -> line.matches("Not available on etcd.*explore.*"));
+        assertThat(report.consoleLines())
+                .anyMatch(line -> line.matches("  Not available on some targets: .*explore.*"));
         assertThat(directory().page()).content(StandardCharsets.UTF_8).contains("lock-step is not installed");
     }
 

@@ -2,12 +2,19 @@ package io.schism.nightly.internal.campaign;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.Anomaly;
+import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.report.Gate;
 import io.schism.nightly.internal.report.SampleRuns;
+import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.ReferenceEvidence;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Assertions;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,15 +25,17 @@ class DiskBudgetTest {
     @TempDir
     Path directory;
 
+    private final List<String> warnings = new ArrayList<>();
+    private CampaignDirectory campaign;
     private DiskBudget budget;
     private Path history;
 
     @BeforeEach
     void recordAValidRun() throws IOException {
-        CampaignDirectory campaign = CampaignDirectory.at(directory);
+        campaign = CampaignDirectory.at(directory);
         campaign.add(SampleRuns.run(1, ""));
         history = write("runs/1", "history.jsonl", 1);
-        budget = new DiskBudget(campaign, BUDGET_BYTES, Assertions::fail);
+        budget = new DiskBudget(campaign, BUDGET_BYTES, new Gate(Baseline.EMPTY, LocalDate.EPOCH, 0), warnings::add);
     }
 
     @Test
@@ -48,6 +57,30 @@ class DiskBudgetTest {
 
         assertThat(history).doesNotExist();
         assertThat(data).exists();
+    }
+
+    @Test
+    void reducesValidRunsFirstThenOldFailuresAndNeverANewOne() throws IOException {
+        Failure lost = new Failure("replay", Anomaly.LOST_WRITE, "", 1, "Lost write.");
+        campaign.add(SampleRuns.run(2, "", lost.withComparison(new ReferenceEvidence.SameBuild())));
+        campaign.add(SampleRuns.run(3, ""));
+        Path old = write("runs/2", "history.jsonl", BUDGET_BYTES / 2);
+        Path reproducer = write("runs/2/shrunk", "reproducer.yaml", 1);
+        Path valid = write("runs/3", "history.jsonl", BUDGET_BYTES / 2);
+
+        budget.enforce();
+
+        assertThat(valid).doesNotExist();
+        assertThat(old).exists();
+
+        campaign.add(SampleRuns.run(4, "", lost));
+        Path rejected = write("runs/4", "history.jsonl", BUDGET_BYTES);
+        budget.enforce();
+        budget.enforce();
+
+        assertThat(old).doesNotExist();
+        assertThat(List.of(reproducer, rejected)).allMatch(Files::exists);
+        assertThat(warnings).singleElement().asString().contains("more than --keep");
     }
 
     private Path write(String parent, String name, int bytes) throws IOException {

@@ -68,14 +68,21 @@ class MatrixTest {
     void storesTheKeysFromTheCommandLine() throws IOException {
         Path file =
                 Files.writeString(directory.resolve("mine.yaml"), "{nodes: 3, faults: [kill], targets: [{weight: 2}]}");
-        Matrix matrix =
-                MatrixFile.read(Plugins.installed(), Optional.of(file), TestSpec.parse("--system etcd --binary 3.10"));
+        Matrix matrix = MatrixFile.read(
+                Plugins.installed(),
+                Optional.of(file),
+                TestSpec.parse("--system etcd --binary 3.10"),
+                List.of("keep-settings", "fail-on-new-harm"));
 
         matrix.file().write(CampaignDirectory.at(directory));
 
         assertThat(MatrixFile.of(Plugins.installed(), CampaignDirectory.at(directory))
                         .definesSameCampaign(matrix))
                 .isTrue();
+        assertThat(MatrixFile.of(Plugins.installed(), CampaignDirectory.at(directory))
+                        .failsOnNewHarm())
+                .isTrue();
+        assertThat(matrix.targets().get(0).test().get(TestKey.KEEP_SETTINGS)).isTrue();
     }
 
     @Test

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.report.Gate;
 import io.schism.nightly.internal.report.Purposes;
 import io.schism.nightly.internal.report.RunExecution;
 import io.schism.nightly.internal.report.RunFindings;
@@ -148,7 +150,8 @@ class MergedCampaignTest {
         Path inside = Files.writeString(
                 Files.createDirectories(one.resolve("runs/set/a")).resolve("history.jsonl"), "x");
 
-        new DiskBudget(CampaignDirectory.at(one), 0, line -> {}).enforce();
+        new DiskBudget(CampaignDirectory.at(one), 0, new Gate(Baseline.EMPTY, LocalDate.EPOCH, 0), line -> {})
+                .enforce();
 
         assertThat(outside).exists();
         assertThat(inside).doesNotExist();

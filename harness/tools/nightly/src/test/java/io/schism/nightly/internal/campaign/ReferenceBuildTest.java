@@ -31,7 +31,16 @@ class ReferenceBuildTest {
                 new CampaignTarget("ratis, local", TestSpec.EMPTY, List.of(), List.of(), 1, Map.of(), LOCK_STEP);
         Failure failure = new Failure("any", Anomaly.of(inRealTime), "", 1, "");
         ReferenceComparison.Finding old = new ReferenceComparison.Finding(
-                Anomaly.of(inLockStep), 1, "", "", 1, List.of(), bug, "", new ReferenceEvidence.Reproduced());
+                Anomaly.of(inLockStep),
+                1,
+                "",
+                "",
+                1,
+                List.of(),
+                bug,
+                "",
+                new ReferenceEvidence.Reproduced(),
+                SampleRuns.DIAGNOSIS);
         CampaignRun search = SampleRuns.run(1, "")
                 .at(LOCK_STEP, "")
                 .withSearch(new ReferenceComparison(

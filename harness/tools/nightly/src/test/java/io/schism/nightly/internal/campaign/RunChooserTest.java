@@ -43,6 +43,26 @@ class RunChooserTest {
     }
 
     @Test
+    void targetThatKeepsItsSettingsGetsNoOthersAndSharesThemWithItsReference() {
+        TestSpec options = TestSpec.parse("--system ratis --set pre-vote=off --keep-settings");
+        CampaignTarget target = new CampaignTarget("a", options, WORKLOADS, FAULTS, 1, Map.of(), "a, lock-step");
+
+        for (int seed = 0; seed < 6; seed++) {
+            for (String fault : List.of("kill@one", "targeted", "crash-point")) {
+                assertThat(PlannedRun.of(Plugins.installed(), target, "store", List.of(fault), seed)
+                                .arguments())
+                        .contains("--keep-settings", "pre-vote=off")
+                        .containsOnlyOnce("--set")
+                        .doesNotContain("--nodes");
+            }
+        }
+        assertThat(PlannedRun.exploring(target, 1).arguments())
+                .contains("--keep-settings", "--set-both")
+                .doesNotContain("--set");
+        assertThat(target.changedSettings()).isEmpty();
+    }
+
+    @Test
     void isDeterministic() {
         RunChooser one = chooser();
         RunChooser other = chooser();

@@ -130,9 +130,10 @@ class SimulatedCampaignTest {
         CampaignReport report = campaign.run(call -> List.of());
 
         assertStatus("valid", report);
-        assertThat(campaign.lines).contains("not available on " + SimulatedCampaign.TARGET + ": power: no FUSE");
-        assertThat(report.consoleLines())
-                .contains("Not available on " + SimulatedCampaign.TARGET + ": power; a missing fsync can go unnoticed");
+        String line = "available on some targets: power; without power, a missing fsync can go unnoticed";
+        assertThat(List.of(campaign.lines, report.consoleLines()))
+                .allSatisfy(lines -> assertThat(String.join("\n", lines)).containsOnlyOnce(line));
+        assertThat(report.html()).contains("no FUSE");
     }
 
     @Test

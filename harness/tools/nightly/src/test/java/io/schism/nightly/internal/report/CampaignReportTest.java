@@ -57,10 +57,10 @@ class CampaignReportTest {
 
     @Test
     void namesGuaranteeUntilARunOtherThanTheCanaryTestsIt() {
-        String line = "Not tested on etcd, local: guarantee expiry; compactions";
+        String line = "On etcd: guarantee expiry; compactions.";
         add("store", Verdict.VALID, "", "kill@one");
 
-        assertThat(CampaignExports.console(report())).contains(line);
+        assertThat(CampaignExports.console(report())).contains("  " + line);
         assertThat(CampaignExports.markdown(report())).contains(line);
         assertThat(report().html()).contains(line);
 

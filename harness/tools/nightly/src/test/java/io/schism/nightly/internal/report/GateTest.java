@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -269,29 +268,11 @@ class GateTest {
         assertThat(report().verdict()).isEqualTo(Verdict.VALID);
         assertThat(report().consoleLines())
                 .last()
-                .isEqualTo("ACCEPTED  1 unexplained old failure and no new failure in 1 run");
+                .isEqualTo("ACCEPTED  no new failure in 1 run, but 1 possible new bug of the reference");
         assertThat(CampaignExports.json(report())).startsWith("{\n  \"verdict\" : \"accepted\"");
 
         compared(2, trials(4, 4), LOST, LEASE);
         assertResults(1, "invalid", "valid", "valid");
-    }
-
-    @Test
-    void listsOneLinePerCauseWithTheUnexplainedFirstAndByHarm() {
-        ReferenceEvidence old = new ReferenceEvidence.SameBuild();
-        Failure crash = SampleRuns.CRASH.causedBy("");
-        compared(1, old, LEASE.withComparison(old), crash.withComparison(old), LOST);
-        ReferenceComparison.Finding inLockStep = new ReferenceComparison.Finding(
-                Anomaly.LOCK_HELD_TWICE, 3, "", "old.schedule", 4, List.of(), LEASE.bug(), "", old);
-        search(2, List.of(inLockStep), List.of());
-
-        assertThat(report().old())
-                .extracting(ComparedFailure::title)
-                .containsExactly(
-                        "unexplained " + LOST_ID, "unexplained " + Fingerprint.of(SampleRuns.ETCD, crash), LEASE.bug());
-        assertThat(report().old().get(2).describe())
-                .contains("1 of 2 runs", "3 of 50 episodes", "docs/reference/bugs.md#" + LEASE.bug());
-        assertThat(report().reason()).startsWith("1 upstream bug, 2 unexplained old failures and no new failure");
     }
 
     @Test
@@ -313,46 +294,6 @@ class GateTest {
     }
 
     @Test
-    void consoleListsOnlyTheMostUrgentOldFailures() {
-        List<ReferenceComparison.Finding> old = IntStream.range(0, 8)
-                .mapToObj(rule -> finding("rule-" + rule, 1, 4))
-                .toList();
-        search(1, old, List.of());
-
-        assertThat(report().consoleLines()).contains("old  3 more; see the report");
-        assertThat(report().html()).contains("rule-0", "rule-7");
-    }
-
-    @Test
-    void surveyFollowsAnUpstreamBugFromFirstSeenToGone() {
-        search(1, List.of(finding(2, 9)), List.of());
-        search(2, List.of(finding(3, 4)), List.of());
-        assertThat(report().status()).isEqualTo("accepted");
-        assertThat(List.of(
-                        report().html(),
-                        CampaignExports.markdown(report()),
-                        String.join("\n", report().consoleLines())))
-                .allSatisfy(text -> assertThat(text)
-                        .contains("first seen", "5 of 100 episodes", "stale-read", "runs/explore/2/old.schedule"));
-
-        start(TODAY.plusDays(1));
-        search(1, List.of(finding(1, 4)), List.of());
-        assertThat(report().old()).extracting(ComparedFailure::status).containsExactly("ongoing");
-
-        start(TODAY.plusDays(2));
-        add(1, "");
-        assertThat(report().old()).as("nothing has looked for it").isEmpty();
-        search(2, List.of(), List.of());
-        assertThat(report().old())
-                .extracting(bug -> bug.status() + " " + bug.rate())
-                .containsExactly("gone 0 of 50 episodes on etcd 3.7.5, lock-step");
-
-        start(TODAY.plusDays(3));
-        search(1, List.of(), List.of());
-        assertThat(report().old()).isEmpty();
-    }
-
-    @Test
     void undecidedEpisodeIsNotTolerated() {
         search(1, List.of(finding(9, 4)), List.of(finding(1, 4)));
 
@@ -370,12 +311,8 @@ class GateTest {
     }
 
     private static ReferenceComparison.Finding finding(long episodes, int steps) {
-        return finding("read-index", episodes, steps);
-    }
-
-    private static ReferenceComparison.Finding finding(String rule, long episodes, int steps) {
         return new ReferenceComparison.Finding(
-                Anomaly.of(rule),
+                Anomaly.of("read-index"),
                 episodes,
                 "Early read.",
                 "old.schedule",
@@ -383,7 +320,8 @@ class GateTest {
                 List.of(Anomaly.STALE_READ),
                 "",
                 "",
-                new ReferenceEvidence.Reproduced());
+                new ReferenceEvidence.Reproduced(),
+                SampleRuns.DIAGNOSIS);
     }
 
     private void search(

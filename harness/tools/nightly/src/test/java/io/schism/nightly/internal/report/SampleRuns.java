@@ -3,7 +3,9 @@ package io.schism.nightly.internal.report;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
 import io.schism.results.spi.spec.TestSpec;
+import io.schism.results.spi.verdict.Diagnosis;
 import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.Needs;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +16,8 @@ public final class SampleRuns {
     static final Failure LEASE = new Failure("replay", Anomaly.LEASE_EXPIRED_EARLY, "lease-bug", 3, "Lease expired.");
     static final Failure LOST = new Failure("replay", Anomaly.LOST_WRITE, "", 1, "Lost write.");
     static final Failure CRASH = new Failure("supervisor", Anomaly.of("crash"), "crash-bug", 1, "Crash.");
+    public static final Diagnosis DIAGNOSIS =
+            new Diagnosis("cause", "Title", "", Anomaly.LOST_WRITE, new Needs(List.of(), Map.of(), false));
 
     private SampleRuns() {}
 

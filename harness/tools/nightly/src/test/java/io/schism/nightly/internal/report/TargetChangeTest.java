@@ -78,7 +78,16 @@ class TargetChangeTest {
         assertThat(merged().fixed()).extracting(Fix::bug).containsExactly(LEASE.bug());
 
         ReferenceComparison.Finding old = new ReferenceComparison.Finding(
-                LEASE.anomaly(), 1, "", "", 1, List.of(), "", "", new ReferenceEvidence.Reproduced());
+                LEASE.anomaly(),
+                1,
+                "",
+                "",
+                1,
+                List.of(),
+                "",
+                "",
+                new ReferenceEvidence.Reproduced(),
+                SampleRuns.DIAGNOSIS);
         campaign()
                 .add(search(Verdict.VALID, Map.of())
                         .withSearch(new ReferenceComparison(

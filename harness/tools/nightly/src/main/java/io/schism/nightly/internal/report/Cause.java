@@ -1,0 +1,223 @@
+package io.schism.nightly.internal.report;
+
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.spi.Formats;
+import io.schism.results.spi.verdict.Diagnosis;
+import io.schism.results.spi.verdict.Needs;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The failures of all runs that have one cause, as the outputs of a campaign show them. Immutable.
+ *
+ * @param id the known bug, or else the anomaly of the most urgent symptom
+ * @param report where the known bug is described; empty if the cause is unexplained
+ * @param software the builds that had it
+ * @param advice how to avoid it; may be empty
+ * @param harm the worst that it is known to do, which its symptoms may not have shown
+ * @param newHarm whether it has harmed a client in a way that no earlier campaign on its system saw
+ * @param symptoms its anomalies, the most urgent first
+ */
+record Cause(
+        String id,
+        String title,
+        String report,
+        String software,
+        String advice,
+        ClientHarm harm,
+        boolean newHarm,
+        Sighting.Exposure exposure,
+        List<Symptom> symptoms) {
+    /** Ranks by harm, and then by how ordinary the needs are. Those of an unshrunk schedule are not known. */
+    static final Comparator<Cause> URGENCY = Comparator.comparing(Cause::exposure)
+            .thenComparing(Cause::harm)
+            .thenComparing(cause -> cause.lead().harm)
+            .thenComparing(cause -> !cause.lead().needs.shrunk() && !cause.lead().realTime)
+            .thenComparing(cause -> cause.lead().needs, Needs.ORDINARY_FIRST)
+            .thenComparing(cause -> !cause.lead().realTime)
+            .thenComparing(Cause::id);
+
+    /**
+     * One anomaly of a cause, with its most ordinary reproducer.
+     *
+     * @param also the less harmful anomalies that came with it
+     * @param realTime whether a real-time run had this harm, and not only a search in lock-step
+     * @param rate how often this campaign had it, or else which campaign had it last
+     * @param evidence why it does not count against the tested build
+     * @param link its schedule, or else a run's report, relative to the campaign's directory; may be empty
+     * @param command the command that replays it
+     */
+    record Symptom(
+            Anomaly anomaly,
+            List<Anomaly> also,
+            ClientHarm harm,
+            Needs needs,
+            boolean realTime,
+            String rate,
+            String message,
+            String evidence,
+            String link,
+            String command) {
+        String title() {
+            return Diagnosis.title(anomaly);
+        }
+
+        String describeAlso() {
+            return also.stream().map(Diagnosis::title).distinct().collect(Collectors.joining("; "));
+        }
+
+        String describeNeeds() {
+            return needs.summarize();
+        }
+
+        String seen() {
+            return realTime ? "seen in real time" : "seen only in lock-step";
+        }
+    }
+
+    /**
+     * Groups sightings. Those of a known bug have one cause. Unexplained ones do if they share a {@linkplain
+     * Diagnosis#cause diagnosis} or their leading anomaly, and never join a known bug.
+     */
+    static List<List<Sighting>> group(List<Sighting> sightings) {
+        Map<List<String>, List<Sighting>> byKey = new LinkedHashMap<>();
+        for (Sighting sighting : sightings) {
+            byKey.computeIfAbsent(keysOf(sighting).get(0), first -> new ArrayList<>())
+                    .add(sighting);
+        }
+        List<List<Sighting>> groups = new ArrayList<>();
+        for (List<Sighting> next : byKey.values()) {
+            Set<List<String>> keys = keysOf(next);
+            List<List<Sighting>> related = groups.stream()
+                    .filter(group -> !Collections.disjoint(keys, keysOf(group)))
+                    .toList();
+            groups.removeAll(related);
+            groups.add(Stream.concat(related.stream().flatMap(List::stream), next.stream())
+                    .toList());
+        }
+        return groups;
+    }
+
+    private static Set<List<String>> keysOf(List<Sighting> group) {
+        Set<List<String>> keys = new HashSet<>();
+        group.forEach(sighting -> keys.addAll(keysOf(sighting)));
+        return keys;
+    }
+
+    private static List<List<String>> keysOf(Sighting sighting) {
+        return sighting.explained()
+                ? List.of(List.of(sighting.finding().bug()))
+                : List.of(
+                        List.of(
+                                sighting.software(),
+                                sighting.finding().diagnosis().cause()),
+                        List.of(sighting.software(), sighting.anomaly().id()));
+    }
+
+    /**
+     * Describes one of the {@link #group groups}.
+     *
+     * @param directory the directory of this campaign
+     * @param runs the runs of this campaign
+     */
+    static Cause of(List<Sighting> group, boolean newHarm, Path directory, List<CampaignRun> runs) {
+        List<Sighting> shrunk =
+                group.stream().filter(each -> each.needs().shrunk()).toList();
+        Map<Boolean, List<Sighting>> redundant = group.stream()
+                .sorted(Sighting.URGENCY)
+                .collect(Collectors.partitioningBy(each -> shrunk.stream().anyMatch(each::addsNothingTo)));
+        List<Sighting> urgent = Stream.of(false, true)
+                .flatMap(last -> redundant.getOrDefault(last, List.of()).stream())
+                .toList();
+        Sighting lead = urgent.get(0);
+        Diagnosis diagnosis = lead.finding().diagnosis();
+        return new Cause(
+                lead.explained() ? lead.finding().bug() : lead.anomaly().id(),
+                diagnosis.title(),
+                lead.explained() ? "docs/reference/bugs.md#" + lead.finding().bug() : "",
+                urgent.stream().map(Sighting::software).distinct().collect(Collectors.joining(", ")),
+                diagnosis.advice(),
+                lead.risk(),
+                newHarm,
+                lead.exposure(),
+                by(Sighting::anomaly, urgent).values().stream()
+                        .map(alike -> symptomOf(alike, group, directory, runs))
+                        .sorted(Comparator.comparing((Symptom symptom) -> !symptom.anomaly.equals(lead.anomaly()))
+                                .thenComparing(Symptom::harm))
+                        .toList());
+    }
+
+    private static Symptom symptomOf(
+            List<Sighting> alike, List<Sighting> group, Path directory, List<CampaignRun> runs) {
+        Sighting best = alike.get(0);
+        List<Sighting> current =
+                alike.stream().filter(each -> each.campaign().equals(directory)).toList();
+        String link = best.schedule().map(Path::toString).orElse(CampaignReport.report(best.run()));
+        return new Symptom(
+                best.anomaly(),
+                alike.stream()
+                        .flatMap(each -> each.finding().otherAnomalies().stream())
+                        .filter(other -> group.stream().map(Sighting::anomaly).noneMatch(other::equals))
+                        .distinct()
+                        .toList(),
+                best.harm(),
+                best.needs(),
+                group.stream().anyMatch(each -> each.realTime() && each.harm() == best.harm()),
+                current.isEmpty() ? lastSeen(alike) : rate(current, runs),
+                best.finding().message(),
+                best.finding().comparison().describe(),
+                link.isEmpty()
+                        ? ""
+                        : directory.relativize(best.campaign().resolve(link)).toString(),
+                CampaignReport.command(best.campaign(), best.run(), best.schedule()));
+    }
+
+    private static String lastSeen(List<Sighting> earlier) {
+        Sighting last =
+                Collections.max(earlier, Comparator.comparing(each -> each.run().started()));
+        return "not in this campaign; last seen in " + last.campaign().getFileName();
+    }
+
+    private static String rate(List<Sighting> sightings, List<CampaignRun> runs) {
+        List<String> rates = new ArrayList<>();
+        new TreeMap<>(by(each -> each.run().target(), sightings)).forEach((target, own) -> {
+            long opportunities = runs.stream()
+                    .filter(run -> run.target().equals(target) && (!run.regression() || run.hasFailure()))
+                    .mapToLong(CampaignRun::opportunities)
+                    .sum();
+            long occurrences = own.get(0).run().exploration()
+                    ? own.stream().mapToLong(each -> each.finding().episodes()).sum()
+                    : own.stream()
+                            .map(each -> each.run().directory())
+                            .distinct()
+                            .count();
+            rates.add(Formats.count(occurrences) + " of "
+                    + Formats.count(opportunities, own.get(0).run().unit()) + " on " + target);
+        });
+        return String.join("; ", rates);
+    }
+
+    private static <K> Map<K, List<Sighting>> by(Function<Sighting, K> key, List<Sighting> sightings) {
+        return sightings.stream().collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()));
+    }
+
+    Symptom lead() {
+        return symptoms.get(0);
+    }
+
+    /** Returns whether a known bug explains it. Otherwise, it could also be an artifact of Schism. */
+    boolean explained() {
+        return !report.isEmpty();
+    }
+}

@@ -1,0 +1,55 @@
+package io.schism.nightly.internal.report;
+
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.spi.check.Harm;
+import java.util.Locale;
+import java.util.Set;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonValue;
+
+/** The {@link Harm} of an anomaly as an operator would name it, from the most to the least harmful. */
+enum ClientHarm {
+    DATA_LOSS("Data loss"),
+    DUPLICATE_WRITE("Duplicate write"),
+    STALE_READ("Stale read"),
+    LOST_LEASE("Lost lease or lock"),
+    WRONG_RESULT("Wrong result"),
+    OUTAGE("Crash or stall"),
+    NONE("No harm seen");
+
+    private static final Set<String> STALE_READS = Set.of("stale-read", "stale", "G-single-item-realtime");
+    private static final Set<Anomaly> LOST_LEASES = Set.of(
+            Anomaly.of("renewed-after-revocation"),
+            Anomaly.LEASE_EXPIRED_EARLY,
+            Anomaly.LEASE_GRANTED_TWICE,
+            Anomaly.LOCK_HELD_TWICE);
+
+    private final String label;
+
+    ClientHarm(String label) {
+        this.label = label;
+    }
+
+    static ClientHarm of(Anomaly anomaly) {
+        return switch (Harm.of(anomaly)) {
+            case DATA_LOSS -> DATA_LOSS;
+            case DUPLICATE -> DUPLICATE_WRITE;
+            case WRONG_RESULT, CYCLE -> {
+                if (STALE_READS.contains(anomaly.id())) {
+                    yield STALE_READ;
+                }
+                yield LOST_LEASES.contains(anomaly) ? LOST_LEASE : WRONG_RESULT;
+            }
+            case OUTAGE -> OUTAGE;
+            case BROKEN_RULE, LOGGED_ERROR -> NONE;
+        };
+    }
+
+    @JsonValue
+    String id() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    String label() {
+        return label;
+    }
+}

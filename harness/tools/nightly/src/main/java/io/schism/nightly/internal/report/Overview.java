@@ -1,0 +1,207 @@
+package io.schism.nightly.internal.report;
+
+import io.schism.checkers.spi.Formats;
+import io.schism.nightly.internal.report.Sighting.Exposure;
+import io.schism.results.spi.verdict.Diagnosis;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The first screen of a campaign, which the page, the console and the Markdown summary share. It answers three
+ * questions in at most {@value #MAX_ROWS} rows. Immutable.
+ *
+ * @param news is anything new?
+ * @param risks what can hurt a cluster with the user's settings?
+ * @param untested what was not tested?
+ * @param further the rows that are one click away
+ */
+record Overview(Answer news, Answer risks, Answer untested, List<Answer> further) {
+    static final int MAX_ROWS = 7;
+
+    /** New failures leave this many rows for the second question. */
+    private static final int MIN_RISKS = 3;
+
+    /** A heading with sentences and rows. */
+    record Answer(String id, String heading, List<String> sentences, List<Row> rows) {}
+
+    /**
+     * One cause, or all unexplained causes of one build.
+     *
+     * @param tag {@code new}, {@code ongoing} or {@code undecided} for the answer to the first question; else empty
+     * @param needs a sentence about its faults and settings, and whether it was seen in real time
+     * @param action a sentence about what to do
+     * @param anchor the id of its card on the page; empty if it lists causes instead
+     */
+    record Row(
+            String tag,
+            String harm,
+            String title,
+            String software,
+            String needs,
+            String action,
+            String anchor,
+            List<Cause> causes) {
+        boolean grouped() {
+            return causes.size() > 1;
+        }
+
+        /** Returns the class of the tag on the page. Only a failure that counts is red. */
+        String chip() {
+            return anchor.isEmpty() || tag.equals("undecided") ? "unknown" : "invalid";
+        }
+    }
+
+    static Overview of(CampaignReport campaign) {
+        Survey survey = campaign.survey();
+        List<Row> news = Stream.of(
+                        campaign.regressions().stream().map(kind -> rowOf(kind, campaign)),
+                        survey.newHarm().stream().map(cause -> rowOf("new", List.of(cause))),
+                        campaign.rejected().stream()
+                                .filter(FailureKind::undecided)
+                                .map(kind -> rowOf(kind, campaign)),
+                        campaign.unclassified().stream().map(cause -> rowOf("undecided", List.of(cause))))
+                .flatMap(rows -> rows)
+                .toList();
+        List<List<Cause>> others = collapseUnexplained(
+                survey.causes().stream().filter(cause -> !cause.newHarm()).toList());
+        List<Row> risks = rowsWith(Exposure.OWN_SETTINGS, others);
+        int shownNews = Math.min(news.size(), MAX_ROWS - Math.min(MIN_RISKS, risks.size()));
+        int shownRisks = Math.min(risks.size(), MAX_ROWS - shownNews);
+        List<Answer> further = Stream.of(
+                        fold("more-news", "More that is new", news.subList(shownNews, news.size())),
+                        fold("more-risks", "More with your settings", risks.subList(shownRisks, risks.size())),
+                        fold(
+                                "other-settings",
+                                "Seen only with other settings",
+                                rowsWith(Exposure.OTHER_SETTINGS, others)),
+                        fold("no-harm", "No harm to a client seen", rowsWith(Exposure.NO_HARM, others)))
+                .filter(answer -> !answer.rows.isEmpty())
+                .toList();
+        return new Overview(
+                new Answer("news", "Is anything new?", describeNews(campaign, news), news.subList(0, shownNews)),
+                new Answer(
+                        "risks",
+                        "What can hurt a cluster with your settings?",
+                        risks.isEmpty()
+                                ? List.of("The runs found nothing" + (news.isEmpty() ? "." : " else."))
+                                : List.of(),
+                        risks.subList(0, shownRisks)),
+                new Answer("untested", "What was not tested?", campaign.summarizeUntested(), List.of()),
+                further);
+    }
+
+    private static Answer fold(String id, String heading, List<Row> rows) {
+        return new Answer(id, heading, List.of(), rows);
+    }
+
+    private static List<String> describeNews(CampaignReport campaign, List<Row> news) {
+        Survey survey = campaign.survey();
+        List<String> sentences = new ArrayList<>();
+        if (news.isEmpty() && survey.compared()) {
+            sentences.add("No. Nothing failed that the reference lacks, and earlier campaigns saw all of the harm.");
+        } else if (news.isEmpty()) {
+            sentences.add("No failure counts against a tested build.");
+        }
+        if (!survey.firstOn().isEmpty()) {
+            sentences.add("This is the first campaign on " + String.join(" and ", survey.firstOn())
+                    + "; the next one will report the harm that this one has not seen.");
+        }
+        return sentences.isEmpty() ? List.of() : List.of(String.join(" ", sentences));
+    }
+
+    /** Puts the unexplained causes of each build into one group, at the position of the most urgent. */
+    private static List<List<Cause>> collapseUnexplained(List<Cause> causes) {
+        Map<String, List<Cause>> groups = causes.stream()
+                .collect(Collectors.groupingBy(
+                        cause -> cause.explained() ? cause.id() : cause.software(),
+                        LinkedHashMap::new,
+                        Collectors.toList()));
+        return List.copyOf(groups.values());
+    }
+
+    private static List<Row> rowsWith(Exposure exposure, List<List<Cause>> groups) {
+        return groups.stream()
+                .filter(group -> group.get(0).exposure() == exposure)
+                .map(group -> rowOf("", group))
+                .toList();
+    }
+
+    private static Row rowOf(String tag, List<Cause> causes) {
+        Cause first = causes.get(0);
+        String title = first.title();
+        if (!first.explained() && !tag.equals("undecided")) {
+            title = (causes.size() == 1
+                            ? "A possible new bug: "
+                            : Formats.count(causes.size(), "possible new bug") + "; the worst: ")
+                    + title;
+        }
+        Cause.Symptom lead = first.lead();
+        String needs = lead.describeNeeds() + "; " + lead.seen();
+        if (lead.harm() != first.harm()) {
+            needs = "this harm is known from its report; the runs saw only "
+                    + (lead.harm() == ClientHarm.NONE
+                            ? "a broken Raft rule"
+                            : lead.anomaly().id()) + " (" + needs + ")";
+        }
+        return new Row(
+                tag,
+                first.harm().label(),
+                title,
+                first.software(),
+                sentence(needs),
+                tag.equals("undecided") ? "Replay it on both builds." : actionOn(first),
+                "",
+                causes);
+    }
+
+    private static String actionOn(Cause cause) {
+        if (cause.exposure() == Exposure.OTHER_SETTINGS) {
+            return "Its reproducer passes without " + cause.lead().needs().describeSettings() + ".";
+        }
+        if (!cause.explained()) {
+            return "Replay it, and report it upstream if it holds.";
+        }
+        return cause.advice().isEmpty() ? "No fix or workaround is known." : sentence(cause.advice());
+    }
+
+    private static Row rowOf(FailureKind kind, CampaignReport campaign) {
+        Sighting sighting = Sighting.of(campaign.directory(), kind.representative(), kind.decision());
+        Diagnosis diagnosis = sighting.finding().diagnosis();
+        boolean limit = kind.failure().exceedsLimit();
+        return new Row(
+                kind.status(),
+                limit ? "Limit" : sighting.harm().label(),
+                limit ? kind.reason() : diagnosis.title(),
+                sighting.software(),
+                limit
+                        ? ""
+                        : sentence(diagnosis.needs().summarize() + "; seen in "
+                                + (sighting.realTime() ? "real time" : "lock-step")),
+                diagnosis.advice().isEmpty()
+                        ? "Replay it as the card " + kind.id() + " shows."
+                        : sentence(diagnosis.advice()),
+                kind.anchor(),
+                List.of());
+    }
+
+    static String sentence(String clause) {
+        return clause.substring(0, 1).toUpperCase(Locale.ROOT) + clause.substring(1) + ".";
+    }
+
+    /** Returns the three answers, in order. */
+    List<Answer> answers() {
+        return List.of(news, risks, untested);
+    }
+
+    /** Counts the {@link #further} rows in one line; empty if there are none. */
+    String describeFurther() {
+        return further.stream()
+                .map(answer -> answer.heading + ": " + answer.rows.size() + ".")
+                .collect(Collectors.joining(" "));
+    }
+}

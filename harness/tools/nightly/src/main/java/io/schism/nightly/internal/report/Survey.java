@@ -1,0 +1,107 @@
+package io.schism.nightly.internal.report;
+
+import io.schism.results.spi.verdict.Status;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The failures of a campaign that do not count against the tested builds, by cause, and how they compare with earlier
+ * campaigns. Immutable.
+ *
+ * @param causes the causes, the most urgent first. They include those that only earlier campaigns saw in the same
+ *     builds, because one night meets only some of a build's bugs.
+ * @param knownBugs the number of known bugs among the old failures of this campaign
+ * @param unexplained the number of other causes among them
+ * @param firstOn the systems that no earlier campaign has tested, so that nothing about them is new
+ * @param compared whether an earlier campaign has tested any of the systems
+ */
+record Survey(List<Cause> causes, long knownBugs, long unexplained, List<String> firstOn, boolean compared) {
+
+    static Survey of(Path directory, List<CampaignRun> runs, EarlierCampaigns earlier, Gate gate) {
+        List<Sighting> before = earlier.campaigns().stream()
+                .flatMap(campaign -> campaign.runs().stream()
+                        .flatMap(run -> Sighting.passingIn(directory.resolveSibling(campaign.name()), run, gate)))
+                .toList();
+        Set<String> surveyed = earlier.runs().stream()
+                .filter(run -> !run.canary() && !run.inconclusive())
+                .map(Sighting::systemOf)
+                .collect(Collectors.toSet());
+        List<String> systems = runs.stream()
+                .filter(run -> !run.canary())
+                .map(Sighting::systemOf)
+                .distinct()
+                .sorted()
+                .toList();
+        Set<List<String>> builds = runs.stream()
+                .filter(run -> !run.build().isEmpty())
+                .map(Survey::buildOf)
+                .collect(Collectors.toSet());
+        // An unshrunk failure that nothing explains would linger after a later campaign has found its cause.
+        Stream<Sighting> remembered = before.stream()
+                .filter(old -> builds.contains(buildOf(old.run())))
+                .filter(old -> old.explained() || old.needs().shrunk() || old.realTime());
+        List<List<Sighting>> groups = Cause.group(Stream.concat(
+                        runs.stream().flatMap(run -> Sighting.passingIn(directory, run, gate)), remembered)
+                .toList());
+
+        List<Cause> causes = groups.stream()
+                .map(group -> Cause.of(
+                        group,
+                        old(group, directory)
+                                .anyMatch(sighting -> sighting.harm() != ClientHarm.NONE
+                                        && surveyed.contains(sighting.system())
+                                        && before.stream().noneMatch(sighting::repeats)),
+                        directory,
+                        runs))
+                .sorted(Cause.URGENCY)
+                .toList();
+        List<Sighting> oneOfEach =
+                groups.stream().flatMap(group -> old(group, directory).limit(1)).toList();
+        long known = oneOfEach.stream().filter(Sighting::explained).count();
+        return new Survey(
+                causes,
+                known,
+                oneOfEach.size() - known,
+                systems.stream().filter(system -> !surveyed.contains(system)).toList(),
+                systems.stream().anyMatch(surveyed::contains));
+    }
+
+    /** Returns the failures that searches in lock-step have left undecided. */
+    static List<Cause> undecided(Path directory, List<CampaignRun> runs) {
+        List<Sighting> sightings = runs.stream()
+                .flatMap(run -> run.undecidedFindings().stream()
+                        .map(found -> new Sighting(directory, run, found, Status.UNDECIDED)))
+                .toList();
+        return Cause.group(sightings).stream()
+                .map(group -> Cause.of(group, false, directory, runs))
+                .sorted(Cause.URGENCY)
+                .toList();
+    }
+
+    private static Stream<Sighting> old(List<Sighting> group, Path campaign) {
+        return group.stream()
+                .filter(sighting ->
+                        sighting.status() == Status.OLD && sighting.campaign().equals(campaign));
+    }
+
+    private static List<String> buildOf(CampaignRun run) {
+        return List.of(run.target(), run.build());
+    }
+
+    /** Returns whether this campaign had an old failure. */
+    boolean hasOld() {
+        return knownBugs + unexplained > 0;
+    }
+
+    /** Returns the causes that have harmed a client as no earlier campaign saw, the most harmful first. */
+    List<Cause> newHarm() {
+        return causes.stream()
+                .filter(Cause::newHarm)
+                .sorted(Comparator.comparing(Cause::harm))
+                .toList();
+    }
+}

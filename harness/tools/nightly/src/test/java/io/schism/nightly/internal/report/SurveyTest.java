@@ -1,0 +1,297 @@
+package io.schism.nightly.internal.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.SystemFailure;
+import io.schism.checkers.Verdict;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.nightly.internal.report.Overview.Row;
+import io.schism.results.spi.comparison.ReferenceComparison;
+import io.schism.results.spi.comparison.ReferenceComparison.Finding;
+import io.schism.results.spi.spec.KnownBug;
+import io.schism.results.spi.spec.TestSpec;
+import io.schism.results.spi.verdict.Diagnosis;
+import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.Need;
+import io.schism.results.spi.verdict.Needs;
+import io.schism.results.spi.verdict.ReferenceEvidence;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests how a campaign groups, ranks and remembers the failures that do not count against a build. */
+class SurveyTest {
+    private static final LocalDate TODAY = LocalDate.of(2027, 1, 5);
+    private static final Anomaly BROKEN_RULE = Anomaly.of("ack-synced");
+    private static final ReferenceEvidence OLD = new ReferenceEvidence.SameBuild();
+
+    @TempDir
+    Path runs;
+
+    private CampaignDirectory campaign;
+    private int nights;
+    private int number;
+    private String software = "etcd 3.7.5";
+    private boolean failsOnNewHarm;
+
+    @BeforeEach
+    void startNight() {
+        campaign = CampaignDirectory.named(runs, TODAY.plusDays(nights++).toString());
+        campaign.add(SampleRuns.run(0, "", SampleRuns.LOST));
+    }
+
+    @Test
+    void ranksByHarmAndThenByHowOrdinaryTheNeedsAre() {
+        search(
+                found("crash", SystemFailure.CRASH.anomaly(), needs()),
+                found("parked", Anomaly.STALE_READ, needs(Need.STALLED_THREAD)),
+                found("rule", BROKEN_RULE, needs()),
+                found("tiny-segments", Anomaly.LOST_WRITE, new Needs(List.of(), Map.of("segment", "64B"), true)),
+                found("partitioned", Anomaly.STALE_READ, needs(Need.MESSAGE_LOSS, Need.LEADER_CHANGE)),
+                found(
+                        "lost",
+                        Anomaly.LOST_WRITE,
+                        new Needs(List.of(Need.POWER_FAILURE), Map.of("unlisted", "on"), true)));
+
+        Overview overview = report().overview();
+
+        assertThat(overview.risks().rows())
+                .extracting(Row::title)
+                .containsExactly("lost", "partitioned", "parked", "crash");
+        assertThat(overview.risks().rows().get(1).needs())
+                .isEqualTo("Needs an election, lost or delayed messages; seen only in lock-step.");
+        assertThat(overview.describeFurther())
+                .isEqualTo("Seen only with other settings: 1. No harm to a client seen: 1.");
+        assertThat(overview.further().get(0).rows())
+                .extracting(Row::action)
+                .containsExactly("Its reproducer passes without segment=64B.");
+    }
+
+    @Test
+    void ranksABrokenRuleByTheHarmThatItsBugIsKnownToDoAndSaysSo() {
+        KnownBug bug = KnownBug.of("acks", "acks").with("leads-to", "lost-write");
+        Diagnosis diagnosis = Diagnosis.of(BROKEN_RULE, Optional.of(bug), "", needs());
+        search(
+                found("reads", Anomaly.STALE_READ, needs()),
+                new Finding(BROKEN_RULE, 1, "", "", 1, List.of(), bug.id(), "", OLD, diagnosis));
+
+        Row first = report().overview().risks().rows().get(0);
+
+        assertThat(first.harm()).isEqualTo("Data loss");
+        assertThat(first.needs()).contains("the runs saw only a broken Raft rule");
+    }
+
+    @Test
+    void knownBugIsOneRowInAllOfItsSymptomsAndRuns() {
+        Failure lease = SampleRuns.LEASE.withComparison(OLD);
+        campaign.add(SampleRuns.run(++number, "", lease));
+        search(found(lease.bug(), Anomaly.LOCK_HELD_TWICE, needs(Need.PAUSE)));
+        search(found(lease.bug(), BROKEN_RULE, needs()));
+
+        List<Row> rows = report().overview().risks().rows();
+
+        assertThat(rows).hasSize(1);
+        assertThat(rows.get(0).needs()).isEqualTo("Needs a paused node; seen in real time.");
+        assertThat(rows.get(0).causes().get(0).symptoms())
+                .extracting(symptom -> symptom.anomaly() + ": " + symptom.rate())
+                .containsExactly(
+                        "lock-held-twice: 2 of 100 episodes on etcd 3.7.5, lock-step",
+                        "lease-expired-early: 1 of 2 runs on etcd 3.7.5, local",
+                        "ack-synced: 2 of 100 episodes on etcd 3.7.5, lock-step");
+    }
+
+    @Test
+    void unshrunkFailureMayHurtAnyClusterUntilOneWithItsSettingsIsShrunk() {
+        Map<String, String> tiny = Map.of("segment", "64B");
+        search(found("bug", Anomaly.LOST_WRITE, new Needs(List.of(Need.PAUSE), tiny, false)));
+        assertThat(report().overview().risks().rows()).hasSize(1);
+
+        search(found("bug", Anomaly.LOST_WRITE, new Needs(List.of(), tiny, true)));
+        assertThat(report().overview().risks().rows()).isEmpty();
+
+        search(found("bug", Anomaly.LOST_WRITE, new Needs(List.of(Need.PAUSE), Map.of(), false)));
+        assertThat(report().overview().risks().rows()).hasSize(1);
+    }
+
+    @Test
+    void unexplainedFailuresAreOneRowAndJoinOnlyIfTheirShrunkSchedulesAgree() {
+        Needs retry = needs(Need.RETRY);
+        search(
+                found("", Anomaly.WRITE_APPLIED_TWICE, retry),
+                found("", Anomaly.STALE_READ, retry),
+                found("", Anomaly.of("duplicate-id"), new Needs(retry.faults(), Map.of(), false)),
+                found("known", Anomaly.WRITE_APPLIED_TWICE, retry));
+        search(found("", Anomaly.of("duplicate-elements"), retry));
+
+        List<Row> rows = report().overview().risks().rows();
+
+        assertThat(rows)
+                .extracting(Row::title)
+                .containsExactly("known", "3 possible new bugs; the worst: Write applied twice");
+        assertThat(rows.get(1).causes())
+                .extracting(cause -> cause.symptoms().size())
+                .containsExactly(2, 1, 1);
+        assertThat(report().reason()).contains("1 known bug and 3 possible new bugs");
+    }
+
+    @Test
+    void newLostWriteComesFirstAndIsRedBesideAKnownOne() {
+        search(IntStream.range(0, 20)
+                .mapToObj(bug -> found("bug-" + bug, Anomaly.LOST_WRITE, needs()))
+                .toArray(Finding[]::new));
+        campaign.add(SampleRuns.run(++number, "", SampleRuns.CRASH.causedBy("")));
+        campaign.add(SampleRuns.run(++number, "", SampleRuns.LOST));
+
+        CampaignReport report = report();
+
+        assertThat(report.verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(report.overview().news().rows())
+                .extracting(row -> row.chip() + " " + row.title())
+                .containsExactly("invalid Lost write", "invalid Crash");
+        assertThat(report.overview().risks().rows()).hasSize(Overview.MAX_ROWS - 2);
+        assertThat(report.html()).contains("bug-19", "More with your settings: 15");
+    }
+
+    @Test
+    void allOutputsAskTheThreeQuestionsInOrder() {
+        search(found("<b>bug</b>", Anomaly.STALE_READ, needs()));
+        CampaignReport report = report();
+
+        assertThat(List.of(report.html(), CampaignExports.markdown(report), String.join("\n", report.consoleLines())))
+                .allSatisfy(text -> assertThat(text)
+                        .containsSubsequence(
+                                "Is anything new?",
+                                "This is the first campaign on etcd",
+                                "What can hurt a cluster with your settings?",
+                                "Stale read",
+                                "Upgrade to 3.7.9",
+                                "What was not tested?"));
+        assertThat(report.html()).doesNotContain("<b>bug</b>").contains("./runs/explore/1/old.schedule");
+    }
+
+    @Test
+    void firstNightHasNoNewHarm() {
+        failsOnNewHarm = true;
+        search(found("", Anomaly.LOST_WRITE, needs()));
+        assertThat(report().status()).isEqualTo("accepted");
+
+        startNight();
+        software = "ratis 3.3.0";
+        search(found("", Anomaly.LOST_WRITE, needs()));
+
+        assertThat(report().status()).isEqualTo("accepted");
+        assertThat(report().survey().firstOn()).containsExactly("ratis");
+    }
+
+    @Test
+    void harmThatEarlierNightsNeverSawIsTheHeadlineAndCanFailTheCampaign() {
+        search(found("reads", Anomaly.STALE_READ, needs()), found("acks", BROKEN_RULE, needs()));
+        startNight();
+        search(found("reads", Anomaly.of("G-single-item-realtime"), needs()), found("", BROKEN_RULE, needs()));
+        assertThat(report().survey().newHarm()).isEmpty();
+        assertThat(report().html()).contains("class=\"verdict valid\"", "earlier campaigns saw all of the harm");
+
+        search(found("acks", Anomaly.LOST_WRITE, needs(Need.STALLED_THREAD)));
+
+        assertThat(report().reason()).isEqualTo("harm that no earlier campaign saw, in etcd 3.7.5: acks");
+        assertThat(report().verdict()).isEqualTo(Verdict.VALID);
+        assertThat(report().html()).contains("class=\"verdict unknown\"");
+        assertThat(report().overview().news().rows()).extracting(Row::harm).containsExactly("Data loss");
+
+        failsOnNewHarm = true;
+
+        assertThat(report().verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(CampaignJunit.of(report())).contains("<failure message=\"harm that no earlier campaign saw");
+        assertThat(CampaignExports.prometheus(report())).contains("schism_campaign_new_harm 1");
+    }
+
+    @Test
+    void earlierKnownBugDoesNotCoverAnUnexplainedFailureWithItsAnomaly() {
+        search(found("known", Anomaly.LOST_WRITE, needs()));
+        startNight();
+        search(found("", Anomaly.LOST_WRITE, needs()));
+
+        assertThat(report().survey().newHarm()).extracting(Cause::id).containsExactly("lost-write");
+    }
+
+    @Test
+    void remembersWhatAnEarlierNightSawOnlyForTheSameBuild() {
+        search(found("reads", Anomaly.STALE_READ, needs()));
+        startNight();
+        search();
+
+        Cause.Symptom remembered = report().survey().causes().get(0).lead();
+        assertThat(remembered.rate()).isEqualTo("not in this campaign; last seen in 2027-01-05");
+        assertThat(remembered.link()).isEqualTo("../2027-01-05/runs/explore/1/old.schedule");
+        assertThat(report().status()).isEqualTo("valid");
+
+        startNight();
+        software = "etcd 3.7.6";
+        search();
+
+        assertThat(report().survey().causes()).isEmpty();
+    }
+
+    private static Needs needs(Need... faults) {
+        return new Needs(List.of(faults), Map.of(), true);
+    }
+
+    private static Finding found(String bug, Anomaly anomaly, Needs needs) {
+        Optional<KnownBug> known = Optional.of(bug)
+                .filter(id -> !id.isEmpty())
+                .map(id -> KnownBug.of(id.replaceAll("[<>/]", ""), id)
+                        .with("fixed", List.of("3.6.9", "3.7.9"))
+                        .with("settings", Map.of("segment", "*")));
+        return new Finding(
+                anomaly,
+                2,
+                "The message.",
+                "old.schedule",
+                4,
+                List.of(),
+                known.map(KnownBug::id).orElse(""),
+                "",
+                OLD,
+                Diagnosis.of(anomaly, known, "3.7.5", needs));
+    }
+
+    private void search(Finding... old) {
+        number++;
+        campaign.add(new CampaignRun(
+                        Purposes.of(number),
+                        new RunRequest(
+                                software + ", lock-step",
+                                CampaignRun.EXPLORE,
+                                List.of(),
+                                List.of(),
+                                "",
+                                TestSpec.EMPTY),
+                        new RunExecution(
+                                Instant.EPOCH,
+                                1,
+                                false,
+                                "runs/explore/" + number,
+                                Map.of(CampaignMetrics.EPISODES, 50.0),
+                                List.of()),
+                        new RunFindings(Verdict.VALID, "", List.of(), ""),
+                        new CampaignRun.Explanation("", "", "", "", software, List.of()))
+                .withSearch(new ReferenceComparison(
+                        new ReferenceComparison.Build(software, "", true, ""), 50, 0, 0, 0, List.of(old), List.of())));
+    }
+
+    private CampaignReport report() {
+        return new CampaignReport(
+                campaign,
+                EarlierCampaigns.before(campaign),
+                new Scope(Optional.empty(), List.of(), List.of(), List.of(), List.of()),
+                new Gate(Baseline.EMPTY, TODAY, 5, failsOnNewHarm));
+    }
+}
