@@ -256,6 +256,12 @@ public final class Controls {
             return this;
         }
 
+        /** Removes the implementation of a control interface, so that its faults are unavailable. */
+        public Builder remove(Class<?> type) {
+            ports.remove(type);
+            return this;
+        }
+
         public Controls build() {
             return new Controls(this);
         }

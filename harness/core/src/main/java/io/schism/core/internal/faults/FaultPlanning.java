@@ -32,6 +32,7 @@ import io.schism.nemesis.control.MembershipControl;
 import io.schism.nemesis.control.MemoryControl;
 import io.schism.nemesis.control.MessageControl;
 import io.schism.nemesis.control.Node;
+import io.schism.nemesis.control.SettingsControl;
 import io.schism.nemesis.control.SnapshotControl;
 import io.schism.nemesis.control.UpgradeControl;
 import io.schism.nemesis.family.Controls;
@@ -45,6 +46,7 @@ import io.schism.nemesis.spi.run.FaultSource;
 import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.nemesis.spi.run.NemesisSummary;
 import io.schism.nemesis.spi.run.Scenarios;
+import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -154,7 +156,7 @@ public final class FaultPlanning {
     public static Controls controls(
             RunConfiguration configuration, Environment environment, Database system, boolean recognized) {
         MessageControl messages = ProtocolExtension.gate(configuration, environment, system, recognized);
-        return offeredControls(environment, system, messages, new ReportedLeader())
+        return offeredControls(configuration, environment, system, messages, new ReportedLeader())
                 .add(IdleControl.class, offered(new IdleControl(), configuration, system))
                 .build();
     }
@@ -166,7 +168,7 @@ public final class FaultPlanning {
             sources = List.of(selected);
         }
         reportedLeader.follow(events);
-        Controls.Builder controls = offeredControls(environment, system, messages, reportedLeader)
+        Controls.Builder controls = offeredControls(configuration, environment, system, messages, reportedLeader)
                 .add(NodeReports.class, new StreamedReports(environment, system, messages, events))
                 .add(IdleControl.class, offered(idle, configuration, system));
         if (configuration.selectedWorkload().compactsOnRequest(RunFacts.workload(configuration, system))) {
@@ -190,7 +192,11 @@ public final class FaultPlanning {
     }
 
     private static Controls.Builder offeredControls(
-            Environment environment, Database system, MessageControl messages, ReportedLeader reported) {
+            RunConfiguration configuration,
+            Environment environment,
+            Database system,
+            MessageControl messages,
+            ReportedLeader reported) {
         Controls.Builder controls = Controls.builder(
                         new View(environment, system, messages, reported),
                         environment.processes(),
@@ -217,7 +223,7 @@ public final class FaultPlanning {
         if (system instanceof FaultControls own) {
             own.addControls(environment, controls);
         }
-        return controls;
+        return configuration.test().get(TestKey.KEEP_SETTINGS) ? controls.remove(SettingsControl.class) : controls;
     }
 
     /**
