@@ -43,9 +43,13 @@ public final class Suspect {
      */
     record Example(Hit hit, int episode, Needs needs) {}
 
-    /** Shrinking removes most settings, but rarely adds voters, and its cost grows with the square of the length. */
+    /**
+     * An example with the user's settings proves that they do not avoid the failure. Shrinking removes most other
+     * settings, but rarely adds voters, and its cost grows with the square of the length.
+     */
     private static final Comparator<Example> EASIEST_TO_SHRINK = Comparator.comparing(
-                    (Example old) -> old.needs().settings().containsKey(Needs.NODES))
+                    (Example old) -> !old.needs().ownSettings())
+            .thenComparing(old -> old.needs().settings().containsKey(Needs.NODES))
             .thenComparingInt(old -> old.hit().step());
 
     private final Symptom symptom;
