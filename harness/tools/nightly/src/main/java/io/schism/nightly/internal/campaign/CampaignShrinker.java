@@ -112,15 +112,15 @@ final class CampaignShrinker {
     }
 
     /** Replaces the faults that preceded a failure with those of its reproducer. Shrinking keeps the settings. */
-    private void recordNeeds(String id, CampaignRun run, RunReproducer reproducer) {
+    private void recordNeeds(String id, CampaignRun run, RunReproducer reproducer, boolean minimal) {
         List<Need> faults = reproducer.faults().stream()
                 .map(step -> Need.of(step.fault().fault(), step.fault().variant()))
                 .toList();
         campaignDirectory.runs().stream()
                 .filter(run::isSameAttempt)
                 .findFirst()
-                .map(recorded ->
-                        recorded.withNeeds(id, before -> new Needs(faults, before.settings(), before.ownSettings())))
+                .map(recorded -> recorded.withNeeds(
+                        id, before -> new Needs(faults, before.settings(), minimal && before.ownSettings())))
                 .ifPresent(campaignDirectory::update);
     }
 
@@ -146,7 +146,9 @@ final class CampaignShrinker {
             if (!time.stopped()) {
                 RunShrinker.Result result = shrink.run();
                 result.lines().forEach(line -> progress.accept("        " + line));
-                result.reproducer().ifPresent(file -> recordNeeds(id, run, new RunReproducer(TestFile.read(file))));
+                result.reproducer()
+                        .ifPresent(
+                                file -> recordNeeds(id, run, new RunReproducer(TestFile.read(file)), result.minimal()));
             }
         } catch (EnvironmentException | RunStoreException | UsageException e) {
             progress.accept("cannot shrink " + run.directory() + ": " + e.getMessage());

@@ -145,7 +145,7 @@ record FinishedRun(
                 .flatMap(info -> plugins.findSystem(info.system())
                         .map(system -> new RunDiagnoses(system, options, info, run.readFaults())))
                 .map(diagnoses -> explanation.withDiagnoses(
-                        diagnoses.of(failures, searched.map(SearchCounts::needs)),
+                        diagnoses.of(failures, result, searched.map(SearchCounts::needs)),
                         result.map(diagnoses::excused).orElse(List.of())))
                 .orElse(explanation);
     }

@@ -4,6 +4,7 @@ import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.Evidence;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.spi.verdict.UserSettings;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Says what the failures of a run were seen with, before any shrinking: the faults just before each, and the settings
@@ -53,14 +55,26 @@ final class RunDiagnoses {
     /**
      * Returns the diagnoses of failures, by {@link CampaignRun#keyOf their keys}.
      *
+     * @param result the result of the run's checkers
      * @param ofSchedule what the reproducer has, if the run is a search
      */
-    Map<String, Diagnosis> of(List<Failure> failures, Optional<Needs> ofSchedule) {
+    Map<String, Diagnosis> of(List<Failure> failures, Optional<CheckResult> result, Optional<Needs> ofSchedule) {
         return failures.stream()
                 .collect(Collectors.toMap(
                         CampaignRun::keyOf,
-                        failure -> diagnose(failure.anomaly(), failure.bug(), failure.time(), ofSchedule),
+                        failure -> diagnose(effectOf(failure, result), failure.bug(), failure.time(), ofSchedule),
                         (first, later) -> first));
+    }
+
+    /** A history that is not linearizable has one anomaly, and only its evidence tells what a client saw. */
+    private static Anomaly effectOf(Failure failure, Optional<CheckResult> result) {
+        Optional<String> label = result.filter(any -> failure.anomaly().equals(Anomaly.NONLINEARIZABLE))
+                .flatMap(failure::evidenceIn)
+                .map(Evidence::label);
+        return Stream.of(Anomaly.LOST_WRITE, Anomaly.STALE_READ)
+                .filter(effect -> label.equals(Optional.of(effect.label())))
+                .findFirst()
+                .orElse(failure.anomaly());
     }
 
     /** Returns the broken rules of Raft that known bugs of a release explain, and that the verdict has left out. */

@@ -97,8 +97,14 @@ public final class RunShrinker {
      *
      * @param reproducer the file; empty if no trial has failed
      * @param lines describes the result for the console
+     * @param minimal whether the search has removed all that it could
      */
-    public record Result(Optional<Path> reproducer, List<String> lines) {}
+    public record Result(Optional<Path> reproducer, List<String> lines, boolean minimal) {
+        /** Creates a result that is not known to be minimal. */
+        public Result(Optional<Path> reproducer, List<String> lines) {
+            this(reproducer, lines, false);
+        }
+    }
 
     /** Ends the search when the budget is spent. */
     private static final class BudgetExhaustedException extends RuntimeException {
@@ -196,7 +202,7 @@ public final class RunShrinker {
         if (!finished) {
             lines.add(resume);
         }
-        return new Result(Optional.of(file), lines);
+        return new Result(Optional.of(file), lines, finished);
     }
 
     /** Stops the current trial and the search. */

@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.report;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.spi.page.Page;
@@ -138,7 +139,7 @@ public final class CampaignReport {
                 .filter(kind -> kind.old() && kind.harm() != ClientHarm.NONE)
                 .toList();
         for (FailureKind kind : rejected().isEmpty() ? harmfulOld : regressions()) {
-            if (kind.isNew()
+            if ((kind.isNew() || (kind.old() && !isShrunk(kind)))
                     && kind.bug().isEmpty()
                     && kind.reproducer().isEmpty()
                     && !kind.failure().exceedsLimit()) {
@@ -149,6 +150,15 @@ public final class CampaignReport {
             }
         }
         return selected;
+    }
+
+    /** Returns whether this or an earlier campaign has found what an old failure needs. */
+    private boolean isShrunk(FailureKind kind) {
+        Anomaly effect = kind.representative().effectOf(kind.failure());
+        return survey.causes().stream()
+                .flatMap(cause -> cause.symptoms().stream())
+                .anyMatch(symptom ->
+                        symptom.anomaly().equals(effect) && symptom.needs().shrunk());
     }
 
     String command(CampaignRun run) {

@@ -279,6 +279,14 @@ public record CampaignRun(
         return Diagnosis.of(failure.anomaly(), Optional.empty(), "", new Needs(faults, Map.of(), false));
     }
 
+    /** Returns the anomaly of one of its failures, or what its diagnosis says that a nonlinearizable one amounts to. */
+    Anomaly effectOf(Failure failure) {
+        return failure.anomaly().equals(Anomaly.NONLINEARIZABLE)
+                        && failure.bug().isEmpty()
+                ? diagnosisOf(failure).leadsTo()
+                : failure.anomaly();
+    }
+
     /** Returns a copy in which the failures with an id have other needs. */
     public CampaignRun withNeeds(String id, UnaryOperator<Needs> change) {
         Map<String, Diagnosis> diagnoses = new HashMap<>(explanation.diagnoses);

@@ -4,6 +4,7 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.spi.verdict.Diagnosis;
 import io.schism.results.spi.verdict.Needs;
+import io.schism.results.spi.verdict.Status;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -12,6 +13,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -27,6 +29,7 @@ import java.util.stream.Stream;
  * @param advice how to avoid it; may be empty
  * @param harm the worst that it is known to do, which its symptoms may not have shown
  * @param newHarm whether it has harmed a client in a way that no earlier campaign on its system saw
+ * @param accepted whether only a baseline keeps it from counting
  * @param symptoms its anomalies, the most urgent first
  */
 record Cause(
@@ -37,6 +40,7 @@ record Cause(
         String advice,
         ClientHarm harm,
         boolean newHarm,
+        boolean accepted,
         Sighting.Exposure exposure,
         List<Symptom> symptoms) {
     /** Ranks by harm, and then by how ordinary the needs are. Those of an unshrunk schedule are not known. */
@@ -128,18 +132,23 @@ record Cause(
     /**
      * Describes one of the {@link #group groups}.
      *
+     * @param newHarm the worst of its harm that no earlier campaign saw, which then leads the description
      * @param directory the directory of this campaign
      * @param runs the runs of this campaign
      */
-    static Cause of(List<Sighting> group, boolean newHarm, Path directory, List<CampaignRun> runs) {
-        List<Sighting> shrunk =
-                group.stream().filter(each -> each.needs().shrunk()).toList();
+    static Cause of(List<Sighting> group, Optional<Sighting> newHarm, Path directory, List<CampaignRun> runs) {
+        List<Sighting> shrunk = by(Sighting::gist, group).values().stream()
+                .map(alike -> alike.get(0))
+                .filter(each -> each.needs().shrunk())
+                .toList();
         Map<Boolean, List<Sighting>> redundant = group.stream()
                 .sorted(Sighting.URGENCY)
                 .collect(Collectors.partitioningBy(each -> shrunk.stream().anyMatch(each::addsNothingTo)));
-        List<Sighting> urgent = Stream.of(false, true)
+        List<Sighting> urgent = new ArrayList<>(newHarm.stream().toList());
+        Stream.of(false, true)
                 .flatMap(last -> redundant.getOrDefault(last, List.of()).stream())
-                .toList();
+                .filter(each -> !newHarm.equals(Optional.of(each)))
+                .forEach(urgent::add);
         Sighting lead = urgent.get(0);
         Diagnosis diagnosis = lead.finding().diagnosis();
         return new Cause(
@@ -148,8 +157,9 @@ record Cause(
                 lead.explained() ? "docs/reference/bugs.md#" + lead.finding().bug() : "",
                 urgent.stream().map(Sighting::software).distinct().collect(Collectors.joining(", ")),
                 diagnosis.advice(),
-                lead.risk(),
-                newHarm,
+                newHarm.isPresent() ? lead.harm() : lead.risk(),
+                newHarm.isPresent(),
+                group.stream().allMatch(each -> each.status() == Status.ACCEPTED),
                 lead.exposure(),
                 by(Sighting::anomaly, urgent).values().stream()
                         .map(alike -> symptomOf(alike, group, directory, runs))
@@ -168,8 +178,8 @@ record Cause(
                 best.anomaly(),
                 alike.stream()
                         .flatMap(each -> each.finding().otherAnomalies().stream())
-                        .filter(other -> group.stream().map(Sighting::anomaly).noneMatch(other::equals))
                         .distinct()
+                        .filter(other -> group.stream().map(Sighting::anomaly).noneMatch(other::equals))
                         .toList(),
                 best.harm(),
                 best.needs(),

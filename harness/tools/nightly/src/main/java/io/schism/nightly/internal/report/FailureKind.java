@@ -205,7 +205,7 @@ record FailureKind(
 
     ClientHarm harm() {
         return Collections.min(decision.failures().stream()
-                .map(failure -> ClientHarm.of(failure.anomaly()))
+                .map(failure -> ClientHarm.of(representative.effectOf(failure)))
                 .toList());
     }
 

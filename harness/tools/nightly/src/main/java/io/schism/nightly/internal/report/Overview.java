@@ -102,10 +102,15 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
     private static List<String> describeNews(CampaignReport campaign, List<Row> news) {
         Survey survey = campaign.survey();
         List<String> sentences = new ArrayList<>();
-        if (news.isEmpty() && survey.compared()) {
-            sentences.add("No. Nothing failed that the reference lacks, and earlier campaigns saw all of the harm.");
+        if (news.isEmpty() && campaign.runs().stream().allMatch(CampaignRun::inconclusive)) {
+            sentences.add("Unknown: no run was conclusive.");
         } else if (news.isEmpty()) {
-            sentences.add("No failure counts against a tested build.");
+            int accepted = campaign.accepted().size();
+            sentences.add("No failure counts against a tested build"
+                    + (accepted == 0 ? "." : "; the baseline accepts " + Formats.count(accepted, "kind") + "."));
+            if (survey.compared() && survey.hasOld() && survey.firstOn().isEmpty()) {
+                sentences.add("Earlier campaigns saw all of the harm that the old failures did.");
+            }
         }
         if (!survey.firstOn().isEmpty()) {
             sentences.add("This is the first campaign on " + String.join(" and ", survey.firstOn())
@@ -118,7 +123,9 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
     private static List<List<Cause>> collapseUnexplained(List<Cause> causes) {
         Map<String, List<Cause>> groups = causes.stream()
                 .collect(Collectors.groupingBy(
-                        cause -> cause.explained() ? cause.id() : cause.software(),
+                        cause -> cause.explained() || cause.accepted()
+                                ? cause.id() + " in " + cause.software()
+                                : cause.software(),
                         LinkedHashMap::new,
                         Collectors.toList()));
         return List.copyOf(groups.values());
@@ -134,7 +141,9 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
     private static Row rowOf(String tag, List<Cause> causes) {
         Cause first = causes.get(0);
         String title = first.title();
-        if (!first.explained() && !tag.equals("undecided")) {
+        if (!first.explained() && first.accepted()) {
+            title = "Accepted in the baseline: " + title;
+        } else if (!first.explained() && !tag.equals("undecided")) {
             title = (causes.size() == 1
                             ? "A possible new bug: "
                             : Formats.count(causes.size(), "possible new bug") + "; the worst: ")
@@ -161,10 +170,12 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
 
     private static String actionOn(Cause cause) {
         if (cause.exposure() == Exposure.OTHER_SETTINGS) {
-            return "Its reproducer passes without " + cause.lead().needs().describeSettings() + ".";
+            return "Shrinking could not remove " + cause.lead().needs().describeSettings() + ".";
         }
         if (!cause.explained()) {
-            return "Replay it, and report it upstream if it holds.";
+            return cause.accepted()
+                    ? "Fix it, and remove its entry."
+                    : "Replay it, and report it upstream if it holds.";
         }
         return cause.advice().isEmpty() ? "No fix or workaround is known." : sentence(cause.advice());
     }

@@ -53,21 +53,48 @@ record Sighting(Path campaign, CampaignRun run, Finding finding, Status status) 
     /** Returns the failures with one id in a run, led by the most harmful. */
     static Sighting of(Path campaign, CampaignRun run, Decision decision) {
         List<Failure> worstFirst = decision.failures().stream()
-                .sorted(Comparator.comparing(failure -> ClientHarm.of(failure.anomaly())))
+                .sorted(Comparator.comparing(failure -> ClientHarm.of(run.effectOf(failure))))
                 .toList();
         Failure worst = worstFirst.get(0);
         Finding finding = new Finding(
-                worst.anomaly(),
+                run.effectOf(worst),
                 1,
                 worst.message(),
                 "",
                 0,
-                worstFirst.stream().skip(1).map(Failure::anomaly).toList(),
+                worstFirst.stream().skip(1).map(run::effectOf).toList(),
                 worst.bug(),
                 "",
                 worst.comparison(),
                 run.diagnosisOf(worst));
         return new Sighting(campaign, run, finding, decision.status());
+    }
+
+    /** Returns this sighting, and one for each of its other anomalies, of which it has no schedule. */
+    Stream<Sighting> perAnomaly() {
+        Stream<Sighting> others = finding.otherAnomalies().stream()
+                .map(other -> new Finding(
+                        other,
+                        1,
+                        "It came with this failure: " + finding.message(),
+                        "",
+                        0,
+                        List.of(),
+                        finding.bug(),
+                        finding.caveat(),
+                        finding.comparison(),
+                        finding.diagnosis()))
+                .map(other -> new Sighting(campaign, run, other, status));
+        return Stream.concat(Stream.of(this), others);
+    }
+
+    /** Returns what it has in common with the sightings that would tell the user nothing more. */
+    List<Object> gist() {
+        return List.of(
+                run.target(),
+                finding.diagnosis().cause(),
+                finding.anomalies(),
+                needs().shrunk() ? needs() : needs().settings().keySet());
     }
 
     Anomaly anomaly() {
@@ -133,10 +160,12 @@ record Sighting(Path campaign, CampaignRun run, Finding finding, Status status) 
 
     /**
      * Returns whether an earlier sighting has told the user of this harm. An earlier known bug never covers an
-     * unexplained failure, which may be another bug with the same anomaly.
+     * unexplained failure, which may be another bug with the same anomaly. Nor does harm that needed other settings
+     * cover harm with the user's own.
      */
     boolean repeats(Sighting earlier) {
-        if (!system().equals(earlier.system())) {
+        if (!system().equals(earlier.system())
+                || (needs().ownSettings() && earlier.exposure() == Exposure.OTHER_SETTINGS)) {
             return false;
         }
         List<Anomaly> had = earlier.finding.anomalies();

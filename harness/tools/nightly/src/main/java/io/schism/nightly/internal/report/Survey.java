@@ -2,9 +2,13 @@ package io.schism.nightly.internal.report;
 
 import io.schism.results.spi.verdict.Status;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -22,10 +26,16 @@ import java.util.stream.Stream;
 record Survey(List<Cause> causes, long knownBugs, long unexplained, List<String> firstOn, boolean compared) {
 
     static Survey of(Path directory, List<CampaignRun> runs, EarlierCampaigns earlier, Gate gate) {
-        List<Sighting> before = earlier.campaigns().stream()
+        Collection<Sighting> before = earlier.campaigns().stream()
                 .flatMap(campaign -> campaign.runs().stream()
                         .flatMap(run -> Sighting.passingIn(directory.resolveSibling(campaign.name()), run, gate)))
-                .toList();
+                .collect(Collectors.toMap(
+                        old -> List.of(old.gist(), old.run().build()),
+                        old -> old,
+                        BinaryOperator.maxBy(
+                                Comparator.comparing(old -> old.run().started())),
+                        LinkedHashMap::new))
+                .values();
         Set<String> surveyed = earlier.runs().stream()
                 .filter(run -> !run.canary() && !run.inconclusive())
                 .map(Sighting::systemOf)
@@ -52,9 +62,11 @@ record Survey(List<Cause> causes, long knownBugs, long unexplained, List<String>
                 .map(group -> Cause.of(
                         group,
                         old(group, directory)
-                                .anyMatch(sighting -> sighting.harm() != ClientHarm.NONE
+                                .flatMap(Sighting::perAnomaly)
+                                .filter(sighting -> sighting.harm() != ClientHarm.NONE
                                         && surveyed.contains(sighting.system())
-                                        && before.stream().noneMatch(sighting::repeats)),
+                                        && before.stream().noneMatch(sighting::repeats))
+                                .min(Comparator.comparing(Sighting::harm).thenComparing(Sighting.URGENCY)),
                         directory,
                         runs))
                 .sorted(Cause.URGENCY)
@@ -77,7 +89,7 @@ record Survey(List<Cause> causes, long knownBugs, long unexplained, List<String>
                         .map(found -> new Sighting(directory, run, found, Status.UNDECIDED)))
                 .toList();
         return Cause.group(sightings).stream()
-                .map(group -> Cause.of(group, false, directory, runs))
+                .map(group -> Cause.of(group, Optional.empty(), directory, runs))
                 .sorted(Cause.URGENCY)
                 .toList();
     }

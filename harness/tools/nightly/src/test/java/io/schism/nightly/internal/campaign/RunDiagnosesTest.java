@@ -3,6 +3,8 @@ package io.schism.nightly.internal.campaign;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Anomaly;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Evidence;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.report.CampaignRun;
@@ -56,7 +58,20 @@ class RunDiagnosesTest {
         assertThat(diagnosis.advice()).contains("flush=unsafe");
     }
 
-    private static Diagnosis diagnose(String bug, long time, Map<String, String> settings) {
+    @Test
+    void namesWhatAClientSawInANonlinearizableHistory() {
+        Evidence evidence = new Evidence(
+                Anomaly.NONLINEARIZABLE, "Gone.", "", List.of(), Map.of("anomalyLabel", "Lost write"), null);
+        CheckResult result = CheckResult.invalid("linear", "Gone.", Map.of(), List.of(evidence));
+
+        assertThat(diagnoses(Map.of())
+                        .of(Failure.in(result), Optional.of(result), Optional.empty())
+                        .values())
+                .extracting(Diagnosis::leadsTo)
+                .containsExactly(Anomaly.LOST_WRITE);
+    }
+
+    private static RunDiagnoses diagnoses(Map<String, String> settings) {
         RunInfo info = new RunInfo(
                 "store",
                 "ratis",
@@ -70,6 +85,10 @@ class RunDiagnosesTest {
                 List.of(),
                 Map.of("set", settings),
                 Map.of("version", "3.3.0"));
+        return new RunDiagnoses(Plugins.installed().system("ratis"), TestSpec.parse("--set read=lease"), info, FAULTS);
+    }
+
+    private static Diagnosis diagnose(String bug, long time, Map<String, String> settings) {
         Failure failure = new Failure(
                 "store",
                 Anomaly.LOST_WRITE,
@@ -81,8 +100,8 @@ class RunDiagnosesTest {
                 time,
                 false,
                 new ReferenceEvidence.SameBuild());
-        return new RunDiagnoses(Plugins.installed().system("ratis"), TestSpec.parse("--set read=lease"), info, FAULTS)
-                .of(List.of(failure), Optional.empty())
+        return diagnoses(settings)
+                .of(List.of(failure), Optional.empty(), Optional.empty())
                 .get(CampaignRun.keyOf(failure));
     }
 

@@ -72,7 +72,7 @@ class SurveyTest {
                 .isEqualTo("Seen only with other settings: 1. No harm to a client seen: 1.");
         assertThat(overview.further().get(0).rows())
                 .extracting(Row::action)
-                .containsExactly("Its reproducer passes without segment=64B.");
+                .containsExactly("Shrinking could not remove segment=64B.");
     }
 
     @Test
@@ -197,7 +197,7 @@ class SurveyTest {
         startNight();
         search(found("reads", Anomaly.of("G-single-item-realtime"), needs()), found("", BROKEN_RULE, needs()));
         assertThat(report().survey().newHarm()).isEmpty();
-        assertThat(report().html()).contains("class=\"verdict valid\"", "earlier campaigns saw all of the harm");
+        assertThat(report().html()).contains("class=\"verdict valid\"", "Earlier campaigns saw all of the harm");
 
         search(found("acks", Anomaly.LOST_WRITE, needs(Need.STALLED_THREAD)));
 
@@ -220,6 +220,26 @@ class SurveyTest {
         search(found("", Anomaly.LOST_WRITE, needs()));
 
         assertThat(report().survey().newHarm()).extracting(Cause::id).containsExactly("lost-write");
+    }
+
+    @Test
+    void harmWithOtherSettingsDoesNotCoverHarmWithTheUsersOwn() {
+        search(found("", Anomaly.LOST_WRITE, new Needs(List.of(), Map.of(Needs.NODES, "1"), true)));
+        startNight();
+        search(found("", Anomaly.LOST_WRITE, needs()));
+
+        assertThat(report().survey().newHarm()).extracting(Cause::id).containsExactly("lost-write");
+    }
+
+    @Test
+    void newHarmLeadsItsRowEvenIfItComesWithWorseHarmThatIsFamiliar() {
+        Finding loss = found("acks", Anomaly.LOST_WRITE, needs());
+        search(loss);
+        startNight();
+        search(new Finding(
+                loss.anomaly(), 2, "", "", 4, List.of(Anomaly.STALE_READ), loss.bug(), "", OLD, loss.diagnosis()));
+
+        assertThat(report().overview().news().rows()).extracting(Row::harm).containsExactly("Stale read");
     }
 
     @Test
