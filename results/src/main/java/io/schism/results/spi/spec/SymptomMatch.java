@@ -2,8 +2,6 @@ package io.schism.results.spi.spec;
 
 import io.schism.checkers.Anomaly;
 import io.schism.nemesis.spi.input.InputValue;
-import io.schism.results.spi.verdict.Need;
-import io.schism.results.spi.verdict.Needs;
 import java.util.List;
 import java.util.Map;
 

@@ -4,6 +4,7 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.spi.check.Harm;
 import io.schism.results.spi.spec.KnownBug;
+import io.schism.results.spi.spec.Needs;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

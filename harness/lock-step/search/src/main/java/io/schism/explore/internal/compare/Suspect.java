@@ -3,7 +3,7 @@ package io.schism.explore.internal.compare;
 import io.schism.checkers.spi.check.Harm;
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.results.spi.verdict.Needs;
+import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.ReferenceEvidence.Sampled;
 import io.schism.results.spi.verdict.Status;

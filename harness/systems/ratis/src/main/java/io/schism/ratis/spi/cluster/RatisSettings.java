@@ -1,6 +1,5 @@
 package io.schism.ratis.spi.cluster;
 
-import java.util.TreeMap;
 import io.schism.api.spi.system.Settings;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.Parameter;
@@ -10,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.TreeMap;
 
 /** The {@code --set} options of the Ratis store. */
 public final class RatisSettings {
@@ -180,9 +179,9 @@ public final class RatisSettings {
     /** Returns the further settings, each as {@code KEY=VALUE}, with which the nodes work around no bug of Ratis. */
     public static List<String> withoutWorkarounds(Map<String, String> settings) {
         return new TreeMap<>(UPSTREAM_DEFAULTS)
-.entrySet().stream()
-                .filter(usual -> !usual.getValue().equals(settings.get(usual.getKey())))
-                .map(Object::toString)
-                .toList();
+                .entrySet().stream()
+                        .filter(usual -> !usual.getValue().equals(settings.get(usual.getKey())))
+                        .map(Object::toString)
+                        .toList();
     }
 }

@@ -164,7 +164,7 @@ final class CampaignExports {
         }
         campaign.changes().forEach(change -> listAnswers(change, lines));
         int notesFrom = lines.size();
-        for (Cause cause : campaign.unclassified()) {
+        for (SurveyedCause cause : campaign.unclassified()) {
             lines.add("UNDECIDED  " + cause.id() + ": " + cause.lead().rate() + "; "
                     + cause.lead().evidence());
             lines.add("        " + cause.lead().command());
@@ -244,8 +244,8 @@ final class CampaignExports {
 
     private record FailureLists(
             List<FailureSummary> failures,
-            List<Cause> old,
-            List<Cause> undecided,
+            List<SurveyedCause> old,
+            List<SurveyedCause> undecided,
             List<EarlierCampaigns.Fixed> fixed,
             List<CampaignReport.StaleEntry> staleEntries) {}
 

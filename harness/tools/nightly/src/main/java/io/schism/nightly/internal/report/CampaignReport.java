@@ -45,7 +45,7 @@ public final class CampaignReport {
     private final List<FailureKind> kinds;
     private final List<EarlierCampaigns.Fixed> fixed;
     private final Survey survey;
-    private final List<Cause> unclassified;
+    private final List<SurveyedCause> unclassified;
     private final List<TargetChange> changes;
     private final Scope scope;
     private final Completeness completeness;
@@ -80,7 +80,7 @@ public final class CampaignReport {
     }
 
     /** Returns the failures that searches in lock-step could not classify. */
-    List<Cause> unclassified() {
+    List<SurveyedCause> unclassified() {
         return unclassified;
     }
 
@@ -110,8 +110,8 @@ public final class CampaignReport {
 
     /** Names the worst of the harm that no earlier campaign saw. There must be some. */
     String describeNewHarm() {
-        List<Cause> causes = survey.newHarm();
-        Cause worst = causes.get(0);
+        List<SurveyedCause> causes = survey.newHarm();
+        SurveyedCause worst = causes.get(0);
         return "harm that no earlier campaign saw, in " + worst.software() + ": " + worst.title()
                 + (causes.size() == 1 ? "" : ", and " + (causes.size() - 1) + " more");
     }

@@ -45,7 +45,7 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
             String needs,
             String action,
             String anchor,
-            List<Cause> causes) {
+            List<SurveyedCause> causes) {
         boolean grouped() {
             return causes.size() > 1;
         }
@@ -67,7 +67,7 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
                         campaign.unclassified().stream().map(cause -> rowOf("undecided", List.of(cause))))
                 .flatMap(rows -> rows)
                 .toList();
-        List<List<Cause>> others = collapseUnexplained(
+        List<List<SurveyedCause>> others = collapseUnexplained(
                 survey.causes().stream().filter(cause -> !cause.newHarm()).toList());
         List<Row> risks = rowsWith(Exposure.OWN_SETTINGS, others);
         int shownNews = Math.min(news.size(), MAX_ROWS - Math.min(MIN_RISKS, risks.size()));
@@ -120,8 +120,8 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
     }
 
     /** Puts the unexplained causes of each build into one group, at the position of the most urgent. */
-    private static List<List<Cause>> collapseUnexplained(List<Cause> causes) {
-        Map<String, List<Cause>> groups = causes.stream()
+    private static List<List<SurveyedCause>> collapseUnexplained(List<SurveyedCause> causes) {
+        Map<String, List<SurveyedCause>> groups = causes.stream()
                 .collect(Collectors.groupingBy(
                         cause -> cause.explained() || cause.accepted()
                                 ? cause.id() + " in " + cause.software()
@@ -131,15 +131,15 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
         return List.copyOf(groups.values());
     }
 
-    private static List<Row> rowsWith(Exposure exposure, List<List<Cause>> groups) {
+    private static List<Row> rowsWith(Exposure exposure, List<List<SurveyedCause>> groups) {
         return groups.stream()
                 .filter(group -> group.get(0).exposure() == exposure)
                 .map(group -> rowOf("", group))
                 .toList();
     }
 
-    private static Row rowOf(String tag, List<Cause> causes) {
-        Cause first = causes.get(0);
+    private static Row rowOf(String tag, List<SurveyedCause> causes) {
+        SurveyedCause first = causes.get(0);
         String title = first.title();
         if (!first.explained() && first.accepted()) {
             title = "Accepted in the baseline: " + title;
@@ -149,7 +149,7 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
                             : Formats.count(causes.size(), "possible new bug") + "; the worst: ")
                     + title;
         }
-        Cause.Symptom lead = first.lead();
+        SurveyedCause.Symptom lead = first.lead();
         String needs = lead.describeNeeds() + "; " + lead.seen();
         if (lead.harm() != first.harm()) {
             needs = "this harm is known from its report; the runs saw only "
@@ -168,7 +168,7 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
                 causes);
     }
 
-    private static String actionOn(Cause cause) {
+    private static String actionOn(SurveyedCause cause) {
         if (cause.exposure() == Exposure.OTHER_SETTINGS) {
             return "Shrinking could not remove " + cause.lead().needs().describeSettings() + ".";
         }

@@ -2,10 +2,10 @@ package io.schism.nightly.internal.report;
 
 import io.schism.checkers.Anomaly;
 import io.schism.results.spi.comparison.ReferenceComparison.Finding;
+import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
-import io.schism.results.spi.verdict.Needs;
 import io.schism.results.spi.verdict.Status;
 import java.nio.file.Path;
 import java.util.Collections;

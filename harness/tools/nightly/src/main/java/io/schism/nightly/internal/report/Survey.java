@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * @param firstOn the systems that no earlier campaign has tested, so that nothing about them is new
  * @param compared whether an earlier campaign has tested any of the systems
  */
-record Survey(List<Cause> causes, long knownBugs, long unexplained, List<String> firstOn, boolean compared) {
+record Survey(List<SurveyedCause> causes, long knownBugs, long unexplained, List<String> firstOn, boolean compared) {
 
     static Survey of(Path directory, List<CampaignRun> runs, EarlierCampaigns earlier, Gate gate) {
         Collection<Sighting> before = earlier.campaigns().stream()
@@ -54,12 +54,12 @@ record Survey(List<Cause> causes, long knownBugs, long unexplained, List<String>
         Stream<Sighting> remembered = before.stream()
                 .filter(old -> builds.contains(buildOf(old.run())))
                 .filter(old -> old.explained() || old.needs().shrunk() || old.realTime());
-        List<List<Sighting>> groups = Cause.group(Stream.concat(
+        List<List<Sighting>> groups = SurveyedCause.group(Stream.concat(
                         runs.stream().flatMap(run -> Sighting.passingIn(directory, run, gate)), remembered)
                 .toList());
 
-        List<Cause> causes = groups.stream()
-                .map(group -> Cause.of(
+        List<SurveyedCause> causes = groups.stream()
+                .map(group -> SurveyedCause.of(
                         group,
                         old(group, directory)
                                 .flatMap(Sighting::perAnomaly)
@@ -69,7 +69,7 @@ record Survey(List<Cause> causes, long knownBugs, long unexplained, List<String>
                                 .min(Comparator.comparing(Sighting::harm).thenComparing(Sighting.URGENCY)),
                         directory,
                         runs))
-                .sorted(Cause.URGENCY)
+                .sorted(SurveyedCause.URGENCY)
                 .toList();
         List<Sighting> oneOfEach =
                 groups.stream().flatMap(group -> old(group, directory).limit(1)).toList();
@@ -83,14 +83,14 @@ record Survey(List<Cause> causes, long knownBugs, long unexplained, List<String>
     }
 
     /** Returns the failures that searches in lock-step have left undecided. */
-    static List<Cause> undecided(Path directory, List<CampaignRun> runs) {
+    static List<SurveyedCause> undecided(Path directory, List<CampaignRun> runs) {
         List<Sighting> sightings = runs.stream()
                 .flatMap(run -> run.undecidedFindings().stream()
                         .map(found -> new Sighting(directory, run, found, Status.UNDECIDED)))
                 .toList();
-        return Cause.group(sightings).stream()
-                .map(group -> Cause.of(group, Optional.empty(), directory, runs))
-                .sorted(Cause.URGENCY)
+        return SurveyedCause.group(sightings).stream()
+                .map(group -> SurveyedCause.of(group, Optional.empty(), directory, runs))
+                .sorted(SurveyedCause.URGENCY)
                 .toList();
     }
 
@@ -110,10 +110,10 @@ record Survey(List<Cause> causes, long knownBugs, long unexplained, List<String>
     }
 
     /** Returns the causes that have harmed a client as no earlier campaign saw, the most harmful first. */
-    List<Cause> newHarm() {
+    List<SurveyedCause> newHarm() {
         return causes.stream()
-                .filter(Cause::newHarm)
-                .sorted(Comparator.comparing(Cause::harm))
+                .filter(SurveyedCause::newHarm)
+                .sorted(Comparator.comparing(SurveyedCause::harm))
                 .toList();
     }
 }

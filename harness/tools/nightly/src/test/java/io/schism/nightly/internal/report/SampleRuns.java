@@ -2,10 +2,10 @@ package io.schism.nightly.internal.report;
 
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
+import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.verdict.Diagnosis;
 import io.schism.results.spi.verdict.Failure;
-import io.schism.results.spi.verdict.Needs;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -10,11 +10,11 @@ import io.schism.nightly.internal.report.Overview.Row;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.comparison.ReferenceComparison.Finding;
 import io.schism.results.spi.spec.KnownBug;
+import io.schism.results.spi.spec.Need;
+import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.verdict.Diagnosis;
 import io.schism.results.spi.verdict.Failure;
-import io.schism.results.spi.verdict.Need;
-import io.schism.results.spi.verdict.Needs;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -219,7 +219,7 @@ class SurveyTest {
         startNight();
         search(found("", Anomaly.LOST_WRITE, needs()));
 
-        assertThat(report().survey().newHarm()).extracting(Cause::id).containsExactly("lost-write");
+        assertThat(report().survey().newHarm()).extracting(SurveyedCause::id).containsExactly("lost-write");
     }
 
     @Test
@@ -228,7 +228,7 @@ class SurveyTest {
         startNight();
         search(found("", Anomaly.LOST_WRITE, needs()));
 
-        assertThat(report().survey().newHarm()).extracting(Cause::id).containsExactly("lost-write");
+        assertThat(report().survey().newHarm()).extracting(SurveyedCause::id).containsExactly("lost-write");
     }
 
     @Test
@@ -248,7 +248,7 @@ class SurveyTest {
         startNight();
         search();
 
-        Cause.Symptom remembered = report().survey().causes().get(0).lead();
+        SurveyedCause.Symptom remembered = report().survey().causes().get(0).lead();
         assertThat(remembered.rate()).isEqualTo("not in this campaign; last seen in 2027-01-05");
         assertThat(remembered.link()).isEqualTo("../2027-01-05/runs/explore/1/old.schedule");
         assertThat(report().status()).isEqualTo("valid");

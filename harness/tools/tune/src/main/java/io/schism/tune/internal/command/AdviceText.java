@@ -1,7 +1,7 @@
 package io.schism.tune.internal.command;
 
 import static io.schism.api.system.timeouts.Timeouts.format;
-import static io.schism.tune.internal.command.Diagnosis.number;
+import static io.schism.tune.internal.command.ClusterDiagnosis.number;
 
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
@@ -180,15 +180,15 @@ final class AdviceText {
     }
 
     private String horizon() {
-        return stalls.horizon().toDays() == 1 ? "per day" : "in " + Diagnosis.span(stalls.horizon());
+        return stalls.horizon().toDays() == 1 ? "per day" : "in " + ClusterDiagnosis.span(stalls.horizon());
     }
 
     private static String seconds(double seconds) {
-        return Diagnosis.span(Duration.ofMillis(Math.round(seconds * 1000)));
+        return ClusterDiagnosis.span(Duration.ofMillis(Math.round(seconds * 1000)));
     }
 
     private String longestStall() {
-        return stalls.longestBucket().map(Diagnosis::range).orElse(format(stalls.longest()));
+        return stalls.longestBucket().map(ClusterDiagnosis::range).orElse(format(stalls.longest()));
     }
 
     /**
@@ -366,7 +366,7 @@ final class AdviceText {
                 options.stream().map(option -> {
                     List<String> cells = row(option.forecast(), name(option.forecast()));
                     option.outlook().ifPresent(outlook -> {
-                        cells.add(estimate(outlook.elections(), Diagnosis::number));
+                        cells.add(estimate(outlook.elections(), ClusterDiagnosis::number));
                         double now = outlook(advice.current())
                                 .orElseThrow()
                                 .elections()
@@ -413,9 +413,9 @@ final class AdviceText {
                 .multipliedBy(observed.membersCovering(observed.span().dividedBy(2)));
         caveats.add(
                 stalls.hasRates()
-                        ? "The data covers " + Diagnosis.span(memberTime) + " of member time, so a longer stall"
+                        ? "The data covers " + ClusterDiagnosis.span(memberTime) + " of member time, so a longer stall"
                                 + " could still hit the leader once every "
-                                + Diagnosis.span(memberTime.dividedBy(RULE_OF_THREE))
+                                + ClusterDiagnosis.span(memberTime.dividedBy(RULE_OF_THREE))
                                 + ". The forecasts include only the stalls in the data."
                         : "The data covers too little time to estimate how often stalls occur.");
         if (observed.metrics().isEmpty()) {

@@ -82,15 +82,15 @@ record Health(String status, String summary, List<Problem> problems) {
                 .toList();
         List<Problem> serious =
                 problems.stream().filter(problem -> !problem.tolerable).toList();
-        String data =
-                " in " + (observed.span().isZero() ? "the" : Diagnosis.span(observed.span()) + " of") + " data from "
-                        + Formats.count(observed.membersCovering(Duration.ZERO), "member") + "."
-                        + observed.logs()
-                                .map(ClusterLogs::effects)
-                                .filter(count -> count > 0)
-                                .map(count -> " Not listed: " + Formats.count(count, "warning")
-                                        + " that another event explains.")
-                                .orElse("");
+        String data = " in " + (observed.span().isZero() ? "the" : ClusterDiagnosis.span(observed.span()) + " of")
+                + " data from "
+                + Formats.count(observed.membersCovering(Duration.ZERO), "member") + "."
+                + observed.logs()
+                        .map(ClusterLogs::effects)
+                        .filter(count -> count > 0)
+                        .map(count ->
+                                " Not listed: " + Formats.count(count, "warning") + " that another event explains.")
+                        .orElse("");
         if (serious.stream().anyMatch(problem -> !problem.inconclusive)) {
             return new Health("unhealthy", Formats.count(serious.size(), "problem") + data, problems);
         }
@@ -149,7 +149,7 @@ record Health(String status, String summary, List<Problem> problems) {
                         .distinct()
                         .toList(),
                 subjects,
-                kind.title + ": " + Diagnosis.abbreviated(subjects) + ".",
+                kind.title + ": " + ClusterDiagnosis.abbreviated(subjects) + ".",
                 kind.action,
                 findings.get(0).evidence().stream().toList());
     }

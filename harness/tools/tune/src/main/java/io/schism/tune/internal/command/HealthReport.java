@@ -36,7 +36,7 @@ record HealthReport(Verdict verdict, String json, String text) {
         StringBuilder text = new StringBuilder();
         for (Group group : groups) {
             List<String> lines = group.health.lines();
-            text.append(group.group + " of " + Diagnosis.abbreviated(group.members) + "\n")
+            text.append(group.group + " of " + ClusterDiagnosis.abbreviated(group.members) + "\n")
                     .append(String.join(
                                     "\n",
                                     verbose || groups.indexOf(group) < MAX_DETAILED_GROUPS
@@ -49,7 +49,7 @@ record HealthReport(Verdict verdict, String json, String text) {
     }
 
     /** Advises a cluster of one or two members, which needs every member to commit a write. */
-    static HealthReport withoutFailover(Diagnosis diagnosis) {
+    static HealthReport withoutFailover(ClusterDiagnosis diagnosis) {
         StallProfile stalls = StallProfile.observed(diagnosis.observed(), 1, Optional.empty());
         List<Objection> objections = Objection.toInput(diagnosis.observed());
         boolean stalled = stalls.longest().compareTo(StallProfile.LONG) > 0;

@@ -108,7 +108,7 @@ record Objection(Reach reach, String text) {
                         + (cause == Cause.HIGHER_TERM
                                 ? " that a follower forced: "
                                 : " that no logged pause explains: ")
-                        + Diagnosis.abbreviated(terms) + ". " + hint;
+                        + ClusterDiagnosis.abbreviated(terms) + ". " + hint;
                 found.add(new Objection(
                         dominant ? Reach.CAUSE : cause == Cause.HIGHER_TERM ? Reach.COMPLETENESS : Reach.PRECISION,
                         text));
@@ -117,7 +117,8 @@ record Objection(Reach reach, String text) {
         if (!logs.unparsed().isEmpty()) {
             found.add(incomplete("could not parse "
                     + Formats.count(logs.unparsed().size(), "line") + " that may report a stall or an election: "
-                    + Diagnosis.abbreviated(logs.unparsed()) + ". Export the logs again, or remove such lines."));
+                    + ClusterDiagnosis.abbreviated(logs.unparsed())
+                    + ". Export the logs again, or remove such lines."));
         }
         if (logs.inconsistentTerms() > 0) {
             found.add(incomplete("the logs do not account for " + Formats.count(logs.inconsistentTerms(), "term")
@@ -139,7 +140,7 @@ record Objection(Reach reach, String text) {
                 .map(logs -> logs.others().unreadable())
                 .filter(files -> !files.isEmpty())
                 .ifPresent(files -> found.add(incomplete("some files were not understood: "
-                        + Diagnosis.abbreviated(files) + ". Convert them to text, or leave them out.")));
+                        + ClusterDiagnosis.abbreviated(files) + ". Convert them to text, or leave them out.")));
         LeaderlessMembers.of(observed).ifPresent(members -> found.add(0, toLeaderless(members)));
         for (ClusterMetrics.Member member : observed.measured()) {
             member.lacking()
@@ -150,8 +151,8 @@ record Objection(Reach reach, String text) {
                 && observed.metrics().isPresent()
                 && observed.measuredInFull().isEmpty();
         if (!onlyExcerpts && observed.span().compareTo(MIN_SPAN) < 0) {
-            found.add(incomplete("the data covers only " + Diagnosis.span(observed.span()) + ". Collect at least "
-                    + Diagnosis.span(MIN_SPAN) + ", and preferably a week."));
+            found.add(incomplete("the data covers only " + ClusterDiagnosis.span(observed.span())
+                    + ". Collect at least " + ClusterDiagnosis.span(MIN_SPAN) + ", and preferably a week."));
         }
         if (observed.logs().filter(ClusterLogs::verbose).isEmpty()
                 && observed.measured().stream()
@@ -250,12 +251,12 @@ record Objection(Reach reach, String text) {
         return Optional.of(new Objection(
                 Reach.CAUSE,
                 "the simulation disagrees with the logs. It yields "
-                        + Diagnosis.number(replay.elections().mean())
+                        + ClusterDiagnosis.number(replay.elections().mean())
                         + " elections and "
-                        + Diagnosis.number(replay.unavailableSeconds().mean())
+                        + ClusterDiagnosis.number(replay.unavailableSeconds().mean())
                         + " s of blocked writes, but the stalls caused " + caused.size()
                         + " and left the cluster without a leader for "
-                        + Diagnosis.span(outage) + ". Look for another cause, beginning at "
+                        + ClusterDiagnosis.span(outage) + ". Look for another cause, beginning at "
                         + caused.get(0).source() + "."));
     }
 
@@ -304,12 +305,12 @@ record Objection(Reach reach, String text) {
     }
 
     private static Objection toLeaderless(LeaderlessMembers members) {
-        String own = "the data of " + Diagnosis.abbreviated(members.names()) + " ends without a leader";
+        String own = "the data of " + ClusterDiagnosis.abbreviated(members.names()) + " ends without a leader";
         return incomplete(
                 switch (members.quorum()) {
                     case LOST -> "the data ends without a leader. Restore the quorum first.";
                     case INTACT ->
-                        "the quorum is intact, but does not include " + Diagnosis.abbreviated(members.names())
+                        "the quorum is intact, but does not include " + ClusterDiagnosis.abbreviated(members.names())
                                 + ". Reconnect every member first.";
                     case UNKNOWN -> own + ". Check whether the other members have one, and add their data.";
                 });

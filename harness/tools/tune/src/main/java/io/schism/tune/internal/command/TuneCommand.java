@@ -246,7 +246,7 @@ public final class TuneCommand extends Subcommand {
                 log,
                 Optional.ofNullable(model).filter(any -> input.hasMetrics()).map(input::readMetrics),
                 cluster.nodes());
-        Diagnosis diagnosis = new Diagnosis(observed);
+        ClusterDiagnosis diagnosis = new ClusterDiagnosis(observed);
         if (check == null && !observed.isEmpty()) {
             // The simulation takes seconds, so do not let this answer wait for it.
             Health.of(observed).lines().forEach(progress::println);
@@ -293,7 +293,7 @@ public final class TuneCommand extends Subcommand {
                                 + response.directory().resolve(TuneReport.PAGE));
     }
 
-    private int compare(Conditions conditions, Diagnosis diagnosis, Path directory) {
+    private int compare(Conditions conditions, ClusterDiagnosis diagnosis, Path directory) {
         rejectOptions(
                 "needs a simulation model, which " + conditions.system() + " lacks; omit it",
                 "--check",

@@ -180,25 +180,25 @@ final class TuneReport {
 
     /** Returns what was read, assumed and ignored. */
     private List<String> input(boolean verbose) {
-        Diagnosis diagnosis = new Diagnosis(observed);
+        ClusterDiagnosis diagnosis = new ClusterDiagnosis(observed);
         int members = observed.logged().size() + observed.measured().size();
         List<String> lines = new ArrayList<>(
                 diagnosis.input().stream().skip(verbose ? 0 : members).toList());
         provenance
                 .ignored()
                 .forEach((reason, names) -> lines.add("Ignored " + reason + ": "
-                        + (verbose ? String.join(", ", names) : Diagnosis.abbreviated(names)) + "."));
+                        + (verbose ? String.join(", ", names) : ClusterDiagnosis.abbreviated(names)) + "."));
         lines.addAll(provenance.remarks());
         return lines;
     }
 
     private List<String> diagnosis() {
-        List<String> sentences = new ArrayList<>(new Diagnosis(observed).sentences());
+        List<String> sentences = new ArrayList<>(new ClusterDiagnosis(observed).sentences());
         predicted
                 .filter(any -> !deployment.stalls().longest().isZero())
                 .ifPresent(forecast -> sentences.add("Elections that the stalls cause in the simulation: "
-                        + AdviceText.estimate(forecast.elections(), Diagnosis::number) + " in "
-                        + Diagnosis.span(observed.span()) + "."));
+                        + AdviceText.estimate(forecast.elections(), ClusterDiagnosis::number) + " in "
+                        + ClusterDiagnosis.span(observed.span()) + "."));
         return sentences;
     }
 

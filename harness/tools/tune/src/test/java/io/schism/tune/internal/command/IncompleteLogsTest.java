@@ -50,7 +50,7 @@ class IncompleteLogsTest {
         Files.write(logs.resolve(name), HexFormat.of().parseHex("1f8b" + "ff".repeat(99)));
 
         assertThat(health().status()).isEqualTo(status);
-        assertThat(new Diagnosis(read()).input())
+        assertThat(new ClusterDiagnosis(read()).input())
                 .anySatisfy(line -> assertThat(line).contains(name, "ot understood"));
     }
 
@@ -102,7 +102,10 @@ class IncompleteLogsTest {
                         "2026-02-03 08:00:00,000 [s1@group-0A-StateMachineUpdater] INFO Store: saved",
                         "2026-02-03 20:00:00,000 [main] INFO Store: idle"));
 
-        assertThat(new Diagnosis(read()).input()).singleElement().asString().startsWith("Log of s1: 12 h");
+        assertThat(new ClusterDiagnosis(read()).input())
+                .singleElement()
+                .asString()
+                .startsWith("Log of s1: 12 h");
     }
 
     private void writeQuietLogs() throws IOException {

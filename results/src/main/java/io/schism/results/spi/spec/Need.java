@@ -1,4 +1,4 @@
-package io.schism.results.spi.verdict;
+package io.schism.results.spi.spec;
 
 import io.schism.checkers.spi.history.FaultPeriod;
 import java.util.Locale;

@@ -1,4 +1,4 @@
-package io.schism.results.spi.verdict;
+package io.schism.results.spi.spec;
 
 import io.schism.checkers.spi.Formats;
 import java.util.Collections;

@@ -2,8 +2,8 @@ package io.schism.nightly.internal.report;
 
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.spi.Formats;
+import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.verdict.Diagnosis;
-import io.schism.results.spi.verdict.Needs;
 import io.schism.results.spi.verdict.Status;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  * @param accepted whether only a baseline keeps it from counting
  * @param symptoms its anomalies, the most urgent first
  */
-record Cause(
+record SurveyedCause(
         String id,
         String title,
         String report,
@@ -44,13 +44,13 @@ record Cause(
         Sighting.Exposure exposure,
         List<Symptom> symptoms) {
     /** Ranks by harm, and then by how ordinary the needs are. Those of an unshrunk schedule are not known. */
-    static final Comparator<Cause> URGENCY = Comparator.comparing(Cause::exposure)
-            .thenComparing(Cause::harm)
+    static final Comparator<SurveyedCause> URGENCY = Comparator.comparing(SurveyedCause::exposure)
+            .thenComparing(SurveyedCause::harm)
             .thenComparing(cause -> cause.lead().harm)
             .thenComparing(cause -> !cause.lead().needs.shrunk() && !cause.lead().realTime)
             .thenComparing(cause -> cause.lead().needs, Needs.ORDINARY_FIRST)
             .thenComparing(cause -> !cause.lead().realTime)
-            .thenComparing(Cause::id);
+            .thenComparing(SurveyedCause::id);
 
     /**
      * One anomaly of a cause, with its most ordinary reproducer.
@@ -136,7 +136,7 @@ record Cause(
      * @param directory the directory of this campaign
      * @param runs the runs of this campaign
      */
-    static Cause of(List<Sighting> group, Optional<Sighting> newHarm, Path directory, List<CampaignRun> runs) {
+    static SurveyedCause of(List<Sighting> group, Optional<Sighting> newHarm, Path directory, List<CampaignRun> runs) {
         List<Sighting> shrunk = by(Sighting::gist, group).values().stream()
                 .map(alike -> alike.get(0))
                 .filter(each -> each.needs().shrunk())
@@ -151,7 +151,7 @@ record Cause(
                 .forEach(urgent::add);
         Sighting lead = urgent.get(0);
         Diagnosis diagnosis = lead.finding().diagnosis();
-        return new Cause(
+        return new SurveyedCause(
                 lead.explained() ? lead.finding().bug() : lead.anomaly().id(),
                 diagnosis.title(),
                 lead.explained() ? "docs/reference/bugs.md#" + lead.finding().bug() : "",

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Describes what was found in the logs and metrics of the user's cluster. */
-record Diagnosis(Observations observed) {
+record ClusterDiagnosis(Observations observed) {
     private static final int MAX_LISTED = 5;
 
     /** Returns the members, periods, restarts and settings that were found, and what was not understood. */
@@ -82,7 +82,7 @@ record Diagnosis(Observations observed) {
                                             .map(Timeouts::format)
                                             .toList()) + ".");
         });
-        observed.metrics().flatMap(Diagnosis::counters).ifPresent(sentences::add);
+        observed.metrics().flatMap(ClusterDiagnosis::counters).ifPresent(sentences::add);
         return sentences;
     }
 
