@@ -1,6 +1,7 @@
 package io.schism.results.spi.comparison;
 
 import io.schism.checkers.Anomaly;
+import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.Diagnosis;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import java.util.List;
@@ -29,6 +30,12 @@ public record ReferenceComparison(
         List<Finding> undecided) {
     /** The name of the file in a run directory. */
     public static final String FILE = "comparison.json";
+
+    /** The {@linkplain Assessment#obstacles obstacle} of a search that has too few episodes for a change to pass. */
+    public static final String TOO_FEW_EPISODES = "too-few-episodes";
+
+    /** The obstacle of a search that has an {@linkplain #undecided undecided} failure. */
+    public static final String UNDECIDED_FAILURE = "undecided-failure";
 
     public ReferenceComparison {
         old = List.copyOf(old);
@@ -92,6 +99,12 @@ public record ReferenceComparison(
                 return "unexplained";
             }
             return caveat.isEmpty() ? bug : bug + " (" + caveat + ")";
+        }
+
+        /** Returns a copy with other evidence. */
+        public Finding withComparison(ReferenceEvidence other) {
+            return new Finding(
+                    anomaly, episodes, message, reproducer, steps, otherAnomalies, bug, caveat, other, diagnosis);
         }
 
         /** Returns all of its anomalies, the most harmful first. */

@@ -72,9 +72,12 @@ public final class CommandLine {
         return quote(launcher()) + " " + of(arguments);
     }
 
-    /** Joins the arguments, quoting those that contain shell metacharacters. */
+    /** Joins the arguments, with their {@link PathAliases}, and quotes those that contain shell metacharacters. */
     public static String of(List<String> arguments) {
-        return arguments.stream().map(CommandLine::quote).collect(Collectors.joining(" "));
+        return arguments.stream()
+                .map(PathAliases.OF_THIS_PROCESS::apply)
+                .map(CommandLine::quote)
+                .collect(Collectors.joining(" "));
     }
 
     /** Returns the arguments of a subcommand, preceded by {@code --plugin} if that has a value. */

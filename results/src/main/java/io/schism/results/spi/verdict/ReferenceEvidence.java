@@ -1,6 +1,7 @@
 package io.schism.results.spi.verdict;
 
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonSubTypes;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -81,16 +82,20 @@ public sealed interface ReferenceEvidence {
      *     because it failed, and would bias the rate
      * @param seenOnReference whether evidence outside these trials shows that the reference has the failure
      * @param ordinal the position of this comparison among those of its campaign or search, counted from 1. Later ones
-     *     need more evidence to be new, which bounds the probability of any false alarm among them.
+     *     need more evidence to be new, which bounds the probability of any false alarm among them. Shards that count
+     *     on their own multiply it by the square root of their number.
      * @param parksDiffered whether the trials parked a thread of the tested build at a place that the reference did not
      *     reach. The reference may then have the same race in a window that was not found.
+     * @param decidedBy the trials of the whole campaign that decide in place of these; null if these decide
      */
     record Sampled(
             Trials build,
             Trials reference,
             boolean seenOnReference,
             int ordinal,
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean parksDiffered)
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean parksDiffered,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Sampled decidedBy)
             implements ReferenceEvidence {
         /** A comparison that has not begun. */
         public static final Sampled PENDING = pending(1);
@@ -108,6 +113,11 @@ public sealed interface ReferenceEvidence {
             }
         }
 
+        /** Creates the evidence of trials that decide on their own. */
+        public Sampled(Trials build, Trials reference, boolean seenOnReference, int ordinal, boolean parksDiffered) {
+            this(build, reference, seenOnReference, ordinal, parksDiffered, null);
+        }
+
         /** Creates the evidence of trials whose parks, if any, were the same. */
         public Sampled(Trials build, Trials reference, boolean seenOnReference, int ordinal) {
             this(build, reference, seenOnReference, ordinal, false);
@@ -120,13 +130,27 @@ public sealed interface ReferenceEvidence {
 
         /** Returns the evidence after one more conclusive trial on each build. */
         public Sampled plus(boolean buildFailed, boolean referenceFailed) {
-            return new Sampled(
-                    build.plus(buildFailed), reference.plus(referenceFailed), seenOnReference, ordinal, parksDiffered);
+            return withTrials(build.plus(buildFailed), reference.plus(referenceFailed));
+        }
+
+        /** Returns a copy with other trials. */
+        public Sampled withTrials(Trials ofBuild, Trials ofReference) {
+            return new Sampled(ofBuild, ofReference, seenOnReference, ordinal, parksDiffered, decidedBy);
+        }
+
+        /** Returns a copy that other trials decide, or that decides on its own if they are null. */
+        public Sampled withDecidingTrials(@Nullable Sampled others) {
+            return new Sampled(build, reference, seenOnReference, ordinal, parksDiffered, others);
+        }
+
+        /** Returns the trials from which the status follows. */
+        public Sampled deciding() {
+            return decidedBy == null ? this : decidedBy;
         }
 
         /** Returns the same trials for a failure that the reference is known to have. */
         public Sampled knownOnReference() {
-            return new Sampled(build, reference, true, ordinal, parksDiffered);
+            return new Sampled(build, reference, true, ordinal, parksDiffered, decidedBy);
         }
 
         /** Returns the number of conclusive trials on both builds. */
@@ -136,6 +160,9 @@ public sealed interface ReferenceEvidence {
 
         @Override
         public String describe() {
+            if (decidedBy != null) {
+                return "across the campaign, " + decidedBy.describe();
+            }
             if (played() == 0) {
                 return "neither build has had a conclusive trial";
             }

@@ -28,6 +28,11 @@ public record Trials(long failed, long played) {
         return new Trials(failed + (hadFailure ? 1 : 0), played + 1);
     }
 
+    /** Returns the sum with other trials. */
+    public Trials plus(Trials others) {
+        return new Trials(failed + others.failed, played + others.played);
+    }
+
     /** Returns the number of trials without the failure. */
     public long passed() {
         return played - failed;

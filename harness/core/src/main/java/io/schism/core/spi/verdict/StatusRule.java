@@ -3,6 +3,8 @@ package io.schism.core.spi.verdict;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.Status;
 import io.schism.results.spi.verdict.Trials;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import shaded.schism.org.apache.commons.statistics.distribution.HypergeometricDistribution;
 
 /**
@@ -12,7 +14,8 @@ import shaded.schism.org.apache.commons.statistics.distribution.HypergeometricDi
  * undecided. For independent trials, the error rates are then:
  *
  * <ul>
- *   <li>Equal builds give <em>new</em> with a probability below 1%, summed over all comparisons of a campaign.
+ *   <li>Equal builds give <em>new</em> with a probability below 1%, summed over all comparisons of a campaign and
+ *       all of its shards.
  *   <li>A failure whose rate rises from 5% to 80% is <em>old</em> with a probability below 1%. A smaller rise is missed
  *       more often; {@code docs/concepts/verdicts.md} has a table.
  * </ul>
@@ -32,6 +35,11 @@ public final class StatusRule {
     /** Up to this p-value, the tested build fails suspiciously often, and more trials are needed. */
     private static final double SUSPICIOUS = 0.25;
 
+    private static final int MAX_REMEMBERED = 10_000;
+
+    /** The tests take time in proportion to the trials, and all runs of a campaign ask about the same sums. */
+    private static final Map<ReferenceEvidence.Sampled, Status> REMEMBERED = new ConcurrentHashMap<>();
+
     private StatusRule() {}
 
     /**
@@ -50,7 +58,7 @@ public final class StatusRule {
             return Status.UNDECIDED;
         }
         if (comparison instanceof ReferenceEvidence.Sampled trials) {
-            return compareRates(trials);
+            return remembered(trials.deciding());
         }
         return comparison instanceof ReferenceEvidence.NoReference ? Status.NEW : Status.OLD;
     }
@@ -58,6 +66,26 @@ public final class StatusRule {
     /** Returns the status of a failure that no baseline covers. */
     public static Status of(ReferenceEvidence comparison) {
         return of(false, comparison);
+    }
+
+    /**
+     * Returns the factor by which each of several parties multiplies its {@linkplain ReferenceEvidence.Sampled#ordinal
+     * ordinals}, so that all of them together raise no more false alarms than one would.
+     */
+    public static int ordinalStep(int parties) {
+        return (int) Math.ceil(Math.sqrt(parties));
+    }
+
+    /** Returns the probability that equal builds differ by as much as in these trials, at a single look. */
+    public static double pValue(ReferenceEvidence.Sampled trials) {
+        return fisher(trials.build(), trials.reference());
+    }
+
+    private static Status remembered(ReferenceEvidence.Sampled trials) {
+        if (REMEMBERED.size() > MAX_REMEMBERED) {
+            REMEMBERED.clear();
+        }
+        return REMEMBERED.computeIfAbsent(trials, StatusRule::compareRates);
     }
 
     private static Status compareRates(ReferenceEvidence.Sampled trials) {

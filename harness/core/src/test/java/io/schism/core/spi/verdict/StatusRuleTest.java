@@ -72,6 +72,19 @@ class StatusRuleTest {
         assertRarelyNewInTwentyComparisons(0.3);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 4, 100})
+    void allShardsTogetherAreRarelyNew(int shards) {
+        int step = StatusRule.ordinalStep(shards);
+        // Beside each series of trials, there is at most one sum of series, and a search with its own comparisons.
+        double ofOneShard = IntStream.rangeClosed(1, 4)
+                .flatMap(k -> IntStream.of(k, 2 * k, k + 1, 2 * (k + 1)))
+                .mapToDouble(ordinal -> probability(Status.NEW, 0.5, 0.5, false, ordinal * step))
+                .sum();
+
+        assertThat(shards * ofOneShard).isLessThan(0.01);
+    }
+
     private static void assertRarelyNewInTwentyComparisons(double rate) {
         double falseAlarms = IntStream.rangeClosed(1, 20)
                 .mapToDouble(ordinal -> probability(Status.NEW, rate, rate, false, ordinal))

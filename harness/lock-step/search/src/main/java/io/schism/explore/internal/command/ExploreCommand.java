@@ -74,6 +74,10 @@ public final class ExploreCommand extends LockStepCommand {
             description = "Episodes to run at once (default: one per core, if memory allows).")
     private Optional<Integer> jobs = Optional.empty();
 
+    /** Set by a campaign, whose bound on false alarms covers all of its searches. */
+    @Option(names = "--ordinal-step", hidden = true)
+    private int ordinalStep = 1;
+
     @Spec
     void addTestOptions(CommandSpec command) {
         TestOptions.add(
@@ -146,7 +150,8 @@ public final class ExploreCommand extends LockStepCommand {
                         test.has(TestKey.AGAINST) || acceptsKnownBugs(),
                         test.get(TestKey.SET_BOTH),
                         test.find(TestKey.EXPECT_SAME).orElse(false),
-                        test.find(TestKey.DIFF).map(Path::of).map(UnifiedDiff::read)),
+                        test.find(TestKey.DIFF).map(Path::of).map(UnifiedDiff::read),
+                        Math.max(1, ordinalStep)),
                 extraSteps.map(ExtraSteps::parse));
         Exploration.Result result;
         try (ProgressLine line = ProgressLine.onErr(json ? new PrintWriter(Writer.nullWriter()) : err())) {

@@ -66,6 +66,7 @@ public final class BuildComparison {
     private int searchEpisode;
     private long trialEpisode;
     private int ordinal;
+    private int ordinalStep = 1;
 
     /** Whether the reference has had all of its time to show a failure. A run that was stopped never gets there. */
     private boolean finished;
@@ -103,6 +104,11 @@ public final class BuildComparison {
         scheduleTrials = new ScheduleTrials(tested, reference, catalog, limits.running());
         reference.compareWith(tested);
         reference.observe(onReference::add);
+    }
+
+    /** Multiplies the {@linkplain Sampled#ordinal ordinals} of the comparisons, which are among those of a campaign. */
+    public void scaleOrdinals(int step) {
+        ordinalStep = step;
     }
 
     /** Sets the receiver of each violation that is about to be shrunk. */
@@ -179,7 +185,7 @@ public final class BuildComparison {
             Hit hit = unmatched.getValue();
             onReference.playKnownSchedules(unmatched.getKey(), limits.running());
             Suspect suspect = suspects.computeIfAbsent(
-                    unmatched.getKey(), symptom -> new Suspect(symptom, hit, Sampled.pending(++ordinal)));
+                    unmatched.getKey(), symptom -> new Suspect(symptom, hit, Sampled.pending(++ordinal * ordinalStep)));
             suspect.count(searchEpisode, hit);
             suspect.offerSchedule(hit, replay.followed(hit));
             found.add(suspect);

@@ -193,15 +193,24 @@ final class ChangeAnalysis {
         return progress.totals().episodes() < minEpisodes;
     }
 
-    /** Returns why the change cannot pass, although it has no new failure. */
+    /** Returns the episodes that the change has had after its opening, as a fraction of those that it needs. */
+    double sufficiency() {
+        long opening = minEpisodes - MIN_AFTER_OPENING;
+        return Math.max(0, progress.totals().episodes() - opening) / (double) MIN_AFTER_OPENING;
+    }
+
+    /** Says that the search has too few episodes, unless it was stopped. */
+    Optional<String> shortfall() {
+        return Optional.of("the search completed "
+                        + Formats.count(progress.totals().episodes(), "episode") + ", and a change needs " + minEpisodes
+                        + " to pass; allow more time, or use a less busy machine")
+                .filter(reason -> needsEpisodes() && !progress.stopped());
+    }
+
+    /** Returns why the change cannot pass, although it has no new failure and enough episodes. */
     Optional<String> doubt() {
         if (unexpectedDifference().isPresent()) {
             return Optional.of("the search ended at its first difference");
-        }
-        if (needsEpisodes() && !progress.stopped()) {
-            return Optional.of("the search completed "
-                    + Formats.count(progress.totals().episodes(), "episode") + ", and a change needs " + minEpisodes
-                    + " to pass; allow more time, or use a less busy machine");
         }
         if (!expectsSame) {
             return Optional.empty();

@@ -386,10 +386,12 @@ public final class Exploration {
     private CheckResult resultOfAllEpisodes(FailureSearch failures, Optional<String> problem, boolean hasOld) {
         SearchTotals totals = progress.totals();
         Map<String, Long> accepted = failures.accepted();
-        Optional<String> doubt = problem.or(() -> missingReference)
-                .or(() -> failures.unconfirmed().stream().findFirst())
-                .or(() -> failures.listing().flatMap(FailureListing::doubt))
-                .or(failures.inconclusive()::doubt)
+        Optional<String> undecided = failures.listing().flatMap(FailureListing::doubt);
+        Optional<String> shortfall = failures.change().flatMap(ChangeAnalysis::shortfall);
+        Optional<String> error = problem.or(() -> missingReference)
+                .or(() -> failures.unconfirmed().stream().findFirst());
+        Optional<String> gap = failures.inconclusive()
+                .doubt()
                 .or(() -> failures.change().flatMap(ChangeAnalysis::doubt))
                 .or(failures::untestedRequests)
                 .or(() -> sought.map(
@@ -397,6 +399,13 @@ public final class Exploration {
                 .or(() -> progress.stopped()
                         ? Optional.of("the search was stopped before its time limit")
                         : Optional.empty());
+        Optional<String> doubt = error.or(() -> undecided).or(() -> shortfall).or(() -> gap);
+        // Other searches of a campaign can make up for these two, but for nothing else.
+        List<String> obstacles = new ArrayList<>();
+        if (error.isEmpty() && gap.isEmpty()) {
+            undecided.ifPresent(reason -> obstacles.add(ReferenceComparison.UNDECIDED_FAILURE));
+            shortfall.ifPresent(reason -> obstacles.add(ReferenceComparison.TOO_FEW_EPISODES));
+        }
         InconclusiveEpisodes.Summary inconclusive = failures.inconclusive().summary();
         boolean isApplication = target.application().isPresent();
         String summary = "no " + (accepted.isEmpty() && (!hasOld || isApplication) ? "" : "new ") + "violation "
@@ -420,7 +429,9 @@ public final class Exploration {
                         Tolerance.byId(totals.tolerated()),
                         inconclusive,
                         totals.cases(),
-                        accepted));
+                        accepted,
+                        failures.change().map(ChangeAnalysis::sufficiency).orElse(1.0),
+                        obstacles));
     }
 
     /** The details of the result {@code search}. */
@@ -433,5 +444,7 @@ public final class Exploration {
             Map<String, Long> tolerated,
             InconclusiveEpisodes.Summary inconclusive,
             Map<String, Long> cases,
-            Map<String, Long> accepted) {}
+            Map<String, Long> accepted,
+            double sufficiency,
+            List<String> obstacles) {}
 }

@@ -134,6 +134,7 @@ final class FailureSearch {
                 new BuildComparison.Limits(running, budget, extendedLimit(), shrinkShare(3)),
                 episode -> episode.result().verdict() == Verdict.INVALID ? rejectedIn(episode) : List.of());
         comparison.onShrink(this::announce);
+        comparison.scaleOrdinals(options.reference().ordinalStep());
         prepare(search, reference, catalog, source);
 
         SearchTimer timer = startTimer();

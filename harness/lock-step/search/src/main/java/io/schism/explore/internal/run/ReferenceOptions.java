@@ -13,20 +13,22 @@ import java.util.TreeMap;
  * @param sharedSettings the settings that both builds get, which are among those of the {@link LockStepTarget} too
  * @param expectsSame whether a difference in behavior fails the run
  * @param diff the change of the sources, which shows the changed lines of a Go program
+ * @param ordinalStep the factor by which a campaign, which has other comparisons too, multiplies their ordinals
  */
 public record ReferenceOptions(
         Optional<String> against,
         boolean acceptsOld,
         Map<String, String> sharedSettings,
         boolean expectsSame,
-        Optional<UnifiedDiff> diff) {
+        Optional<UnifiedDiff> diff,
+        int ordinalStep) {
     public ReferenceOptions {
         sharedSettings = Map.copyOf(sharedSettings);
     }
 
     /** Returns the options of a search that shares no settings and allows differences. */
     public static ReferenceOptions of(Optional<String> against, boolean acceptsOld) {
-        return new ReferenceOptions(against, acceptsOld, Map.of(), false, Optional.empty());
+        return new ReferenceOptions(against, acceptsOld, Map.of(), false, Optional.empty(), 1);
     }
 
     /** Returns those of the tested build's settings that the reference does not get. */
@@ -37,6 +39,6 @@ public record ReferenceOptions(
     }
 
     ReferenceOptions acceptingOld() {
-        return new ReferenceOptions(against, true, sharedSettings, expectsSame, diff);
+        return new ReferenceOptions(against, true, sharedSettings, expectsSame, diff, ordinalStep);
     }
 }

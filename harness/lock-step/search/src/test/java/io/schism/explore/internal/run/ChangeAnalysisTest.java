@@ -53,7 +53,8 @@ class ChangeAnalysisTest {
                 true,
                 onBoth ? target.settings() : Map.of(),
                 expectsSame,
-                Optional.empty());
+                Optional.empty(),
+                1);
         Exploration.Options shortest = new Exploration.Options(
                 OptionalInt.of(1),
                 Duration.ZERO,
@@ -75,7 +76,7 @@ class ChangeAnalysisTest {
     @Test
     void aChangeIsUnknownIfBothLimitsEndBeforeItHasEnoughEpisodes() throws IOException {
         ReferenceOptions reference =
-                new ReferenceOptions(Optional.of("target/test-classes"), true, Map.of(), false, Optional.empty());
+                new ReferenceOptions(Optional.of("target/test-classes"), true, Map.of(), false, Optional.empty(), 1);
         Exploration.Options oneEpisode = new Exploration.Options(
                 OptionalInt.of(1), Duration.ZERO, Duration.ZERO, 1, SearchFocus.NONE, reference, Optional.empty());
 
@@ -88,7 +89,7 @@ class ChangeAnalysisTest {
     @Test
     void anUnexpectedDifferenceEndsTheSearchAndBecomesItsReproducer() throws IOException {
         ReferenceOptions reference =
-                new ReferenceOptions(Optional.of("target/test-classes"), true, Map.of(), true, Optional.empty());
+                new ReferenceOptions(Optional.of("target/test-classes"), true, Map.of(), true, Optional.empty(), 1);
         Duration limit = Duration.ofMinutes(1);
         Exploration.Options options = new Exploration.Options(
                 OptionalInt.of(1), limit, limit, 1, SearchFocus.NONE, reference, Optional.empty());
