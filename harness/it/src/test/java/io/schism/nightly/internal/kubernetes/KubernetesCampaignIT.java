@@ -91,6 +91,8 @@ class KubernetesCampaignIT {
                     .allSatisfy(run -> {
                         assertThat(run.target()).contains("read=serializable");
                         assertThat(run.request().arguments()).startsWith("--plugin", "plugin");
+                    })
+                    .anySatisfy(run -> {
                         assertThat(campaign.path().resolve(run.directory()).resolve("report.html"))
                                 .exists();
                         assertThat(campaign.page())

@@ -8,15 +8,19 @@ import io.schism.nemesis.Polling;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -44,6 +48,11 @@ class TwoNodeCampaignIT {
             kind: PersistentVolume
             metadata: {name: reports}
             spec: {accessModes: [ReadWriteOnce], capacity: {storage: 100Gi}, hostPath: {path: %s}}
+            """;
+
+    private static final String EVERY_MINUTE = """
+            {"spec": {"schedule": "* * * * *", "suspend": false, "jobTemplate": {"spec": {"template":
+              {"spec": {"nodeSelector": {"kubernetes.io/hostname": "%s"}}}}}}}
             """;
 
     @TempDir
@@ -104,12 +113,23 @@ class TwoNodeCampaignIT {
 
         assertThat(callers.output())
                 .contains("node node2 does not respond", "replaces " + pod, "the release that it derives from")
-                .containsPattern("Not available on some targets: power");
+                .contains("Lost during the campaign: node node2", "Not available on some targets: power");
         assertThat(runsOf("cut"))
                 .filteredOn(run -> !run.canary() && !run.inconclusive())
                 .extracting(CampaignRun::exploration)
                 .containsExactly(true, false);
         cluster.kubectl("wait", "pod/" + pod, "--for=delete", "--timeout=5m");
+    }
+
+    @RepeatedTest(5)
+    void healthyBuildPassesWhateverTheBudgetLeavesForItsLastRuns() throws Exception {
+        Files.writeString(directory.resolve("pod.yaml"), SPREAD);
+
+        Process caller = callers.start(
+                cluster,
+                NIGHTLY.replace(" --seed 1", "") + " --binary bin/etcd --shards 2 --budget 3m --pod-spec pod.yaml");
+
+        assertThat(caller.waitFor()).as(callers::output).isZero();
     }
 
     @Test
@@ -123,47 +143,117 @@ class TwoNodeCampaignIT {
         assertThat(caller.waitFor()).as(callers::output).isEqualTo(1);
         assertThat(runsOf("seeded")).anyMatch(run -> run.exploration() && run.hasFailure());
         String replay = callers.awaitOutput("(?m)^replay +\\S+ (replay .*\\.schedule --binary bin/etcd.*)", 0);
+        assertThat(callers.output().lines().filter(line -> line.startsWith("NEW")))
+                .hasSize(1);
         assertThat(callers.start(cluster, replay).waitFor()).as(callers::output).isEqualTo(1);
+        try (Stream<Path> files = Files.walk(directory.resolve("runs"))) {
+            assertThat(files.filter(
+                            file -> file.toString().matches(".*/(cards.json|test.yaml|summary.md|campaign.html)")))
+                    .isNotEmpty()
+                    .allSatisfy(file ->
+                            assertThat(file).content(StandardCharsets.UTF_8).doesNotContain("/work/", "build-"));
+        }
+    }
+
+    @Test
+    void nightAfterALostCallerRunsAndFails() throws Exception {
+        Files.writeString(directory.resolve("pod.yaml"), "nodeSelector: {kubernetes.io/hostname: node1}");
+        Path manifests = applyCronJob(" --binary 3.7 --budget 150s --pod-spec pod.yaml");
+        try {
+            String lost = startNightOn("node2", "");
+            String shards = await(() -> jobs("schism.io/job"), names -> !names.isEmpty())
+                    .get(0);
+            await(() -> runsIn(directory.resolve("runs/shards/" + lost + "/1")), runs -> !runs.isEmpty());
+
+            cluster.connectSecondNode(false);
+            String next = startNightOn("node1", lost);
+            String conditions =
+                    await(() -> conditionsOf("job/" + next), found -> found.matches(".*(Failed|Complete).*"));
+
+            assertThat(cluster.kubectl("logs", "job/" + next))
+                    .contains("UNKNOWN", "campaign " + lost + " was lost with its caller on node node2");
+            assertThat(conditions).contains("Failed");
+            assertThat(runsOf(next)).anyMatch(run -> !run.canary());
+            assertThat(runsOf(lost)).isNotEmpty();
+            assertThat(jobs("schism.io/job")).doesNotContain(shards);
+        } finally {
+            cluster.connectSecondNode(true);
+            cluster.kubectl("delete", "--filename=" + manifests);
+        }
+    }
+
+    /** Lets the schedule start one Job with its caller on a node, and returns its name. */
+    private static String startNightOn(String node, String previous) throws IOException {
+        cluster.kubectl("patch", "cronjob", "schism-nightly", "--patch=" + EVERY_MINUTE.formatted(node));
+        List<String> nights = await(
+                () -> jobs("!schism.io/job").stream()
+                        .filter(name -> !name.equals(previous))
+                        .toList(),
+                names -> !names.isEmpty());
+        cluster.kubectl("patch", "cronjob", "schism-nightly", "--patch={\"spec\": {\"suspend\": true}}");
+        return nights.get(0);
+    }
+
+    private static List<String> jobs(String selector) throws IOException {
+        return cluster.kubectl("get", "jobs", "--selector=" + selector, "--output=name")
+                .lines()
+                .map(name -> name.replace("job.batch/", ""))
+                .toList();
+    }
+
+    private static <T> T await(Callable<T> probe, Predicate<T> condition) {
+        T last = Polling.until(
+                condition,
+                () -> {
+                    try {
+                        return probe.call();
+                    } catch (Exception e) {
+                        throw new AssertionError(e);
+                    }
+                },
+                Duration.ofSeconds(2),
+                Duration.ofMinutes(12));
+        assertThat(last).matches(condition);
+        return last;
+    }
+
+    private Path applyCronJob(String options) throws Exception {
+        Path runs = Files.createDirectories(directory.resolve("runs"));
+        assertThat(runs.toFile().setWritable(true, false)).isTrue();
+        Files.deleteIfExists(directory.resolve("output"));
+        assertThat(callers.start(cluster, NIGHTLY + options + " --dry-run").waitFor())
+                .as(callers::output)
+                .isZero();
+        Path manifests =
+                Files.writeString(directory.resolve("cronjob.yaml"), VOLUME.formatted(runs) + callers.output());
+        cluster.kubectl("apply", "--server-side", "--filename=" + manifests);
+        return manifests;
     }
 
     @Test
     void cronJobTestsTheBuildOnItsVolume() throws Exception {
-        Path runs = Files.createDirectory(directory.resolve("runs"));
-        assertThat(runs.toFile().setWritable(true, false)).isTrue();
-        Process dryRun = callers.start(
-                cluster,
-                NIGHTLY + " --binary /runs/etcd --against none --baseline builtin:known-bugs"
-                        + " --max-runs 2 --budget 2m --dry-run");
-        assertThat(dryRun.waitFor()).as(callers::output).isZero();
-        Path manifests =
-                Files.writeString(directory.resolve("cronjob.yaml"), VOLUME.formatted(runs) + callers.output());
-        cluster.kubectl("apply", "--server-side", "--filename=" + manifests);
+        String options = " --binary runs/etcd --against none --baseline builtin:known-bugs --max-runs 2 --budget 2m";
+        applyCronJob(options + " --pod-memory 3Gi --keep 1GB");
+        Path manifests = applyCronJob(options);
         try {
             copyBuildToVolume();
 
             cluster.kubectl("create", "job", "first-night", "--from=cronjob/schism-nightly");
-            String conditions = Polling.until(
-                    found -> !found.isBlank(),
-                    () -> conditionsOf("job/first-night"),
-                    Duration.ofSeconds(2),
-                    Duration.ofMinutes(9));
+            String conditions = await(() -> conditionsOf("job/first-night"), found -> !found.isBlank());
 
             assertThat(conditions)
                     .as(cluster.kubectl("logs", "job/first-night"))
                     .contains("SuccessCriteriaMet");
             assertThat(runsOf("first-night")).isNotEmpty();
         } finally {
+            cluster.kubectl("delete", "job", "first-night", "--ignore-not-found");
             cluster.kubectl("delete", "--filename=" + manifests);
         }
     }
 
     /** Returns the conditions of a Job, which has none until it succeeds or fails. */
-    private static String conditionsOf(String job) {
-        try {
-            return cluster.kubectl("get", job, "--output=jsonpath={.status.conditions[*].type}");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    private static String conditionsOf(String job) throws IOException {
+        return cluster.kubectl("get", job, "--output=jsonpath={.status.conditions[*].type}");
     }
 
     private void copyBuildToVolume() throws IOException {
@@ -174,11 +264,15 @@ class TwoNodeCampaignIT {
                 "pods",
                 "--selector=app.kubernetes.io/name=schism-reports",
                 "--output=jsonpath={.items[0].metadata.name}");
-        cluster.kubectl("cp", build.toString(), pod.strip() + ":/runs/etcd");
+        cluster.kubectl("cp", build.toString(), pod.strip() + ":/work/runs/etcd");
         cluster.kubectl("scale", "deployment", "schism-reports", "--replicas=0");
     }
 
     private List<CampaignRun> runsOf(String campaign) {
-        return CampaignDirectory.named(directory.resolve("runs"), campaign).runs();
+        return runsIn(directory.resolve("runs/campaigns/" + campaign));
+    }
+
+    private static List<CampaignRun> runsIn(Path campaign) {
+        return CampaignDirectory.at(campaign).runs();
     }
 }

@@ -41,7 +41,7 @@ public final class BaselineFile {
     private static final String COPY = "baseline.jsonl";
 
     /** The same in the format of {@code --baseline}. */
-    private static final String EXPORT = "baseline.yaml";
+    static final String EXPORT = "baseline.yaml";
 
     private static final String HEADER =
             "# Failures that do not fail schism nightly. Add one with schism nightly accept.\n";

@@ -167,10 +167,11 @@ public final class Campaign {
                 clock,
                 startNanos);
         this.sizer = new RunSizer(time, targets);
-        this.disk = new DiskBudget(this.campaignDirectory, keep, gate, progress);
+        this.disk = DiskBudget.withEarlier(this.campaignDirectory, keep, gate, progress);
         this.progress = progress;
         this.process = runners.apply(this.campaignDirectory.path());
-        this.triage = new Triage(plugins, schism, runners, targets, this.campaignDirectory, time, disk, progress);
+        this.triage = new Triage(
+                plugins, schism, runners, targets, this.campaignDirectory, planOptions, time, disk, progress);
         this.shrinker = new CampaignShrinker(plugins, schism, targets, this.campaignDirectory, time, progress);
         this.executor = new RunExecutor(
                 this.matrix,

@@ -96,9 +96,10 @@ final class CampaignShrinker {
     }
 
     private void shrinkWithin(Supplier<Duration> left, CampaignReport report) {
-        SharedFindings shared = new SharedFindings(campaignDirectory, report.gate());
+        CampaignFindings findings = CampaignFindings.knownTo(campaignDirectory, report.gate());
         List<Map.Entry<String, CampaignRun>> kinds = report.toShrink().entrySet().stream()
-                .filter(kind -> !shrunk.contains(kind.getKey()) && !shared.isShrunkElsewhere(kind.getKey()))
+                .filter(kind -> !shrunk.contains(kind.getKey())
+                        && !findings.isShrunkElsewhere(kind.getKey(), campaignDirectory.runs(), report.gate()))
                 .toList();
         for (int i = 0; i < kinds.size() && !time.stopped(); i++) {
             vacate.run();

@@ -189,7 +189,10 @@ record CampaignTarget(
                 describeLeftOut(usable).stream()
                         .filter(CampaignTarget::isUnavailable)
                         .toList(),
-                usable.stream().map(CampaignTarget::describeReference).toList());
+                usable.stream()
+                        .map(CampaignTarget::describeReference)
+                        .distinct()
+                        .toList());
     }
 
     /** Returns whether some runs use {@code schism explore}. */

@@ -8,7 +8,11 @@ import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.EarlierCampaigns;
+import io.schism.nightly.internal.report.Gate;
 import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.report.PathAliases;
+import io.schism.results.spi.spec.TestFile;
+import io.schism.results.spi.store.AtomicFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
@@ -47,6 +51,25 @@ public final class MergedCampaign {
     /** Merges the shards like {@link #of(Plugins, List, CampaignDirectory)}, but with another baseline. */
     public static CampaignReport of(
             Plugins plugins, List<Path> shardDirectories, CampaignDirectory campaign, Baseline baseline) {
+        return of(plugins, shardDirectories, campaign, baseline, Circumstances.NONE);
+    }
+
+    /**
+     * What only the caller of remote shards knows.
+     *
+     * @param paths the user's paths of the files that were sent to the shards
+     * @param losses the reasons outside the shards why the campaign must not pass
+     */
+    record Circumstances(PathAliases paths, List<String> lostNodes, List<String> losses) {
+        static final Circumstances NONE = new Circumstances(PathAliases.NONE, List.of(), List.of());
+    }
+
+    static CampaignReport of(
+            Plugins plugins,
+            List<Path> shardDirectories,
+            CampaignDirectory campaign,
+            Baseline baseline,
+            Circumstances known) {
         Map<String, CampaignTarget> targets = new LinkedHashMap<>();
         Set<String> seen = new HashSet<>();
         List<CampaignRun> runs = new ArrayList<>();
@@ -59,17 +82,27 @@ public final class MergedCampaign {
                     throw new UsageException(
                             part + " contains runs that are also in another shard; specify each shard only once");
                 }
-                runs.add(relocate(run, name(i)));
+                runs.add(relocate(run.with(known.paths), name(i)));
             }
         }
         Matrix matrix = matrix(plugins, shardDirectories);
         requireSamePlan(shardDirectories);
         Optional<StoredPlan> plan = StoredPlan.in(shardDirectories.get(0));
-        Optional<String> missing = missing(shardDirectories);
+        Optional<String> missing = Stream.concat(known.losses.stream(), missing(shardDirectories).stream())
+                .reduce((some, next) -> some + "; " + next);
         clear(campaign, shardDirectories, seen);
         for (int i = 0; i < shardDirectories.size(); i++) {
-            copy(shardDirectories.get(i).resolve(RUNS), runsOf(campaign, i));
+            copy(shardDirectories.get(i), partOf(campaign, i));
         }
+        Gate gate = matrix.gate(baseline);
+        CampaignFindings findings = CampaignFindings.of(runs, gate);
+        RunReports reports = new RunReports(plugins, campaign, stale -> {});
+        runs.replaceAll(run -> {
+            CampaignRun decided = findings.appliedTo(run, gate);
+            reports.reviseIfChanged(run, decided, gate);
+            translateTest(run, campaign, known.paths);
+            return decided;
+        });
         runs.forEach(campaign::add);
         List<CampaignTarget> all = List.copyOf(targets.values());
         CampaignTarget.write(all, campaign);
@@ -83,10 +116,11 @@ public final class MergedCampaign {
                 campaign,
                 EarlierCampaigns.before(campaign),
                 CampaignTarget.scope(
-                        all,
-                        missing.orElseGet(() -> matrix.untested(all, runs, isShort)),
-                        isShort ? matrix.omitted(all, runs) : List.of()),
-                matrix.gate(baseline));
+                                all,
+                                missing.orElseGet(() -> matrix.untested(all, runs, isShort)),
+                                isShort ? matrix.omitted(all, runs) : List.of())
+                        .withLostNodes(known.lostNodes),
+                gate);
         BaselineFile.store(baseline, campaign);
         campaign.write(report);
         return report;
@@ -164,9 +198,22 @@ public final class MergedCampaign {
                 .reduce((some, next) -> some + ", " + next);
     }
 
-    /** Returns the directory of the runs of a shard, which is counted from 0. */
-    static Path runsOf(CampaignDirectory campaign, int part) {
-        return campaign.path().resolve(name(part)).resolve(RUNS);
+    private static void translateTest(CampaignRun run, CampaignDirectory campaign, PathAliases paths) {
+        run.trustedDirectory()
+                .map(directory -> campaign.path().resolve(directory).resolve(TestFile.NAME))
+                .filter(file -> !paths.equals(PathAliases.NONE) && Files.isRegularFile(file))
+                .ifPresent(file -> {
+                    try {
+                        AtomicFile.write(file, TestFile.format(paths.apply(TestFile.parse(Files.readString(file)))));
+                    } catch (IOException | UsageException damaged) {
+                        // The record of the run has the same test, and the verdict needs neither.
+                    }
+                });
+    }
+
+    /** Returns the directory of the files of a shard, which is counted from 0. */
+    static Path partOf(CampaignDirectory campaign, int part) {
+        return campaign.path().resolve(name(part));
     }
 
     private static String name(int part) {
@@ -202,7 +249,10 @@ public final class MergedCampaign {
         return run.at(run.canary() ? run.target() + ", " + part : run.target(), directory);
     }
 
-    /** Copies regular files, as hard links where possible. Skips symbolic links, such as the one to the latest run. */
+    /**
+     * Copies the runs of a shard and the baselines that their commands name, as hard links where possible. Skips
+     * symbolic links, such as the one to the latest run.
+     */
     private static void copy(Path from, Path to) {
         if (!Files.isDirectory(from)) {
             return;
@@ -210,7 +260,8 @@ public final class MergedCampaign {
         try (Stream<Path> files = Files.walk(from)) {
             for (Path file : (Iterable<Path>) files::iterator) {
                 Path target = to.resolve(from.relativize(file).toString());
-                if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+                if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+                        && (file.startsWith(from.resolve(RUNS)) || file.endsWith(BaselineFile.EXPORT))) {
                     Files.createDirectories(Objects.requireNonNull(target.getParent()));
                     copyFile(file, target);
                 }

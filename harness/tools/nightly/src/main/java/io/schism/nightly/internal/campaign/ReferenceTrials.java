@@ -41,6 +41,9 @@ final class ReferenceTrials {
 
     private static final int MAX_REPLAYS = 60;
 
+    /** How often the tested build replays a run whose failure is old elsewhere, in case it is another bug. */
+    private static final int SPOT_CHECKS = 2;
+
     /** The replays in a row that may count for no failure before the trials give up. */
     private static final int MAX_INCONCLUSIVE = 4;
 
@@ -83,10 +86,6 @@ final class ReferenceTrials {
         boolean isConverging() {
             Trials build = evidence.build();
             return evidence.seenOnReference() || (build.failed() > 0 && 3 * build.failed() >= build.played());
-        }
-
-        boolean repeated() {
-            return evidence.build().failed() + evidence.reference().failed() > 0;
         }
     }
 
@@ -153,17 +152,48 @@ final class ReferenceTrials {
     CampaignRun applyTo(CampaignRun recorded) {
         List<CampaignRun> runs = context.runs();
         for (Suspect open : undecided()) {
-            open.evidence = new ReferenceEvidence.Sampled(
-                    open.evidence.build(),
-                    open.evidence.reference(),
-                    reference.isKnownToHave(open.sought, runs),
-                    open.evidence.ordinal());
+            if (reference.isKnownToHave(open.sought, runs)) {
+                open.evidence = open.evidence.knownOnReference();
+            }
         }
         CampaignRun compared = recorded;
         for (Suspect suspect : suspects) {
             compared = compared.withComparison(suspect.failures, suspect.evidence);
         }
         return compared;
+    }
+
+    /** Takes over what the campaign has decided, from these trials and those of its other runs. */
+    void follow(List<Decision> decisions) {
+        for (Suspect suspect : suspects) {
+            for (Decision decision : decisions) {
+                if (decision.id().equals(suspect.sought.id())
+                        && decision.failure().comparison() instanceof ReferenceEvidence.Sampled decided) {
+                    suspect.evidence = decided;
+                }
+            }
+        }
+    }
+
+    /**
+     * Returns whether a failure is undecided, or is old in the campaign but may be another bug in this run. Most ids name
+     * little more than a guarantee, but that of a known bug or of a crash at one place names the bug.
+     */
+    static boolean needsTrials(Failure failure, ReferenceEvidence.Sampled evidence) {
+        Status status = StatusRule.of(evidence);
+        boolean namesBug = !failure.bug().isEmpty()
+                || failure.anomaly()
+                        .signature()
+                        .filter(signature -> !signature.function().isEmpty())
+                        .isPresent();
+        if (status != Status.OLD || namesBug) {
+            return status == Status.UNDECIDED;
+        }
+        Trials build = evidence.build();
+        boolean suspicious = build.failed() >= build.passed()
+                && build.failed() > 2 * evidence.reference().failed();
+        return StatusRule.of(evidence.withDecidingTrials(null)) == Status.UNDECIDED
+                && (build.played() < SPOT_CHECKS || suspicious || needsReference(evidence));
     }
 
     /** Returns whether another replay could change the verdict of the run. */
@@ -180,13 +210,13 @@ final class ReferenceTrials {
                 && (replays < INITIAL_REPLAYS || undecided().stream().anyMatch(Suspect::isConverging));
     }
 
-    /** Returns whether the tested build has had a failure in most of its trials, and the reference in none. */
-    boolean suggestsRegression() {
+    /** Returns whether a failure is probably old, or the tested build alone has had it in most of its trials. */
+    boolean leans() {
         return undecided().stream()
                 .map(suspect -> suspect.evidence)
-                .anyMatch(
-                        evidence -> evidence.build().failed() > evidence.build().passed()
-                                && evidence.reference().failed() == 0);
+                .anyMatch(evidence -> evidence.seenOnReference()
+                        || evidence.reference().failed() > 0
+                        || evidence.build().failed() > evidence.build().passed());
     }
 
     /**
@@ -201,7 +231,7 @@ final class ReferenceTrials {
             return;
         }
         List<Suspect> open = undecided();
-        boolean onReference = open.stream().anyMatch(ReferenceTrials::needsReference);
+        boolean onReference = open.stream().anyMatch(suspect -> needsReference(suspect.evidence));
         ReplayedRun replay = onReference ? playOnReference(plan.get()) : playOnBuild(plan.get());
         inconclusiveInARow++;
         for (Suspect suspect : open) {
@@ -214,10 +244,9 @@ final class ReferenceTrials {
     }
 
     /** A reference that is known to have the failure needs no trial until the tested build repeats it. */
-    private static boolean needsReference(Suspect suspect) {
-        ReferenceEvidence.Sampled evidence = suspect.evidence;
-        return evidence.reference().played() < evidence.build().played()
-                && (suspect.repeated() || !evidence.seenOnReference());
+    static boolean needsReference(ReferenceEvidence.Sampled evidence) {
+        boolean repeated = evidence.build().failed() + evidence.reference().failed() > 0;
+        return evidence.reference().played() < evidence.build().played() && (repeated || !evidence.seenOnReference());
     }
 
     /**
@@ -270,11 +299,9 @@ final class ReferenceTrials {
         boolean failed = shows(replay, suspect);
         if (failed || replay.incomplete().isEmpty()) {
             ReferenceEvidence.Sampled before = suspect.evidence;
-            suspect.evidence = new ReferenceEvidence.Sampled(
+            suspect.evidence = before.withTrials(
                     onReference ? before.build() : before.build().plus(failed),
-                    onReference ? before.reference().plus(failed) : before.reference(),
-                    before.seenOnReference(),
-                    before.ordinal());
+                    onReference ? before.reference().plus(failed) : before.reference());
             inconclusiveInARow = 0;
         }
     }
@@ -323,7 +350,7 @@ final class ReferenceTrials {
 
     private List<Suspect> undecided() {
         return suspects.stream()
-                .filter(each -> StatusRule.of(each.evidence) == Status.UNDECIDED)
+                .filter(each -> needsTrials(each.sought.failure(), each.evidence))
                 .toList();
     }
 }

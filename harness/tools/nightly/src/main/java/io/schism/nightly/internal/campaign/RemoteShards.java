@@ -7,19 +7,21 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.report.PathAliases;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The local copies of shards that run on other machines, in {@code RUNS/shards/NAME/}. They outlive this process, so
@@ -34,10 +36,12 @@ public final class RemoteShards implements AutoCloseable {
     public static final String PLAN_FILE = StoredPlan.FILE;
 
     /** The file in a shard's directory from which it reads {@link #findingsFor}. */
-    public static final String FINDINGS_FILE = SharedFindings.FILE;
+    public static final String FINDINGS_FILE = CampaignFindings.FILE;
 
     private static final String DIRECTORY = "shards";
     private static final String SETTINGS_FILE = "settings.json";
+    private static final String PATHS_FILE = "paths.json";
+    private static final String LOST_NODES_FILE = "lost-nodes.jsonl";
 
     private final Matrix matrix;
     private final PlanOptions options;
@@ -46,11 +50,15 @@ public final class RemoteShards implements AutoCloseable {
     private final CampaignDirectory state;
     private final CampaignDirectory.Lock lock;
 
-    /** The new failures of each shard as JSON lines, cached until its runs change. */
-    private final Map<Integer, String> findings = new ConcurrentHashMap<>();
+    /** The findings of each shard, cached until its runs change. */
+    private final Map<Integer, CampaignFindings> findings = new ConcurrentHashMap<>();
 
     /** The first copy of each shrunk schedule, by its path within a shard. */
     private final Map<String, Path> schedules = new ConcurrentHashMap<>();
+
+    private volatile boolean scheduled;
+
+    private record LostNode(String name) {}
 
     /** The options that must not change when the campaign is resumed. */
     private record Settings(String options) {}
@@ -196,40 +204,59 @@ public final class RemoteShards implements AutoCloseable {
         return numbers().anyMatch(number -> !shard(number).runs().isEmpty());
     }
 
-    /** Returns the new failures of all other shards, which a shard need not compare or shrink again. */
+    /** Returns the evidence of all other shards, which a shard need not gather again. */
     public String findingsFor(int number) {
         return numbers()
                 .filter(other -> other != number)
-                .mapToObj(other -> findings.computeIfAbsent(other, this::findingsOf))
-                .collect(Collectors.joining());
+                .mapToObj(other -> findings.computeIfAbsent(
+                        other, unused -> CampaignFindings.of(shard(other).runs(), matrix.gate(baseline))))
+                .reduce(CampaignFindings.NONE, CampaignFindings::plus)
+                .json();
     }
 
-    private String findingsOf(int number) {
-        SharedFindings shared = new SharedFindings(shard(number), matrix.gate(baseline));
-        return shared.own().stream().map(run -> Json.line(run) + "\n").collect(Collectors.joining());
+    /** Stores the user's paths of the files that the shards get, for the commands in the report. */
+    public void rememberPaths(PathAliases paths) {
+        write(PATHS_FILE, paths);
     }
 
-    /** Offers the shrunk schedules of a shard to all shards. Their paths are relative to its directory. */
-    public void shareSchedules(int number, List<String> files) {
-        files.forEach(file -> schedules.putIfAbsent(file, shard(number).path().resolve(file)));
+    /** Takes note that a node has stopped responding, for the report. */
+    public synchronized void nodeLost(String node) {
+        JsonLines.add(state.path().resolve(LOST_NODES_FILE), new LostNode(node));
     }
 
-    /** Returns the files of the {@linkplain #shareSchedules shared schedules}, by their paths within a shard. */
+    /**
+     * Records that the caller of a scheduled campaign is alive. If it stops doing so before it has reported, the next
+     * scheduled campaign is unknown, and says why.
+     *
+     * @param node the node of the caller
+     * @param reported whether the caller is about to exit with a verdict or an error
+     */
+    public void checkIn(String node, boolean reported) {
+        scheduled = true;
+        if (Files.isDirectory(state.path())) {
+            new LostNights.Caller(node, Instant.now(), reported).write(state);
+        }
+    }
+
+    /** Returns the files of the schedules that any shard has shrunk, by their paths within a shard. */
     public Map<String, Path> sharedSchedules() {
         return Map.copyOf(schedules);
     }
 
-    /** Returns the directory that holds the runs of a shard after the merge. */
-    public Path mergedRuns(int number) {
-        return MergedCampaign.runsOf(campaign, number - 1);
+    /** Returns the directory that holds the files of a shard after the merge. */
+    public Path merged(int number) {
+        return MergedCampaign.partOf(campaign, number - 1);
     }
 
     /**
      * Takes note that the runs of a shard have changed, and reduces its oldest ones to their summaries, until it
      * takes at most {@code keep} bytes.
      */
-    public void runsChanged(int number, long keep, Consumer<String> progress) {
+    public void runsChanged(int number, long keep, Consumer<String> progress) throws IOException {
         findings.remove(number);
+        ShardFiles.shrunkSchedules(shard(number))
+                .forEach(
+                        file -> schedules.putIfAbsent(file, shard(number).path().resolve(file)));
         new DiskBudget(shard(number), keep, matrix.gate(baseline), progress).enforce();
     }
 
@@ -244,13 +271,41 @@ public final class RemoteShards implements AutoCloseable {
                 .ifPresent(shard -> shard.interrupted(problem).write(shard(number))));
         // A resumed campaign may have other rules for passing than those with which the shards started.
         numbers().forEach(number -> matrix.file().write(shard(number)));
-        List<Path> directories =
-                numbers().mapToObj(number -> shard(number).path()).toList();
-        CampaignReport report = MergedCampaign.of(matrix.plugins(), directories, campaign, baseline);
+        List<String> losses = scheduled ? LostNights.close(state, Instant.now(), this::salvage) : List.of();
+        CampaignReport report = merge(state, losses);
         if (numbers().allMatch(this::finished)) {
             discard();
         }
         return report;
+    }
+
+    private void salvage(CampaignDirectory lost) {
+        var unused = merge(lost, List.of("its caller was lost"));
+    }
+
+    private CampaignReport merge(CampaignDirectory copies, List<String> losses) {
+        List<Path> directories = Stream.iterate(1, number -> number + 1)
+                .map(number -> copies.path().resolve(Integer.toString(number)))
+                .takeWhile(Files::isDirectory)
+                .toList();
+        if (directories.isEmpty()) {
+            throw new EnvironmentException("no shard had started");
+        }
+        MergedCampaign.Circumstances known = new MergedCampaign.Circumstances(
+                JsonLines.readFirst(copies.path().resolve(PATHS_FILE), PathAliases.class)
+                        .orElse(PathAliases.NONE),
+                JsonLines.read(copies.path().resolve(LOST_NODES_FILE), LostNode.class).stream()
+                        .map(LostNode::name)
+                        .distinct()
+                        .toList(),
+                losses);
+        CampaignDirectory merged = CampaignDirectory.at(campaign.path().resolveSibling(copies.name()));
+        return MergedCampaign.of(matrix.plugins(), directories, merged, baseline, known);
+    }
+
+    /** Reduces the runs of this and of earlier campaigns, until all of them take at most {@code keep} bytes. */
+    public void keepWithin(long keep, Consumer<String> progress) {
+        DiskBudget.withEarlier(campaign, keep, matrix.gate(baseline), progress).enforce();
     }
 
     /** Removes the copies, after which the campaign cannot be resumed. */

@@ -263,7 +263,7 @@ final class RunExecutor {
         Path directory = attempt.outcome().directory();
         CampaignRun counted =
                 directory == null ? run : run.withStarved(failure -> overloads.mayExplain(failure, directory));
-        return Optional.of(store(job, counted, gate));
+        return Optional.of(store(job, triage.decide(counted, gate), gate));
     }
 
     private boolean hasWorked(PlannedRun planned) {
@@ -350,6 +350,9 @@ final class RunExecutor {
                 job.assign(assignment);
             }
             List<String> command = new ArrayList<>(planned.command(episodes));
+            if (planned.exploration()) {
+                command.add("--ordinal-step=" + triage.nextSearchOrdinalStep());
+            }
             TestSpec inCampaign = planned.test()
                     .withOptional(TestKey.CRASH_POINTS, planned.crashPointsFile(campaignDirectory.path()));
             if (!(purpose instanceof Purpose.Canary)) {

@@ -149,8 +149,8 @@ final class TimeBudget {
         return !stopped && spent().compareTo(budget.plusSeconds(overtime)) < 0;
     }
 
-    /** Returns whether a trial of a likely regression may start, which is worth the longest overtime. */
-    boolean allowsTrialOfRegression() {
+    /** Returns whether a trial of a failure that is probably old or new may start, which gets the longest overtime. */
+    boolean allowsDecisiveTrial() {
         return !stopped && spent().compareTo(budget.plus(MAX_OVERTIME)) < 0;
     }
 

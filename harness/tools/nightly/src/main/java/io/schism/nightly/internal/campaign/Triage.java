@@ -3,14 +3,12 @@ package io.schism.nightly.internal.campaign;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.StatusRule;
-import io.schism.core.spi.verdict.StoredRun;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Gate;
@@ -23,10 +21,8 @@ import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.verdict.Decision;
-import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.Status;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDate;
@@ -39,7 +35,9 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Compares the real-time failures of a campaign with their reference builds. Only {@link #stop} is thread-safe.
@@ -67,8 +65,16 @@ final class Triage {
     private final List<CampaignRun> examined = new ArrayList<>();
     private final List<ReferenceTrials> trials = new ArrayList<>();
 
-    /** The number of comparisons that the campaign has begun, including those before an interruption. */
-    private int comparisons;
+    private final RunReports reports;
+
+    /** The distance between the ordinals of this shard's comparisons, by which all shards share one error bound. */
+    private final int ordinalStep;
+
+    /** The same for searches, some of which run at once. */
+    private final int searchOrdinalStep;
+
+    /** The ordinal of the last comparison that the campaign has begun, even if that was before an interruption. */
+    private int ordinal;
 
     private Runnable beforeComparison = () -> {};
     private Runnable vacate = () -> {};
@@ -80,6 +86,7 @@ final class Triage {
             Function<Path, Runner> runners,
             List<CampaignTarget> targets,
             CampaignDirectory campaignDirectory,
+            PlanOptions plan,
             TimeBudget time,
             DiskBudget disk,
             Consumer<String> progress) {
@@ -90,7 +97,12 @@ final class Triage {
         this.time = time;
         this.disk = disk;
         this.runners = runners;
-        this.comparisons = campaignDirectory.runs().stream()
+        this.reports = new RunReports(plugins, campaignDirectory, progress);
+        this.ordinalStep = StatusRule.ordinalStep(plan.shards());
+        this.searchOrdinalStep =
+                StatusRule.ordinalStep(plan.shards() * plan.capacity().jobs().realTime());
+        this.ordinal = campaignDirectory.runs().stream()
+                .filter(run -> !run.exploration())
                 .flatMap(run -> run.failures().stream())
                 .mapToInt(failure ->
                         failure.comparison() instanceof ReferenceEvidence.Sampled sampled && sampled.played() > 0
@@ -163,29 +175,46 @@ final class Triage {
             } else if (target.unchanged()) {
                 presumed = presumed.withComparison(decision.failures(), new ReferenceEvidence.SameBuild());
             } else if (!run.canary() && !decision.passes()) {
-                presumed = presumed.withComparison(
-                        decision.failures(),
-                        earlierComparison(run, decision.id(), gate).orElse(ReferenceEvidence.Sampled.PENDING));
+                presumed = presumed.withComparison(decision.failures(), ReferenceEvidence.Sampled.PENDING);
             }
         }
-        return new SharedFindings(campaignDirectory, gate).appliedTo(presumed);
+        return presumed;
+    }
+
+    /** Returns a run that is about to be recorded as the evidence of the whole campaign decides it. */
+    CampaignRun decide(CampaignRun run, Gate gate) {
+        return CampaignFindings.knownTo(campaignDirectory, gate)
+                .plus(CampaignFindings.of(List.of(run), gate))
+                .appliedTo(run, gate);
+    }
+
+    /** Applies the evidence of the whole campaign to all recorded runs. */
+    private void settle(Gate gate) {
+        CampaignFindings findings = CampaignFindings.knownTo(campaignDirectory, gate);
+        for (CampaignRun run : campaignDirectory.runs()) {
+            CampaignRun decided = findings.appliedTo(run, gate);
+            if (!decided.equals(run)) {
+                disk.retryIfFull(time, () -> campaignDirectory.update(decided));
+                reports.reviseIfChanged(run, decided, gate);
+            }
+        }
+        trials.forEach(series -> series.follow(gate.decide(recordOf(series::areOf))));
+    }
+
+    private CampaignRun recordOf(Predicate<CampaignRun> selected) {
+        return campaignDirectory.runs().stream().filter(selected).findFirst().orElseThrow();
     }
 
     /**
-     * Returns the trials that make further ones unnecessary. An old failure covers only the retry of its own run,
-     * because an id names little more than a guarantee, which another bug can violate under other faults.
+     * Returns the factor for the ordinals of the next search. Only a search that has had trials uses up its part of the
+     * error bound, and the first part is left to real time.
      */
-    private Optional<ReferenceEvidence> earlierComparison(CampaignRun run, String id, Gate gate) {
-        return campaignDirectory.runs().stream()
-                .filter(earlier -> earlier.target().equals(run.target()))
-                .flatMap(earlier -> gate.decide(earlier).stream()
-                        .filter(decision -> decision.id().equals(id))
-                        .filter(decision -> decision.status() == Status.NEW
-                                || (decision.status() == Status.OLD
-                                        && earlier.purpose().equals(run.purpose()))))
-                .map(decision -> decision.failure().comparison())
-                .filter(ReferenceEvidence.Sampled.class::isInstance)
-                .findFirst();
+    int nextSearchOrdinalStep() {
+        long compared = campaignDirectory.runs().stream()
+                .filter(run -> Stream.concat(run.oldFindings().stream(), run.undecidedFindings().stream())
+                        .anyMatch(finding -> finding.comparison() instanceof ReferenceEvidence.Sampled))
+                .count();
+        return Math.toIntExact(compared + 2) * searchOrdinalStep;
     }
 
     /**
@@ -193,17 +222,17 @@ final class Triage {
      * verifies the entries that accept the others.
      */
     void comparePending(Gate gate) {
+        settle(gate);
         for (CampaignRun recorded : campaignDirectory.runs()) {
             if (!time.stopped() && examined.stream().noneMatch(recorded::isSameAttempt)) {
                 examined.add(recorded);
-                CampaignRun run = verifyEntries(recorded, gate);
+                // The trials of the runs before it may have decided its failures.
+                CampaignRun run = verifyEntries(recordOf(recorded::isSameAttempt), gate);
                 startTrials(run, gate)
                         .ifPresent(started -> play(
                                 started,
                                 () -> started.isPromising()
-                                        && (started.suggestsRegression()
-                                                ? time.allowsTrialOfRegression()
-                                                : time.allowsTrial()),
+                                        && (started.leans() ? time.allowsDecisiveTrial() : time.allowsTrial()),
                                 gate));
             }
         }
@@ -215,6 +244,7 @@ final class Triage {
      * @return whether any run has trials, whose results may have changed
      */
     boolean continueUndecided(Gate gate) {
+        settle(gate);
         // A new failure has decided the verdict, and needs the time for shrinking.
         BooleanSupplier worthwhile = () -> time.hasTimeForRun(Duration.ZERO)
                 && campaignDirectory.runs().stream()
@@ -278,43 +308,15 @@ final class Triage {
 
     /** Rewrites the verdict and the report of a real-time run, so that they agree with the campaign. */
     void reviseReport(CampaignRun run, Gate gate) {
-        Optional<Path> directory = run.trustedDirectory().map(campaignDirectory.path()::resolve);
-        if (directory.isEmpty()
-                || run.canary()
-                || run.failures().stream().allMatch(failure -> wasDecidedByRun(failure, gate))) {
-            return;
-        }
-        try {
-            RunDirectory stored = RunStore.open(directory.get());
-            Optional<RunInfo> info = stored.readInfo();
-            if (info.isPresent()) {
-                new StoredRun(stored, info.get(), plugins.findSystem(info.get().system()))
-                        .revise(run.failures(), gate.decide(run));
-            }
-        } catch (IOException | RunStoreException | MalformedHistoryException | OutOfMemoryError e) {
-            progress.accept("        the report of " + run.directory() + " could not be updated: " + e.getMessage());
-        }
+        reports.revise(run, gate);
     }
 
-    /** A run {@linkplain #tolerated tolerates} the known bugs of the reference, unless the user's entry bounds them. */
-    private static boolean wasDecidedByRun(Failure failure, Gate gate) {
-        return failure.comparison() instanceof ReferenceEvidence.NoReference
-                || (failure.comparison() instanceof ReferenceEvidence.KnownInReference
-                        && gate.baseline()
-                                .find(failure.bug())
-                                .map(KnownBug::builtin)
-                                .orElse(true));
-    }
-
-    /** Returns the run with the trials of its neighbors, and without any entry whose reproducer passes. */
+    /** Returns the run without any entry whose reproducer passes. */
     private CampaignRun verifyEntries(CampaignRun recorded, Gate gate) {
         CampaignRun run = recorded;
         for (Decision decision : gate.decide(recorded)) {
-            // The trials of a neighbor with the same failure may have ended after this run was recorded.
-            Optional<ReferenceEvidence> revised = decision.passes()
-                    ? lapse(run, decision.id(), gate.baseline())
-                    : earlierComparison(run, decision.id(), gate)
-                            .filter(found -> decision.status() == Status.UNDECIDED);
+            Optional<ReferenceEvidence> revised =
+                    decision.passes() ? lapse(run, decision.id(), gate.baseline()) : Optional.empty();
             if (revised.isPresent()) {
                 run = run.withComparison(decision.failures(), revised.get());
                 campaignDirectory.update(run);
@@ -356,10 +358,19 @@ final class Triage {
                 .isPresent();
     }
 
+    private boolean isRetryOf(String id, CampaignRun run) {
+        return examined.stream()
+                .anyMatch(earlier -> earlier.purpose().equals(run.purpose())
+                        && !earlier.isSameAttempt(run)
+                        && earlier.fingerprints().contains(id));
+    }
+
     private Optional<ReferenceTrials> startTrials(CampaignRun run, Gate gate) {
         List<Decision> undecided = gate.decide(run).stream()
-                .filter(decision -> decision.status() == Status.UNDECIDED)
-                .filter(decision -> decision.failure().comparison() instanceof ReferenceEvidence.Sampled)
+                .filter(decision -> decision.status() != Status.ACCEPTED
+                        && decision.failure().comparison() instanceof ReferenceEvidence.Sampled evidence
+                        && ReferenceTrials.needsTrials(decision.failure(), evidence))
+                .filter(decision -> decision.status() == Status.UNDECIDED || !isRetryOf(decision.id(), run))
                 .toList();
         if (undecided.isEmpty() || !time.allowsTrial()) {
             return Optional.empty();
@@ -395,29 +406,18 @@ final class Triage {
 
     /** Plays replays while a condition holds, and stores the evidence after each. */
     private void play(ReferenceTrials series, BooleanSupplier condition, Gate gate) {
-        CampaignRun before = campaignDirectory.runs().stream()
-                .filter(series::areOf)
-                .findFirst()
-                .orElseThrow();
-        SharedFindings shared = new SharedFindings(campaignDirectory, gate);
-        CampaignRun run = shared.appliedTo(series.applyTo(before));
+        CampaignRun before = recordOf(series::areOf);
         try {
-            campaignDirectory.update(run);
+            store(series, gate);
             while (holdsAlone(condition)) {
                 series.playNext();
-                CampaignRun own = series.applyTo(run);
-                run = shared.appliedTo(own);
-                campaignDirectory.update(run);
-                if (!run.equals(own)
-                        && gate.decide(run).stream().noneMatch(decision -> decision.status() == Status.UNDECIDED)) {
-                    trials.remove(series); // another shard has decided the rest
-                    break;
-                }
+                store(series, gate);
             }
         } catch (EnvironmentException | RunStoreException | UsageException e) {
             trials.remove(series);
             progress.accept("        it could not be tried on the reference: " + e.getMessage());
         }
+        CampaignRun run = recordOf(series::areOf);
         if (!run.failures().equals(before.failures())) {
             reviseReport(run, gate);
             gate.decide(run).stream()
@@ -425,6 +425,11 @@ final class Triage {
                     .forEach(decision -> progress.accept("        " + decision.id() + " is "
                             + decision.status().id() + ": " + decision.reason()));
         }
+    }
+
+    private void store(ReferenceTrials series, Gate gate) {
+        campaignDirectory.update(series.applyTo(recordOf(series::areOf)));
+        settle(gate);
     }
 
     /** Plays the replays of one run, and stores them in its directory. */
@@ -455,7 +460,8 @@ final class Triage {
 
         @Override
         public int nextOrdinal() {
-            return ++comparisons;
+            ordinal += ordinalStep;
+            return ordinal;
         }
 
         @Override

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +22,7 @@ import picocli.CommandLine.Option;
 
 /** The options of {@code nightly --on kubernetes}, and the command lines that it derives for pods. */
 final class KubernetesOptions {
-    private static final int MAX_SHARDS = 200;
+    private static final int MAX_SHARDS = 100;
 
     /** The options of {@code nightly} that the caller applies, or sets differently for each shard. */
     private static final Set<String> CALLER_ONLY = Set.of("--name", "--runs", "--keep", "--seed", "--plan");
@@ -86,9 +87,7 @@ final class KubernetesOptions {
             description = "Give up a shard whose pod does not start within this time (default: 10m).")
     private Duration startTimeout = Duration.ofMinutes(10);
 
-    @Option(
-            names = "--dry-run",
-            description = "Print the Job, and a CronJob that runs this command, without creating them.")
+    @Option(names = "--dry-run", description = "Print a CronJob that runs this command, without creating it.")
     private boolean dryRun;
 
     @Option(
@@ -96,6 +95,10 @@ final class KubernetesOptions {
             paramLabel = "CRON",
             description = "Schedule of the CronJob that --dry-run prints (default: \"0 20 * * *\").")
     private String schedule = "0 20 * * *";
+
+    /** Set by the CronJob: the name and the uid of its Job, and the node of its pod. */
+    @Option(names = "--scheduled-as", arity = "3", hidden = true)
+    private List<String> scheduledAs = new ArrayList<>();
 
     private Optional<Path> regressions = Optional.empty();
 
@@ -146,8 +149,11 @@ final class KubernetesOptions {
     }
 
     JobOptions job(Duration budget) {
+        Optional<JobOptions.Night> night = Optional.of(scheduledAs)
+                .filter(values -> !values.isEmpty())
+                .map(values -> new JobOptions.Night(values.get(0), values.get(1), values.get(2)));
         return new JobOptions(
-                image, shards, context, namespace, privileged, cpu, memory, podSpec, startTimeout, budget);
+                image, shards, context, namespace, privileged, cpu, memory, podSpec, startTimeout, budget, night);
     }
 
     /** Returns the options that must not change when a campaign is resumed. */

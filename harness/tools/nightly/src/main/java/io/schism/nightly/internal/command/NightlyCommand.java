@@ -71,7 +71,7 @@ public final class NightlyCommand extends Subcommand {
             names = "--keep",
             paramLabel = "SIZE",
             description =
-                    "Disk quota. Above it, the oldest runs without a new failure are reduced to their summaries (default: 20GB).")
+                    "Disk quota of all campaigns together. Above it, the oldest runs are reduced to their summaries (default: 20GB).")
     private String keep = "20GB";
 
     @Option(
@@ -268,7 +268,7 @@ public final class NightlyCommand extends Subcommand {
             LocalBuilds.namedBy(plugins(), matrix).stream()
                     .filter(program -> Files.exists(Path.of(program)))
                     .forEach(program -> err().println("schism: the CronJob looks for " + program
-                            + " in its own pod; copy the build to its volume, and name its path below /runs"));
+                            + " in its own pod; copy the build to its volume, and name its path below runs/"));
             out.print(manifests.dryRun(kubernetes.scheduledCommand(baseline.sources()), kubernetes.schedule()));
             out.flush();
             return ExitCode.VALID.number();

@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param podSpec a YAML file with further fields of the pod spec, such as {@code nodeSelector}
  * @param startTimeout how long a shard may be without a pod that the caller can reach
  * @param budget the time limit of each shard
+ * @param night the Job of the CronJob that runs the caller; empty if none does
  */
 public record JobOptions(
         String image,
@@ -28,7 +29,11 @@ public record JobOptions(
         String memory,
         Optional<Path> podSpec,
         Duration startTimeout,
-        Duration budget) {
+        Duration budget,
+        Optional<Night> night) {
+    /** The Job that runs a scheduled caller, and the node of its pod. */
+    public record Night(String job, String uid, String node) {}
+
     /** Returns the CPU request in whole processors, rounded up. */
     int processors() {
         double request = cpu.endsWith("m") ? Double.parseDouble(cpu.replace("m", "")) / 1000 : Double.parseDouble(cpu);

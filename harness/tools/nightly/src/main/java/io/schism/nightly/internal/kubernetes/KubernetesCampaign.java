@@ -8,6 +8,7 @@ import io.schism.nightly.internal.campaign.RemoteShards;
 import io.schism.nightly.internal.report.CampaignReport;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -42,6 +43,7 @@ public final class KubernetesCampaign {
     private final Manifests manifests;
     private final RemoteShards shards;
     private final List<ShardSupervisor> supervisors;
+    private final long keep;
     private final Consumer<String> progress;
     private final Semaphore changed = new Semaphore(0);
     private volatile boolean stopped;
@@ -73,7 +75,9 @@ public final class KubernetesCampaign {
         this.options = manifests.options();
         this.manifests = manifests;
         this.shards = shards;
+        this.keep = keep;
         this.progress = progress;
+        shards.rememberPaths(command.aliases(Map.of()));
         this.supervisors = IntStream.rangeClosed(1, shards.count())
                 .mapToObj(number -> new ShardSupervisor(
                         shards,
@@ -92,6 +96,22 @@ public final class KubernetesCampaign {
      * @throws UsageException if the pods reject the options or the matrix
      */
     public Optional<CampaignReport> run() {
+        checkIn(false);
+        try {
+            shards.keepWithin(keep, progress);
+            Optional<CampaignReport> report = runAndMerge();
+            shards.keepWithin(keep, progress);
+            return report;
+        } finally {
+            checkIn(!stopped);
+        }
+    }
+
+    private void checkIn(boolean reported) {
+        options.night().ifPresent(night -> shards.checkIn(night.node(), reported));
+    }
+
+    private Optional<CampaignReport> runAndMerge() {
         Optional<JobReference> previous = shards.read(JOB_FILE, JobReference.class)
                 .filter(job -> !job.name().isEmpty());
         Kubectl kubectl = previous.map(job -> new Kubectl(program, job.context(), job.namespace()))
@@ -130,7 +150,7 @@ public final class KubernetesCampaign {
         boolean hasJob = shards.read(JOB_FILE, JobReference.class)
                 .filter(job -> !job.name().isEmpty())
                 .isPresent();
-        if (!hasJob && !shards.hasRuns()) {
+        if (!hasJob && !shards.hasRuns() && !(stopped && options.night().isPresent())) {
             shards.discard();
         }
     }
@@ -198,9 +218,14 @@ public final class KubernetesCampaign {
     }
 
     private void update(Kubectl kubectl, JobStatus status) {
-        for (ShardSupervisor shard : supervisors) {
+        checkIn(false);
+        for (ShardSupervisor shard : supervisors.stream()
+                .sorted(Comparator.comparingLong(ShardSupervisor::turnNanos))
+                .toList()) {
             boolean hadProblem = shard.problem().isPresent();
-            shard.update(kubectl, status, changed::release);
+            long connections =
+                    supervisors.stream().filter(ShardSupervisor::connected).count();
+            shard.update(kubectl, status, connections < ShardSupervisor.MAX_CONNECTIONS, changed::release);
             // If no shard runs, the problem is printed once, as the command's error.
             if (!hadProblem && supervisors.stream().anyMatch(ShardSupervisor::connected)) {
                 shard.problem().ifPresent(problem -> progress.accept("[" + shard.number() + "] gave up: " + problem));

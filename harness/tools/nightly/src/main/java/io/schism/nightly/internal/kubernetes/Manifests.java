@@ -38,6 +38,9 @@ public final class Manifests {
     /** How long a Job outlives its budget, so that a caller that was killed can still fetch the results. */
     private static final Duration ATTACH_PERIOD = Duration.ofHours(24);
 
+    /** How long a scheduled caller may outlast its budget and its start timeout, for trials and replaced pods. */
+    private static final Duration OVERTIME = Duration.ofHours(1);
+
     /** The size limit of a ConfigMap. */
     private static final int MAX_CONFIG_MAP_BYTES = 1 << 20;
 
@@ -120,13 +123,16 @@ public final class Manifests {
             spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 100Gi}}}
             """;
 
-    /** Any verdict other than valid fails the Job. A caller that is evicted or killed is replaced, and resumes. */
+    /**
+     * Any verdict other than valid fails the Job. A caller that is evicted or killed is replaced, and resumes. One on a
+     * lost node is not, so its Job has a deadline, and gives way to the next night.
+     */
     private static final String CRON_JOB = """
             apiVersion: batch/v1
             kind: CronJob
             metadata: {}
             spec:
-              concurrencyPolicy: Forbid
+              concurrencyPolicy: Replace
               failedJobsHistoryLimit: 7
               jobTemplate:
                 spec:
@@ -137,8 +143,10 @@ public final class Manifests {
                       - {action: FailJob, onExitCodes: {operator: In, values: [1, 2, 64, 70]}}
             """;
 
-    private static final String JOB_NAME_VARIABLE = """
-            [{name: JOB, valueFrom: {fieldRef: {fieldPath: "metadata.labels['batch.kubernetes.io/job-name']"}}}]
+    private static final String VARIABLES = """
+            - {name: JOB, valueFrom: {fieldRef: {fieldPath: "metadata.labels['batch.kubernetes.io/job-name']"}}}
+            - {name: UID, valueFrom: {fieldRef: {fieldPath: "metadata.labels['batch.kubernetes.io/controller-uid']"}}}
+            - {name: NODE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
             """;
 
     private static final String REPORTS = """
@@ -170,39 +178,34 @@ public final class Manifests {
         return options;
     }
 
-    /** Returns the Job that runs the shards, as JSON. */
-    String job(String name) {
-        return jobObject(name).toString();
-    }
-
     /**
-     * Returns YAML for the Job, and for a CronJob that runs the campaign unattended, with everything that it needs.
+     * Returns YAML for a CronJob that runs the campaign unattended, with everything that it needs.
      *
      * @param caller the command of the CronJob, without {@code --name} and {@code --runs}
      * @param schedule the schedule in cron format
      */
     public String dryRun(PortableCommand caller, String schedule) {
-        ObjectNode job = jobObject(NAME + "-example");
-        job.withObject("/spec").put("suspend", true);
         boolean fits = caller.files().values().stream()
                         .mapToLong(content -> content.length)
                         .sum()
                 <= MAX_CONFIG_MAP_BYTES;
-        return yaml("Every campaign creates such a Job. This one is suspended, since its pods need a caller.", job)
-                + yaml(
+        return yaml(
                         "The identity of the CronJob, and the permissions that any caller needs.",
                         named(SERVICE_ACCOUNT, NAME))
                 + yaml("", named(ROLE, NAME))
                 + yaml("", named(ROLE_BINDING, NAME))
                 + yaml("Holds the reports, the history and the build to test.", named(CLAIM, NAME))
-                + (fits ? yaml("The files that the command line names.", configMap(caller)) : "")
+                + (fits && !caller.files().isEmpty()
+                        ? yaml("The files that the command line names.", configMap(caller))
+                        : "")
                 + yaml(
                         "Its Job fails unless the campaign is valid." + (fits ? "" : FILES_TOO_LARGE),
                         cronJob(caller, schedule, fits))
                 + yaml("Scale it to 1 and use kubectl port-forward to read the reports.", reports());
     }
 
-    private ObjectNode jobObject(String name) {
+    /** Returns the Job that runs the shards, as JSON. It is deleted with the Job of a scheduled caller. */
+    String job(String name) {
         ObjectNode pod =
                 pod(List.of("nightly", "pod", "--processors=" + options.processors()), options.cpu(), options.memory());
         // Lock-step keeps its episodes there, and the default of 64 MB does not hold one of etcd.
@@ -222,7 +225,12 @@ public final class Manifests {
                         options.budget().plus(ATTACH_PERIOD).toSeconds());
         job.withObject("/spec/template/metadata/labels").put(JOB_LABEL, name);
         job.withObject("/spec/template").set("spec", pod);
-        return job;
+        options.night()
+                .ifPresent(night -> job.withArray("/metadata/ownerReferences")
+                        .add(((ObjectNode) parse("{apiVersion: batch/v1, kind: Job}"))
+                                .put("name", night.job())
+                                .put("uid", night.uid())));
+        return job.toString();
     }
 
     /** Adds the tolerations that {@code --pod-spec} has not set. */
@@ -260,12 +268,13 @@ public final class Manifests {
 
     private ObjectNode cronJob(PortableCommand caller, String schedule, boolean withFiles) {
         // Kubernetes expands $(JOB). The name is the same for every pod of one night, so a replacement resumes.
-        List<String> arguments = caller.arguments("--name=$(JOB)", "--runs=/runs").stream()
-                .map(argument -> withFiles ? argument : caller.withOriginalPaths(argument))
-                .toList();
+        List<String> arguments =
+                caller.arguments("--name=$(JOB)", "--scheduled-as", "$(JOB)", "$(UID)", "$(NODE)").stream()
+                        .map(argument -> withFiles ? argument : caller.withOriginalPaths(argument))
+                        .toList();
         ObjectNode pod = withClaim(pod(arguments, "100m", "2Gi"));
         pod.put("serviceAccountName", NAME).put("automountServiceAccountToken", true);
-        container(pod).set("env", parse(JOB_NAME_VARIABLE));
+        container(pod).set("env", parse(VARIABLES));
         if (withFiles && !caller.files().isEmpty()) {
             ArrayNode items = mount(pod, "input", WORKING_DIRECTORY + "/" + PortableCommand.DIRECTORY)
                     .putObject("configMap")
@@ -279,12 +288,14 @@ public final class Manifests {
         }
         ObjectNode cronJob = named(CRON_JOB, NAME);
         cronJob.withObject("/spec").put("schedule", schedule);
+        Duration deadline = options.budget().plus(options.startTimeout()).plus(OVERTIME);
+        cronJob.withObject("/spec/jobTemplate/spec").put("activeDeadlineSeconds", deadline.toSeconds());
         cronJob.withObject("/spec/jobTemplate/spec/template").set("spec", pod);
         return cronJob;
     }
 
     private ObjectNode reports() {
-        ObjectNode pod = withClaim(pod(List.of("serve", "--runs=/runs"), "100m", "1Gi"));
+        ObjectNode pod = withClaim(pod(List.of("serve"), "100m", "1Gi"));
         pod.put("restartPolicy", "Always");
         ObjectNode deployment = named(REPORTS, "schism-reports");
         deployment.withObject("/spec/template").set("spec", pod);
@@ -303,7 +314,10 @@ public final class Manifests {
     }
 
     private static ObjectNode withClaim(ObjectNode pod) {
-        mount(pod, "runs", "/runs").putObject("persistentVolumeClaim").put("claimName", NAME);
+        // The commands in the reports are then relative, and work on a copy.
+        mount(pod, "runs", WORKING_DIRECTORY + "/runs")
+                .putObject("persistentVolumeClaim")
+                .put("claimName", NAME);
         return pod;
     }
 

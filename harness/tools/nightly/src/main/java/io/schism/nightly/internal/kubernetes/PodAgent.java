@@ -77,9 +77,11 @@ public final class PodAgent {
 
     private void runShard() throws IOException {
         List<String> command = new ArrayList<>(schism);
-        command.addAll(Json.read(Files.readString(directory.start()), Start.class)
+        List<String> given = Json.read(Files.readString(directory.start()), Start.class)
                 .orElseThrow(() -> new IOException(directory.start() + " is corrupt"))
-                .arguments());
+                .arguments();
+        command.addAll(command.indexOf("-cp"), given.subList(0, given.indexOf("--")));
+        command.addAll(given.subList(given.indexOf("--") + 1, given.size()));
         Process shard = JvmOptions.withoutInherited(new ProcessBuilder(command))
                 .directory(directory.root().toFile())
                 .redirectErrorStream(true)

@@ -22,8 +22,8 @@ final class PodConnection {
 
     private volatile long lastActivityNanos = System.nanoTime();
 
-    /** Connects to a pod in the background, and calls {@code onEnd} when the connection has ended. */
-    PodConnection(Kubectl cluster, String pod, ShardClient client, Runnable onEnd) {
+    /** Connects to a pod in the background, for good or for one poll, and calls {@code onEnd} afterwards. */
+    PodConnection(Kubectl cluster, String pod, ShardClient client, boolean stays, Runnable onEnd) {
         kubectl = cluster.start(
                 "exec",
                 "--stdin",
@@ -37,7 +37,7 @@ final class PodConnection {
         errors = Kubectl.readAsync(kubectl.getErrorStream());
         var unused = DaemonThread.start("schism-pod-" + pod, () -> {
             try {
-                ended.complete(follow(client));
+                ended.complete(follow(client, stays));
             } catch (RuntimeException | Error e) {
                 ended.completeExceptionally(e);
             }
@@ -45,11 +45,15 @@ final class PodConnection {
         });
     }
 
-    private Optional<String> follow(ShardClient client) {
+    private Optional<String> follow(ShardClient client, boolean stays) {
         IOException broken;
         try {
-            client.follow(new PodProtocol(
-                    kubectl.getInputStream(), kubectl.getOutputStream(), () -> lastActivityNanos = System.nanoTime()));
+            client.follow(
+                    new PodProtocol(
+                            kubectl.getInputStream(),
+                            kubectl.getOutputStream(),
+                            () -> lastActivityNanos = System.nanoTime()),
+                    stays);
             return Optional.empty();
         } catch (IOException e) {
             broken = e;

@@ -34,6 +34,11 @@ record PodDirectory(Path root) {
         return root.resolve("released");
     }
 
+    /** Returns the file that records what the caller has stored. */
+    Path delivered() {
+        return root.resolve("delivered.json");
+    }
+
     /** Returns the file that is touched while a caller is connected. */
     Path heartbeat() {
         return root.resolve("heartbeat");

@@ -39,18 +39,18 @@ final class PodProtocol {
     enum Kind {
         /** Pod: the version of Schism, and whether the shard has been started. */
         HELLO,
-        /** Both: a relative path, a size and a modification time. The content follows the message. */
+        /** Both: a relative path, a size, a modification time, and how many bytes to keep. The rest follows. */
         FILE,
+        /** Caller: paths in the cache. The pod responds in kind, with whether it has all of them. */
+        CACHED,
         /** Caller: the digest of a build whose files it has sent and, for a release, its directory in the cache. */
         INSTALL,
         /** Caller: the arguments of a command that writes a plan. The pod responds with {@link #PROBED}. */
         PROBE,
         /** Pod: the command's exit code, its output, and the plan. */
         PROBED,
-        /** Caller: the arguments of the command that runs the shard. */
+        /** Caller: JVM options, {@code --}, and the arguments of the command that runs the shard. */
         START,
-        /** Caller: the path and {@link Stamp} of a file that it already has. */
-        HAVE,
         /**
          * Caller: the campaign's name, and the number of output lines that it already has. The pod responds with new
          * lines and files, and then with {@link #RUNNING} or {@link #EXITED}.
@@ -61,6 +61,8 @@ final class PodProtocol {
         RUNNING,
         /** Pod: the exit code of the shard's command. */
         EXITED,
+        /** Caller: it has stored the last response to {@link #POLL}, so that no later connection repeats it. */
+        STORED,
         /** Caller: the code with which the pod may now exit. */
         RELEASE
     }
@@ -136,8 +138,13 @@ final class PodProtocol {
 
     /** Sends a file from memory. */
     void sendFile(String name, byte[] content) throws IOException {
-        send(Kind.FILE, name, content.length, System.currentTimeMillis());
-        copy(new ByteArrayInputStream(content), out, content.length);
+        sendFile(name, content, 0);
+    }
+
+    /** Sends a file from memory, whose first bytes the other side has already. */
+    void sendFile(String name, byte[] content, int kept) throws IOException {
+        send(Kind.FILE, name, content.length, System.currentTimeMillis(), kept);
+        copy(new ByteArrayInputStream(content, kept, content.length), out, (long) content.length - kept);
     }
 
     /** Sends a file from disk. Does nothing if it has just been deleted. */
@@ -145,7 +152,7 @@ final class PodProtocol {
         try (InputStream content = Files.newInputStream(file)) {
             Stamp stamp = Stamp.of(file);
             if (!stamp.equals(Stamp.ABSENT)) {
-                send(Kind.FILE, name, stamp.size(), stamp.modifiedMs());
+                send(Kind.FILE, name, stamp.size(), stamp.modifiedMs(), 0);
                 copy(content, out, stamp.size());
             }
         } catch (NoSuchFileException pruned) {
@@ -192,14 +199,17 @@ final class PodProtocol {
     /** Stores the content that follows a {@link Kind#FILE} message, atomically and only below {@code root}. */
     void receiveFile(Message header, Path root) throws IOException {
         Path file = below(root, header.text(0));
-        if (header.number(1) < 0) {
+        long kept = header.number(3);
+        if (kept < 0 || header.number(1) < kept) {
             throw new IOException("received a file with a negative size");
         }
         Files.createDirectories(Objects.requireNonNull(file.getParent()));
         Path partial = file.resolveSibling("." + file.getFileName() + ".part");
         try {
-            try (OutputStream content = Files.newOutputStream(partial)) {
-                copy(in, content, header.number(1));
+            try (OutputStream content = Files.newOutputStream(partial);
+                    InputStream start = kept > 0 ? Files.newInputStream(file) : InputStream.nullInputStream()) {
+                copy(start, content, kept);
+                copy(in, content, header.number(1) - kept);
             }
             Files.setLastModifiedTime(partial, FileTime.fromMillis(header.number(2)));
             Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);

@@ -3,9 +3,11 @@ package io.schism.nightly.internal.kubernetes;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.process.JvmOptions;
 import io.schism.api.spi.process.SearchPath;
+import io.schism.api.spi.process.Sha256;
 import io.schism.api.spi.process.Subprocess;
 import io.schism.core.spi.doctor.Doctor;
 import io.schism.nightly.internal.campaign.RemoteShards;
+import io.schism.nightly.internal.campaign.ShardFiles;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Kind;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Message;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Stamp;
@@ -21,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,8 +38,19 @@ public final class PodSession {
     private final PodDirectory directory;
     private final List<String> schism;
     private final PodProtocol wire;
-    /** The versions of the shard's files that the caller has. */
     private final Map<String, Stamp> delivered = new HashMap<>();
+    private Prefix deliveredRuns = new Prefix(0, "");
+    private boolean unconfirmed;
+
+    /** The start of a file, which need not be sent again if the file has only grown. */
+    private record Prefix(int length, String sha256) {
+        static Prefix of(byte[] content, int length) {
+            return new Prefix(length, Sha256.ofBytes(Arrays.copyOf(content, length)));
+        }
+    }
+
+    /** The versions of the files that the caller has, by their paths, and its list of runs. */
+    private record Delivered(Map<String, Stamp> files, Prefix runs) {}
 
     /**
      * Creates a session.
@@ -48,6 +62,10 @@ public final class PodSession {
         this.directory = new PodDirectory(root);
         this.schism = List.copyOf(schism);
         this.wire = new PodProtocol(in, out, this::beat);
+        Json.readFile(directory.delivered(), Delivered.class).ifPresent(stored -> {
+            delivered.putAll(stored.files);
+            deliveredRuns = stored.runs;
+        });
     }
 
     /** Serves requests until the caller disconnects. */
@@ -69,11 +87,19 @@ public final class PodSession {
 
     private void handle(Message request) throws IOException {
         switch (request.kind()) {
-            case FILE -> wire.receiveFile(request, directory.root());
+            case FILE -> {
+                wire.receiveFile(request, directory.root());
+                unconfirmed |= request.text(0).contains("/runs/")
+                        && hasChanged(directory.root().resolve(request.text(0)));
+            }
+            case CACHED ->
+                wire.send(
+                        Kind.CACHED,
+                        request.values().stream().map(cache()::resolve).allMatch(Files::exists));
             case INSTALL -> install(request.text(0), request.text(1));
             case PROBE -> probe(request.values());
             case START -> AtomicFile.write(directory.start(), Json.line(new PodAgent.Start(request.values())));
-            case HAVE -> delivered.put(request.text(0), new Stamp(request.number(1), request.number(2)));
+            case STORED -> confirm();
             case POLL -> poll(request.text(0), request.number(1));
             case RELEASE -> AtomicFile.write(directory.released(), Long.toString(request.number(0)));
             default -> throw new IOException("unexpected request " + request.kind());
@@ -81,9 +107,19 @@ public final class PodSession {
     }
 
     private void install(String digest, String release) throws IOException {
-        Path cache = SearchPath.cache(System.getenv());
         PortableBuild.install(
-                directory.root(), digest, release.isEmpty() ? Optional.empty() : Optional.of(cache.resolve(release)));
+                directory.root(), digest, release.isEmpty() ? Optional.empty() : Optional.of(cache().resolve(release)));
+    }
+
+    private static Path cache() {
+        return SearchPath.cache(System.getenv());
+    }
+
+    private void confirm() {
+        if (unconfirmed) {
+            AtomicFile.write(directory.delivered(), Json.line(new Delivered(delivered, deliveredRuns)));
+        }
+        unconfirmed = false;
     }
 
     private void probe(List<String> arguments) throws IOException {
@@ -112,16 +148,21 @@ public final class PodSession {
         records.putAll(progress);
         sendOutput(deliveredLines);
         if (exited || !records.isEmpty()) {
-            List<String> files = new ArrayList<>(ShardFiles.ofRuns(shard, run -> true));
-            files.addAll(ShardFiles.shrunkSchedules(shard));
-            for (String file : files) {
-                if (hasChanged(shard, file)) {
+            unconfirmed = true;
+            for (String file : ShardFiles.toDeliver(shard, path -> delivered.containsKey(path.toString()))) {
+                if (hasChanged(shard.path().resolve(file))) {
                     wire.sendFile(file, shard.path().resolve(file));
                 }
             }
         }
         for (Map.Entry<String, byte[]> record : records.entrySet()) {
-            wire.sendFile(record.getKey(), record.getValue());
+            byte[] content = record.getValue();
+            boolean isRuns = shard.runsFile().endsWith(record.getKey());
+            boolean grown = isRuns
+                    && deliveredRuns.length <= content.length
+                    && deliveredRuns.equals(Prefix.of(content, deliveredRuns.length));
+            wire.sendFile(record.getKey(), content, grown ? deliveredRuns.length : 0);
+            deliveredRuns = isRuns ? Prefix.of(content, content.length) : deliveredRuns;
         }
         if (exited) {
             wire.send(Kind.EXITED, Files.readString(directory.exited()));
@@ -133,7 +174,7 @@ public final class PodSession {
     private Map<String, byte[]> readIfChanged(CampaignDirectory shard, List<String> files) throws IOException {
         Map<String, byte[]> contents = new LinkedHashMap<>();
         for (String file : files) {
-            if (hasChanged(shard, file)) {
+            if (hasChanged(shard.path().resolve(file))) {
                 contents.put(file, Files.readAllBytes(shard.path().resolve(file)));
             }
         }
@@ -141,14 +182,14 @@ public final class PodSession {
     }
 
     /** Returns whether the caller lacks the current version of a file, which then counts as delivered. */
-    private boolean hasChanged(CampaignDirectory shard, String file) throws IOException {
-        Stamp stamp = Stamp.of(shard.path().resolve(file));
-        return !stamp.equals(Stamp.ABSENT) && !stamp.equals(delivered.put(file, stamp));
+    private boolean hasChanged(Path file) throws IOException {
+        Stamp stamp = Stamp.of(file);
+        return !stamp.equals(Stamp.ABSENT) && !stamp.equals(delivered.put(file.toString(), stamp));
     }
 
     private void sendOutput(long deliveredLines) throws IOException {
-        if (hasChanged(
-                CampaignDirectory.at(directory.root()), directory.output().toString())) {
+        // The number of lines says what the caller has, even if that is a new one.
+        if (Files.exists(directory.output())) {
             String text = new String(Files.readAllBytes(directory.output()), StandardCharsets.UTF_8);
             String complete = text.substring(0, text.lastIndexOf('\n') + 1);
             for (String line : complete.lines().skip(deliveredLines).toList()) {

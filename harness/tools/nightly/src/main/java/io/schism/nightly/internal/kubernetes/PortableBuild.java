@@ -62,7 +62,18 @@ final class PortableBuild {
         return program + " (" + Formats.bytes(bytes) + ", digest " + digest + ")";
     }
 
+    /** Sends the files, unless they are those of a release that the image has. */
     void send(PodProtocol wire) throws IOException {
+        if (release.isPresent()) {
+            wire.send(
+                    Kind.CACHED,
+                    files.keySet().stream()
+                            .map(name -> release.get() + "/" + name)
+                            .toArray());
+            if (Boolean.parseBoolean(wire.receive().text(0))) {
+                return;
+            }
+        }
         for (Map.Entry<String, byte[]> file : files.entrySet()) {
             wire.sendFile(directory(digest) + "/" + file.getKey(), file.getValue());
         }

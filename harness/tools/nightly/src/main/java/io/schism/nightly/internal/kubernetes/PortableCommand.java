@@ -3,6 +3,8 @@ package io.schism.nightly.internal.kubernetes;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.BuildFiles;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.nightly.internal.campaign.ShardFiles;
+import io.schism.results.spi.report.PathAliases;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
@@ -120,9 +123,15 @@ public final class PortableCommand {
         return Collections.unmodifiableMap(files);
     }
 
-    /** Returns the user's value of each option that names files, by its value in the pod. */
-    Map<String, String> originals() {
-        return Collections.unmodifiableMap(originals);
+    /** Returns the user's paths of the files, and of some directories, by each form of their paths in the pod. */
+    PathAliases aliases(Map<String, String> directories) {
+        Map<String, String> aliases = new LinkedHashMap<>();
+        for (Map<String, String> paths : List.of(originals, directories)) {
+            paths.forEach((inPod, original) -> Stream.of(inPod, inPod.replaceFirst("^\\./", ""))
+                    .flatMap(form -> Stream.of(form, Manifests.WORKING_DIRECTORY + "/" + form))
+                    .forEach(form -> aliases.put(form, original)));
+        }
+        return new PathAliases(aliases);
     }
 
     /** Replaces the paths in a pod's message with those that the user has given. */

@@ -5,12 +5,15 @@ import io.schism.checkers.UsageException;
 import io.schism.core.spi.doctor.Doctor;
 import io.schism.nemesis.Polling;
 import io.schism.nightly.internal.campaign.RemoteShards;
+import io.schism.nightly.internal.campaign.ShardFiles;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Kind;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Message;
-import io.schism.nightly.internal.kubernetes.PodProtocol.Stamp;
 import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.EarlierCampaigns;
+import io.schism.results.spi.report.CommandLine;
+import io.schism.results.spi.report.PathAliases;
 import io.schism.results.spi.store.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -45,9 +48,9 @@ final class ShardClient {
     private final long keep;
     private final TransferQuota quota;
     private final Consumer<String> progress;
-    private final CallerPaths paths;
     private final Set<String> sentSchedules = new HashSet<>();
     private String sentFindings = "";
+    private boolean lastPollEnded;
     private long outputLines;
     private volatile boolean polled;
 
@@ -65,8 +68,6 @@ final class ShardClient {
                 shards.shard(number).path(),
                 Math.min(this.keep, Long.MAX_VALUE - QUOTA_MARGIN_BYTES) + QUOTA_MARGIN_BYTES);
         this.progress = progress;
-        this.paths = new CallerPaths(
-                command.originals(), PodDirectory.campaign(name()) + "/runs", shards.mergedRuns(number));
     }
 
     /** Returns whether the pod has reported on the shard since the last call. Thread-safe. */
@@ -77,15 +78,18 @@ final class ShardClient {
     }
 
     /**
-     * Follows the shard until its command has exited.
+     * Follows the shard until its command has exited, or until it is another shard's turn.
      *
+     * @param stays whether to keep the connection for the next poll
      * @throws IOException if the connection breaks; a new connection continues where this one ended
      * @throws UsageException if the pod rejects the options or the matrix
      * @throws EnvironmentException if the image cannot run the campaign
      */
-    void follow(PodProtocol wire) throws IOException {
-        sentFindings = ""; // a broken connection may have lost them
-        sentSchedules.clear();
+    void follow(PodProtocol wire, boolean stays) throws IOException {
+        if (!lastPollEnded) {
+            sentFindings = ""; // a broken connection may have lost them
+            sentSchedules.clear();
+        }
         wire.awaitMarker();
         Message hello = wire.receive();
         if (!hello.text(0).equals(Doctor.version())) {
@@ -99,14 +103,9 @@ final class ShardClient {
         if (!Boolean.parseBoolean(hello.text(1))) {
             start(wire);
         }
-        CampaignDirectory copy = shards.shard(number);
-        for (String file : ShardFiles.ofRuns(copy, run -> true)) {
-            Stamp stamp = Stamp.of(copy.path().resolve(file));
-            wire.send(Kind.HAVE, file, stamp.size(), stamp.modifiedMs());
-        }
         Message state = poll(wire);
         while (state.kind() == Kind.RUNNING) {
-            if (!Polling.sleep(POLL_PERIOD)) {
+            if (!(stays || shards.finished(number)) || !Polling.sleep(POLL_PERIOD)) {
                 return;
             }
             state = poll(wire);
@@ -131,7 +130,7 @@ final class ShardClient {
         CampaignDirectory copy = shards.shard(number);
         String directory = PodDirectory.campaign(name()) + "/";
         // Failing runs return to the pod, because it may have to shrink them.
-        for (List<String> files : List.of(ShardFiles.records(copy), ShardFiles.ofRuns(copy, CampaignRun::hasFailure))) {
+        for (List<String> files : List.of(ShardFiles.records(copy), ShardFiles.ofFailingRuns(copy))) {
             for (String file : files) {
                 wire.sendFile(directory + file, copy.path().resolve(file));
             }
@@ -143,6 +142,10 @@ final class ShardClient {
                 "--shard=" + number + "/" + shards.count(),
                 "--keep=" + Math.max(1, Math.min(MAX_MEGABYTES, keep / 1_000_000)) + "MB",
                 "--no-summary");
+        // The pod's reports are read here, so their commands name this machine's launcher and files.
+        String merged = CampaignReport.fromWorkingDirectory(shards.merged(number));
+        PathAliases paths = command.aliases(Map.of(PodDirectory.campaign(name()), merged));
+        arguments.addAll(0, List.of(paths.jvmOption(), "-Dschism.launcher=" + CommandLine.launcher(), "--"));
         wire.send(Kind.START, arguments.toArray());
     }
 
@@ -192,6 +195,7 @@ final class ShardClient {
 
     /** Stores what is new, and returns the message that ends the pod's response. */
     private Message poll(PodProtocol wire) throws IOException {
+        lastPollEnded = false;
         sendFindings(wire);
         sendSchedules(wire);
         wire.send(Kind.POLL, name(), outputLines);
@@ -206,14 +210,15 @@ final class ShardClient {
                 case FILE -> {
                     quota.reserve(message.text(0), message.number(1));
                     wire.receiveFile(message, copy);
-                    paths.restoreIn(copy.resolve(message.text(0)).normalize());
                     if (message.text(0).equals(RUNS_FILE)) {
                         shards.runsChanged(number, keep, progress);
-                        shards.shareSchedules(number, ShardFiles.shrunkSchedules(shards.shard(number)));
                     }
                 }
                 case RUNNING, EXITED -> {
                     polled = true;
+                    lastPollEnded = true;
+                    wire.send(Kind.STORED);
+                    wire.flush();
                     return message;
                 }
                 default -> throw new IOException("unexpected response " + message.kind());

@@ -25,6 +25,12 @@ final class ShardSupervisor {
      */
     private static final Duration LOST_POD_TIMEOUT = Duration.ofSeconds(30);
 
+    /** Each connection is a process of the caller, so more shards than this take turns. */
+    static final int MAX_CONNECTIONS = 6;
+
+    /** The least time between two turns of a shard, each of which starts a JVM in its pod. */
+    private static final Duration TURN_INTERVAL = Duration.ofSeconds(30);
+
     private final RemoteShards shards;
     private final int number;
     private final Duration startTimeout;
@@ -42,6 +48,7 @@ final class ShardSupervisor {
     private Obstacle obstacle = Obstacle.NONE;
 
     private long sinceNanos = System.nanoTime();
+    private long turnNanos = sinceNanos;
 
     ShardSupervisor(
             RemoteShards shards,
@@ -58,6 +65,11 @@ final class ShardSupervisor {
 
     int number() {
         return number;
+    }
+
+    /** Returns when the shard last had its turn. */
+    long turnNanos() {
+        return turnNanos;
     }
 
     /** Returns why the shard was given up, if it was. */
@@ -77,7 +89,7 @@ final class ShardSupervisor {
             sinceNanos = System.nanoTime();
         }
         if (connection != null && !open) {
-            connectionError = connection.awaitEnd().orElse("the pod does not exit");
+            connectionError = connection.awaitEnd().orElse("");
             connection = null;
         }
         return open;
@@ -88,15 +100,15 @@ final class ShardSupervisor {
         return !connected() && (problem.isPresent() || shards.finished(number));
     }
 
-    /** Connects to the shard's running pod, if it has one. Calls {@code onDisconnect} when that connection ends. */
-    void update(Kubectl kubectl, JobStatus status, Runnable onDisconnect) {
+    /** Connects to the shard's running pod, if it may. Calls {@code onDisconnect} when that connection ends. */
+    void update(Kubectl kubectl, JobStatus status, boolean mayConnect, Runnable onDisconnect) {
         watchPod(status);
         if (connected() || problem.isPresent()) {
             return;
         }
         boolean finished = shards.finished(number);
         State state = status.of(number);
-        if (state instanceof Running running) {
+        if (state instanceof Running running && mayConnect) {
             connect(kubectl, running.pod(), onDisconnect);
         } else if (!finished && state instanceof Waiting waiting) {
             await(waiting);
@@ -111,6 +123,7 @@ final class ShardSupervisor {
         if (node.isPresent() && !node.equals(silentNode)) {
             progress.accept("[" + number + "] node " + node.get()
                     + " does not respond; unless it returns, the shard moves to a new pod");
+            shards.nodeLost(node.get());
         }
         silentNode = node;
         if (connection != null && !status.isHealthy(pod)) {
@@ -119,21 +132,23 @@ final class ShardSupervisor {
     }
 
     private void connect(Kubectl kubectl, String runningPod, Runnable onDisconnect) {
+        boolean stays = shards.count() <= MAX_CONNECTIONS;
         if (client == null || !runningPod.equals(pod)) {
             progress.accept("[" + number + "] pod " + runningPod + (pod.isEmpty() ? "" : " replaces " + pod));
             pod = runningPod;
             client = newClient.get();
             sinceNanos = System.nanoTime();
-        } else if (shards.finished(number)) {
+        } else if (shards.finished(number) || (!stays && System.nanoTime() - turnNanos < TURN_INTERVAL.toNanos())) {
             return;
         } else if (obstacle == Obstacle.SILENT_NODE) {
             obstacle = Obstacle.NONE;
             sinceNanos = System.nanoTime();
-        } else if (hasWaited(startTimeout)) {
+        } else if (!connectionError.isEmpty() && hasWaited(startTimeout)) {
             problem = Optional.of("cannot connect to pod " + pod + " with kubectl exec: " + connectionError);
             return;
         }
-        connection = new PodConnection(kubectl, pod, client, onDisconnect);
+        turnNanos = System.nanoTime();
+        connection = new PodConnection(kubectl, pod, client, stays, onDisconnect);
     }
 
     private void await(Waiting waiting) {

@@ -21,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -34,6 +35,9 @@ public final class CampaignDirectory {
     private static final String CAMPAIGNS_DIRECTORY = "campaigns";
     private static final String RUNS_FILE = "campaign.jsonl";
     static final String PAGE = "campaign.html";
+
+    /** The names of the files that {@link #write(CampaignReport)} derives from the runs. */
+    public static final Set<String> REPORTS = Set.of(PAGE, "summary.md", "junit.xml", "summary.json", "metrics.prom");
 
     /** A campaign that starts before this hour is filed under the previous day. */
     private static final int NOON = 12;
@@ -222,11 +226,14 @@ public final class CampaignDirectory {
         if (recorded.contains(run)) {
             return;
         }
-        write(
-                RUNS_FILE,
-                recorded.stream()
-                        .map(each -> Json.line(each.isSameAttempt(run) ? run : each) + "\n")
-                        .collect(Collectors.joining()));
+        replace(recorded.stream()
+                .map(each -> each.isSameAttempt(run) ? run : each)
+                .toList());
+    }
+
+    /** Replaces all records. */
+    public void replace(List<CampaignRun> runs) {
+        write(RUNS_FILE, runs.stream().map(run -> Json.line(run) + "\n").collect(Collectors.joining()));
     }
 
     /** Appends a run to {@code campaign.jsonl}. */

@@ -226,7 +226,8 @@ final class CampaignExports {
                         new UntestedWork(
                                 campaign.completeness().groups(),
                                 campaign.scope().omitted(),
-                                campaign.scope().leftOut())))
+                                campaign.scope().leftOut(),
+                                campaign.scope().lostNodes())))
                 + "\n";
     }
 
@@ -250,7 +251,10 @@ final class CampaignExports {
             List<CampaignReport.StaleEntry> staleEntries) {}
 
     private record UntestedWork(
-            List<Completeness.Group> inconclusive, List<String> omitted, List<Scope.LeftOut> leftOut) {}
+            List<Completeness.Group> inconclusive,
+            List<String> omitted,
+            List<Scope.LeftOut> leftOut,
+            List<String> lostNodes) {}
 
     private record FailureIdentity(
             String id, String status, String target, String checker, String anomaly, String bug) {}

@@ -164,7 +164,7 @@ final class CampaignJunit {
                 reason,
                 shown.isEmpty() ? Formats.count(runs.size(), "run") + "; the last one:\n" + links(last) : text,
                 (shown.isEmpty() ? Stream.of(last) : shown.stream())
-                        .map(CampaignReport::report)
+                        .map(run -> CampaignReport.report(campaign.directory(), run))
                         .filter(report -> !report.isEmpty())
                         .toList());
     }
@@ -197,7 +197,7 @@ final class CampaignJunit {
     }
 
     private String links(CampaignRun run) {
-        String report = CampaignReport.report(run);
+        String report = CampaignReport.report(campaign.directory(), run);
         return (report.isEmpty() ? "" : "report: " + report + "\n") + "repeat: " + campaign.command(run) + "\n\n";
     }
 }

@@ -21,6 +21,9 @@ public final class CampaignMetrics {
     /** The number of episodes of a search. */
     public static final String EPISODES = "episodes";
 
+    /** The share that a search has played of the episodes that a change needs to pass. */
+    private static final String SUFFICIENCY = "sufficiency";
+
     /** The number of successful operations. */
     public static final String OK = "ok";
 
@@ -47,7 +50,8 @@ public final class CampaignMetrics {
     private static final String ACCEPTED = "accepted.";
 
     /** The part of an exploration's result that a campaign needs. */
-    private record SearchDetails(Map<String, Long> accepted) {}
+    private record SearchDetails(
+            Map<String, Long> accepted, @Nullable Double sufficiency) {}
 
     private CampaignMetrics() {}
 
@@ -73,10 +77,20 @@ public final class CampaignMetrics {
                     .forEach(guarantee -> metrics.put(CHECKED + guarantee.id(), (double) guarantee.checked()));
             result.find("search")
                     .flatMap(search -> search.details(SearchDetails.class))
-                    .ifPresent(search ->
-                            search.accepted().forEach((id, episodes) -> metrics.put(ACCEPTED + id, (double) episodes)));
+                    .ifPresent(search -> {
+                        search.accepted().forEach((id, episodes) -> metrics.put(ACCEPTED + id, (double) episodes));
+                        put(metrics, SUFFICIENCY, search.sufficiency());
+                    });
         }
         return metrics;
+    }
+
+    /**
+     * Returns how far a search has gone toward the episodes that a change needs; at least 1 if it has had enough. Every
+     * search opens with the same scenarios, so only the episodes after them count, and they add up over searches.
+     */
+    public static double sufficiency(CampaignRun search) {
+        return search.execution().metrics().getOrDefault(SUFFICIENCY, 0.0);
     }
 
     /** Returns the episodes of all searches among some runs. */

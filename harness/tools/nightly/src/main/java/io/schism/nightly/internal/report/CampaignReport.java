@@ -10,6 +10,7 @@ import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.Assessment.Result;
 import io.schism.results.spi.verdict.Failure;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -71,7 +72,7 @@ public final class CampaignReport {
                                 .map(cause -> cause.id() + " in " + cause.lead().rate()))
                 .findFirst()
                 .map(first -> "undecided whether this failure is old or new: " + first);
-        this.completeness = new Completeness(all, undecided.or(scope::missing), gate.maxUnknown());
+        this.completeness = new Completeness(directory, all, undecided.or(scope::missing), gate.maxUnknown());
     }
 
     /** Returns the failures that do not count against the tested builds. */
@@ -189,8 +190,12 @@ public final class CampaignReport {
         return fixed;
     }
 
-    static String report(CampaignRun run) {
-        return run.directory().isEmpty() ? "" : run.directory() + "/report.html";
+    /** Returns the link to the report of a run; empty if it has none, or if its shard has sent only its summary. */
+    static String report(Path directory, CampaignRun run) {
+        Path files = directory.resolve(run.directory());
+        boolean summarized =
+                Files.exists(files.resolve("run.json")) && !Files.exists(files.resolve(CampaignRun.REPORT));
+        return run.directory().isEmpty() || summarized ? "" : run.directory() + "/" + CampaignRun.REPORT;
     }
 
     /** Returns the card of a failure, with a path of its report that a shell can open. */
@@ -199,7 +204,8 @@ public final class CampaignReport {
         return card.report().isEmpty() ? card : card.withReport(fromWorkingDirectory(directory.resolve(card.report())));
     }
 
-    static String fromWorkingDirectory(Path path) {
+    /** Returns a path relative to the working directory if it is below that, so that it still works in a copy. */
+    public static String fromWorkingDirectory(Path path) {
         Path here = Path.of("").toAbsolutePath();
         return (path.startsWith(here) ? here.relativize(path) : path).toString();
     }
@@ -434,6 +440,10 @@ public final class CampaignReport {
         bySoftware.forEach((software, own) -> CampaignMetrics.thoroughness(own)
                 .missed()
                 .ifPresent(missed -> clauses.add("on " + software + ": " + missed)));
+        if (!scope.lostNodes().isEmpty()) {
+            clauses.add("lost during the campaign: " + (scope.lostNodes().size() == 1 ? "node " : "nodes ")
+                    + String.join(", ", scope.lostNodes()));
+        }
         scope.describeUnavailable().ifPresent(clauses::add);
         if (!scope.omitted().isEmpty()) {
             String omitted = String.join("; ", scope.omitted());
@@ -480,7 +490,7 @@ public final class CampaignReport {
             String duration,
             String reason,
             String report) {
-        static Line of(CampaignRun run, Gate gate) {
+        static Line of(Path directory, CampaignRun run, Gate gate) {
             String status = gate.status(run);
             return new Line(
                     CLOCK.format(run.started()),
@@ -494,7 +504,7 @@ public final class CampaignReport {
                     String.join(", ", run.request().faults()),
                     Formats.duration(run.duration().toNanos()),
                     run.outcome(),
-                    CampaignReport.report(run));
+                    CampaignReport.report(directory, run));
         }
     }
 
@@ -513,6 +523,6 @@ public final class CampaignReport {
     }
 
     List<Line> lines() {
-        return all.stream().map(run -> Line.of(run, gate)).toList();
+        return all.stream().map(run -> Line.of(directory, run, gate)).toList();
     }
 }

@@ -7,15 +7,18 @@ import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.results.spi.comparison.ReferenceComparison;
+import io.schism.results.spi.report.PathAliases;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.Need;
 import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Diagnosis;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.Status;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,6 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonProperty;
@@ -175,6 +179,9 @@ public record CampaignRun(
     /** The directory in which a run keeps the data of its nodes. */
     public static final String DATA = "data";
 
+    /** The report in the directory of a run. */
+    public static final String REPORT = "report.html";
+
     /** The command that runs a test in real time. */
     public static final String TEST = "test";
 
@@ -185,6 +192,8 @@ public record CampaignRun(
      * The command that plays a regression file. With the name of the file, it stands for the workload of such a run.
      */
     public static final String REPLAY = "replay";
+
+    private static final Pattern RUN_DIRECTORY = Pattern.compile("(part-\\d+[/\\\\])?runs[/\\\\].+");
 
     public CampaignRun {
         Objects.requireNonNull(purpose, "purpose");
@@ -241,9 +250,37 @@ public record CampaignRun(
                 explanation);
     }
 
+    /** Returns a copy whose request names files as the user does. */
+    public CampaignRun with(PathAliases paths) {
+        return new CampaignRun(purpose, request.with(paths), execution, findings, explanation);
+    }
+
     /** Returns a copy that is inconclusive for the given reason. */
     CampaignRun inconclusiveBecause(String why) {
         return copy(findings.inconclusiveBecause(why), explanation);
+    }
+
+    /** Returns a copy of a run without failures that is valid for the given reason. */
+    public CampaignRun validBecause(String why) {
+        return copy(new RunFindings(Verdict.VALID, why, List.of(), ""), explanation.withObstacles(List.of()));
+    }
+
+    /** Returns what one of its failures has in common with the same failure of its build in other environments. */
+    public String bugOf(Decision decision) {
+        String id = decision.failures().stream()
+                .filter(failure -> Fingerprint.of(target(), failure).equals(decision.id()))
+                .findFirst()
+                .map(root -> Fingerprint.of(software(), root))
+                .orElse(decision.id());
+        return id + " in " + software() + " " + build();
+    }
+
+    /** Returns whether its directory, in that of a campaign, holds more than a summary. */
+    public boolean hasAllFiles(Path campaign) {
+        return trustedDirectory()
+                .map(campaign::resolve)
+                .filter(run -> Files.exists(run.resolve("history.jsonl")) || Files.exists(run.resolve("nodes")))
+                .isPresent();
     }
 
     /** Returns a copy in which some failures are {@linkplain RunFindings#starved set aside}. The others stand. */
@@ -349,12 +386,12 @@ public record CampaignRun(
     }
 
     /**
-     * Returns the run's directory relative to the campaign's, or empty if it is not below {@code runs}. The list of
-     * runs may come from another machine, so its paths cannot be trusted.
+     * Returns the run's directory relative to the campaign's, or empty if it is not below {@code runs}, or that of a
+     * merged shard. The list of runs may come from another machine, so its paths cannot be trusted.
      */
     public Optional<Path> trustedDirectory() {
         return Optional.of(Path.of(directory()).normalize())
-                .filter(path -> path.startsWith("runs") && path.getNameCount() > 1);
+                .filter(path -> RUN_DIRECTORY.matcher(path.toString()).matches());
     }
 
     /** Returns the seed; empty if the run chose its own. */

@@ -5,6 +5,7 @@ import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.verdict.Limits;
 import io.schism.results.spi.verdict.Assessment.Result;
 import io.schism.results.spi.verdict.Failure;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -20,6 +21,7 @@ final class Completeness {
     /** The percentage of inconclusive runs above which a campaign is unknown even if the reference shares them. */
     private static final double MAX_UNKNOWN_ON_BOTH = 25;
 
+    private final Path directory;
     private final List<CampaignRun> runs;
     private final List<CampaignRun> canaries;
     /** The last attempt of each planned run. */
@@ -33,7 +35,8 @@ final class Completeness {
      *
      * @param all the runs including canaries, oldest first; a retry has the purpose of the run that it repeats
      */
-    Completeness(List<CampaignRun> all, Optional<String> missing, double maxUnknown) {
+    Completeness(Path directory, List<CampaignRun> all, Optional<String> missing, double maxUnknown) {
+        this.directory = directory;
         this.runs = all.stream().filter(run -> !run.canary()).toList();
         this.canaries = all.stream().filter(CampaignRun::canary).toList();
         Map<Purpose, CampaignRun> last = new LinkedHashMap<>();
@@ -181,7 +184,7 @@ final class Completeness {
                                 .filter(run -> !unknown.contains(run.purpose()))
                                 .count(),
                         group.get(0).workload() + " on " + group.get(0).target(),
-                        CampaignReport.report(group.get(0))))
+                        CampaignReport.report(directory, group.get(0))))
                 .sorted(Comparator.comparingLong(Group::count).reversed())
                 .toList();
     }

@@ -26,7 +26,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The failures of a campaign that have the same fingerprint, the same target and the same status.
+ * The failures of a campaign that have the same fingerprint, the same target and the same status. Trials that
+ * show a failure to be new do so for all environments of its build.
  *
  * @param representative the representative run: preferably one with a reproducer, whose report is about this
  *     failure, with a known cause and few faults
@@ -74,11 +75,19 @@ record FailureKind(
      * @param violations the number of violations in these runs
      * @param totalRuns the number of all runs of these workloads
      * @param before the first campaign that found this failure, or empty if it is new in this campaign
+     * @param elsewhere the other targets that had it, each with its id there
      */
-    record Occurrences(List<String> workloads, long times, long violations, long totalRuns, String before) {
+    record Occurrences(
+            List<String> workloads,
+            long times,
+            long violations,
+            long totalRuns,
+            String before,
+            List<String> elsewhere) {
         String describe() {
             return Formats.count(violations, "violation") + " in " + times + " of " + Formats.count(totalRuns, "run")
-                    + " with " + String.join(" or ", workloads) + " on this target; first seen in "
+                    + " with " + String.join(" or ", workloads) + " on this target"
+                    + (elsewhere.isEmpty() ? "" : ", and on " + String.join(" and on ", elsewhere)) + "; first seen in "
                     + (before.isEmpty() ? "this campaign" : "campaign " + before);
         }
     }
@@ -86,27 +95,41 @@ record FailureKind(
     /** Groups the failures of the runs, most urgent first. */
     static List<FailureKind> of(Path directory, List<CampaignRun> runs, EarlierCampaigns earlier, Gate gate) {
         Map<String, List<String>> sightings = earlier.sightings();
-        record Key(String id, String target, Status status) {}
-        Map<Key, List<CampaignRun>> groups = new LinkedHashMap<>();
-        runs.forEach(run -> gate.decide(run)
-                .forEach(decision -> groups.computeIfAbsent(
-                                new Key(decision.id(), run.target(), decision.status()), key -> new ArrayList<>())
-                        .add(run)));
+        record Occurrence(CampaignRun run, Decision decision) {}
+        Map<List<Object>, List<Occurrence>> groups = new LinkedHashMap<>();
+        for (CampaignRun run : runs) {
+            for (Decision decision : gate.decide(run)) {
+                groups.computeIfAbsent(keyOf(run, decision), key -> new ArrayList<>())
+                        .add(new Occurrence(run, decision));
+            }
+        }
         List<FailureKind> kinds = new ArrayList<>();
-        groups.forEach((key, group) -> {
-            String id = key.id();
-            CampaignRun representative = group.stream()
-                    .min(Comparator.comparing((CampaignRun run) ->
-                                    reproducer(directory, run, id).isEmpty())
-                            .thenComparing(run -> !leads(run, id))
-                            .thenComparing(run -> !Files.isDirectory(
-                                    directory.resolve(run.directory()).resolve(CampaignRun.DATA)))
-                            .thenComparing(run -> run.explanation().cause().isEmpty())
-                            .thenComparing(run -> run.request().faults().size())
-                            .thenComparing(CampaignRun::duration))
-                    .orElseThrow();
+        for (List<Occurrence> all : groups.values()) {
+            Occurrence best = Collections.min(
+                    all,
+                    Comparator.comparing((Occurrence each) -> reproducer(directory, each.run, each.decision.id())
+                                    .isEmpty())
+                            .thenComparing(each -> !each.run.hasAllFiles(directory))
+                            .thenComparing(each -> !leads(each.run, each.decision.id()))
+                            .thenComparing(each -> !Files.isDirectory(
+                                    directory.resolve(each.run.directory()).resolve(CampaignRun.DATA)))
+                            .thenComparing(
+                                    each -> each.run.explanation().cause().isEmpty())
+                            .thenComparing(each -> each.run.request().faults().size())
+                            .thenComparing(each -> each.run.duration()));
+            CampaignRun representative = best.run;
+            Decision decision = best.decision;
+            String id = decision.id();
+            List<Occurrence> group = all.stream()
+                    .filter(each -> each.run.target().equals(representative.target()))
+                    .toList();
+            List<String> elsewhere = all.stream()
+                    .filter(each -> !each.run.target().equals(representative.target()))
+                    .map(each -> each.run.target() + " as " + each.decision.id())
+                    .distinct()
+                    .toList();
             List<String> workloads = group.stream()
-                    .map(CampaignRun::workload)
+                    .map(each -> each.run.workload())
                     .distinct()
                     .sorted()
                     .toList();
@@ -114,7 +137,6 @@ record FailureKind(
                     .filter(run -> run.canary() == representative.canary())
                     .filter(run -> run.target().equals(representative.target()) && workloads.contains(run.workload()))
                     .count();
-            Decision decision = decisionOn(representative, id, key.status(), gate);
             KnownBug entry = gate.baseline().find(id).orElse(null);
             Optional<Path> reproducer = reproducer(directory, representative, id);
             kinds.add(new FailureKind(
@@ -123,12 +145,11 @@ record FailureKind(
                             workloads,
                             group.size(),
                             group.stream()
-                                    .mapToLong(run -> decisionOn(run, id, key.status(), gate)
-                                            .failure()
-                                            .count())
+                                    .mapToLong(each -> each.decision.failure().count())
                                     .sum(),
                             totalRuns,
-                            sightings.getOrDefault(id, List.of("")).get(0)),
+                            sightings.getOrDefault(id, List.of("")).get(0),
+                            elsewhere),
                     card(
                             directory,
                             representative,
@@ -143,9 +164,16 @@ record FailureKind(
                     entry,
                     decision,
                     entry != null && entry.expired(gate.today())));
-        });
+        }
         kinds.sort(URGENCY);
         return kinds;
+    }
+
+    /** A new violation has one card for all environments of its build, including lock-step. */
+    private static List<Object> keyOf(CampaignRun run, Decision decision) {
+        boolean proven =
+                decision.status() == Status.NEW && decision.failure().comparison() instanceof ReferenceEvidence.Sampled;
+        return proven ? List.of(run.bugOf(decision)) : List.of(decision.id(), run.target(), decision.status());
     }
 
     /** Returns the card that the run has stored, with what only the campaign knows. */
@@ -168,7 +196,7 @@ record FailureKind(
                 builds.isEmpty() || decision.status() != Status.NEW
                         ? run.build()
                         : run.build() + "; " + builds.replace("first bad " + run.build(), "the first bad one"),
-                CampaignReport.report(run),
+                CampaignReport.report(directory, run),
                 command);
     }
 
@@ -184,13 +212,6 @@ record FailureKind(
         return representative.explanation().cards().stream()
                 .takeWhile(other -> !other.id().equals(id()))
                 .count();
-    }
-
-    private static Decision decisionOn(CampaignRun run, String id, Status status, Gate gate) {
-        return gate.decide(run).stream()
-                .filter(decision -> decision.id().equals(id) && decision.status() == status)
-                .findFirst()
-                .orElseThrow();
     }
 
     /** Returns the {@link Fingerprint}. */
@@ -340,7 +361,7 @@ record FailureKind(
     }
 
     String report() {
-        return CampaignReport.report(representative);
+        return card.report();
     }
 
     /** Returns the diagram of the violation as a data URI; empty if there is none. */

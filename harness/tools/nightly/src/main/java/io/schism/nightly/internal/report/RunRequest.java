@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.report;
 
+import io.schism.results.spi.report.PathAliases;
 import io.schism.results.spi.spec.TestSpec;
 import java.util.List;
 import java.util.Objects;
@@ -26,6 +27,16 @@ public record RunRequest(
         faults = List.copyOf(faults);
         arguments = List.copyOf(arguments);
         test = Objects.requireNonNullElse(test, TestSpec.EMPTY);
+    }
+
+    RunRequest with(PathAliases paths) {
+        return new RunRequest(
+                target,
+                workload,
+                faults,
+                arguments.stream().map(paths::apply).toList(),
+                paths.apply(plugin),
+                paths.apply(test));
     }
 
     RunRequest withTarget(String other) {

@@ -13,13 +13,15 @@ import java.util.Optional;
  * @param leftOut the faults that no run could use
  * @param unavailable those of them that the environment or the system lacks
  * @param references a line per target that says what it is compared with
+ * @param lostNodes the Kubernetes nodes that stopped responding while they ran a shard
  */
 public record Scope(
         Optional<String> missing,
         List<String> omitted,
         List<LeftOut> leftOut,
         List<LeftOut> unavailable,
-        List<String> references) {
+        List<String> references,
+        List<String> lostNodes) {
     private static final int MAX_NAMED = 5;
     private static final String POWER = "power";
 
@@ -28,6 +30,22 @@ public record Scope(
         leftOut = List.copyOf(leftOut);
         unavailable = List.copyOf(unavailable);
         references = List.copyOf(references);
+        lostNodes = List.copyOf(lostNodes);
+    }
+
+    /** Creates the scope of a campaign that has lost no node. */
+    public Scope(
+            Optional<String> missing,
+            List<String> omitted,
+            List<LeftOut> leftOut,
+            List<LeftOut> unavailable,
+            List<String> references) {
+        this(missing, omitted, leftOut, unavailable, references, List.of());
+    }
+
+    /** Returns a copy with other lost nodes. */
+    public Scope withLostNodes(List<String> nodes) {
+        return new Scope(missing, omitted, leftOut, unavailable, references, nodes);
     }
 
     /** Names the faults that some target lacks, in one line; empty if there are none. The report has the reasons. */

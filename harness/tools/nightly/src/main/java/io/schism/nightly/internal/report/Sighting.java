@@ -27,7 +27,8 @@ record Sighting(Path campaign, CampaignRun run, Finding finding, Status status) 
             .thenComparing(Sighting::harm)
             .thenComparing(sighting -> !sighting.needs().shrunk())
             .thenComparing(sighting -> !sighting.realTime())
-            .thenComparing(Sighting::needs, Needs.ORDINARY_FIRST);
+            .thenComparing(Sighting::needs, Needs.ORDINARY_FIRST)
+            .thenComparing(sighting -> sighting.run.started());
 
     /** Whether a failure can hurt the cluster that the user runs. */
     enum Exposure {

@@ -173,7 +173,7 @@ record SurveyedCause(
         Sighting best = alike.get(0);
         List<Sighting> current =
                 alike.stream().filter(each -> each.campaign().equals(directory)).toList();
-        String link = best.schedule().map(Path::toString).orElse(CampaignReport.report(best.run()));
+        String link = best.schedule().map(Path::toString).orElse(CampaignReport.report(best.campaign(), best.run()));
         return new Symptom(
                 best.anomaly(),
                 alike.stream()

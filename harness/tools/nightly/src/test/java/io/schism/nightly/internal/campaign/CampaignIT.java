@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.core.spi.run.LockStepService;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
@@ -334,7 +333,7 @@ class CampaignIT {
 
         assertThat(report.verdict()).as(report.reason()).isEqualTo(Verdict.VALID);
         assertThat(directory().runs()).hasSize(9).noneMatch(CampaignRun::exploration);
-        assertThat(lines).anyMatch(line -> line.endsWith(": explore: " + LockStepService.MISSING));
+        assertThat(lines).anyMatch(line -> line.startsWith("not available on some targets: explore"));
         assertThat(report.consoleLines())
                 .anyMatch(line -> line.matches("  Not available on some targets: .*explore.*"));
         assertThat(directory().page()).content(StandardCharsets.UTF_8).contains("lock-step is not installed");

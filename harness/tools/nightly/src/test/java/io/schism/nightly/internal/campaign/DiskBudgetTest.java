@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -81,6 +82,35 @@ class DiskBudgetTest {
         assertThat(old).doesNotExist();
         assertThat(List.of(reproducer, rejected)).allMatch(Files::exists);
         assertThat(warnings).singleElement().asString().contains("more than --keep");
+    }
+
+    @Test
+    void boundsAllNightsTogetherAndGivesUpTheOldestRejectedRunLast() throws IOException {
+        Failure lost = new Failure("replay", Anomaly.LOST_WRITE, "", 1, "Lost write.");
+        CampaignDirectory yesterday = CampaignDirectory.named(directory, "2027-01-04");
+        yesterday.add(SampleRuns.run(1, "").at("etcd", "part-1/runs/1"));
+        yesterday.add(SampleRuns.run(2, "", lost));
+        Path valid = write("campaigns/2027-01-04/part-1/runs/1", "history.jsonl", 4 * BUDGET_BYTES);
+        Path report = write("campaigns/2027-01-04/part-1/runs/1", "report.html", 2 * BUDGET_BYTES);
+        Path rejected = write("campaigns/2027-01-04/runs/2", "history.jsonl", 2 * BUDGET_BYTES);
+        CampaignDirectory tonight = CampaignDirectory.named(directory, "2027-01-05");
+        tonight.add(SampleRuns.run(1, "", lost));
+        Gate gate = new Gate(Baseline.EMPTY, LocalDate.EPOCH, 0);
+        DiskBudget all = DiskBudget.withEarlier(tonight, 10 * BUDGET_BYTES, gate, warnings::add);
+        List<List<Path>> remaining = new ArrayList<>();
+
+        for (int size : List.of(1, 5, 7, 9)) {
+            write("campaigns/2027-01-05/runs/1", "history.jsonl", size * BUDGET_BYTES);
+            all.enforce();
+            remaining.add(
+                    Stream.of(valid, report, rejected).filter(Files::exists).toList());
+        }
+
+        assertThat(remaining)
+                .isEqualTo(List.of(
+                        List.of(valid, report, rejected), List.of(report, rejected), List.of(rejected), List.of()));
+        assertThat(yesterday.runs()).hasSize(2);
+        assertThat(warnings).hasSize(3).allMatch(line -> line.contains("campaign 2027-01-04, because of --keep"));
     }
 
     private Path write(String parent, String name, int bytes) throws IOException {

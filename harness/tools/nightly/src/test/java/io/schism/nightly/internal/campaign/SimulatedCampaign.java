@@ -75,6 +75,8 @@ final class SimulatedCampaign {
     final List<String> lines = new ArrayList<>();
     Duration budget = Duration.ofHours(8);
     int plannedRuns = 1;
+    int shard = 1;
+    int shards = 1;
     String system = "etcd";
     String version = "3.7.5";
     String referenceVersion = "3.7.0";
@@ -129,7 +131,7 @@ final class SimulatedCampaign {
                 directory(),
                 budget,
                 MatrixOptions.of(matrix),
-                new PlanOptions(Optional.of(1L), Optional.empty(), plannedRuns, 1, 1, capacity),
+                new PlanOptions(Optional.of(1L), Optional.empty(), plannedRuns, shard, shards, capacity),
                 baseline,
                 Long.MAX_VALUE,
                 lines::add,

@@ -161,7 +161,17 @@ class KubernetesCampaignTest {
 
     private Optional<CampaignReport> run(List<String> kubectl, boolean stopped) {
         JobOptions options = new JobOptions(
-                "typo:1", 1, "", "", false, "2", "4Gi", Optional.empty(), Duration.ZERO, Duration.ofHours(1));
+                "typo:1",
+                1,
+                "",
+                "",
+                false,
+                "2",
+                "4Gi",
+                Optional.empty(),
+                Duration.ZERO,
+                Duration.ofHours(1),
+                Optional.empty());
         CampaignDirectory first = CampaignDirectory.named(directory.resolve("runs"), "tonight");
         try (RemoteShards shards = RemoteShards.open(
                 Plugins.installed(),

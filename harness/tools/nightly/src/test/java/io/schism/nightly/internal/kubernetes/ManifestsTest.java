@@ -9,10 +9,12 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
@@ -40,7 +42,6 @@ class ManifestsTest {
                 "--no-fail-fast",
                 "--baseline=builtin:known-bugs");
 
-        assertThat(objects.get("Job").at("/spec/completions").asInt()).isEqualTo(8);
         assertThat(objects.get("CronJob").at(CRON_POD + "/containers/0/args"))
                 .extracting(JsonNode::asText)
                 .containsExactly(
@@ -53,7 +54,10 @@ class ManifestsTest {
                         "--no-fail-fast",
                         "--baseline=builtin:known-bugs",
                         "--name=$(JOB)",
-                        "--runs=/runs");
+                        "--scheduled-as",
+                        "$(JOB)",
+                        "$(UID)",
+                        "$(NODE)");
         JsonNode item = objects.get("CronJob").findValue("items").get(0);
         assertThat(item.path("path").asText()).isEqualTo("0/my.yaml");
         assertThat(objects.get("ConfigMap")
@@ -68,7 +72,7 @@ class ManifestsTest {
 
     @Test
     void shardsFollowTheirCpuRequestAndHaveMemoryForLockStep() throws IOException {
-        JsonNode pod = dryRun("--pod-cpu=2500m").get("Job").at(JOB_POD);
+        JsonNode pod = job("2500m", false, Optional.empty()).at(JOB_POD);
 
         assertThat(pod.at("/containers/0/args")).extracting(JsonNode::asText).contains("--processors=3");
         assertThat(pod.findValuesAsText("mountPath")).contains("/dev/shm");
@@ -81,7 +85,7 @@ class ManifestsTest {
                 directory.resolve("pod.yaml"),
                 "tolerations: [{key: node.kubernetes.io/not-ready, tolerationSeconds: 600}]");
 
-        assertThat(dryRun("--pod-spec=" + file).get("Job").findValuesAsText("tolerationSeconds"))
+        assertThat(job("2", false, Optional.of(file)).findValuesAsText("tolerationSeconds"))
                 .containsExactly("600", "30");
     }
 
@@ -89,18 +93,19 @@ class ManifestsTest {
     void onlyShardsArePrivileged() throws IOException {
         Map<String, JsonNode> objects = dryRun("--privileged");
 
-        assertThat(objects.get("Job").findValue("privileged").asBoolean()).isTrue();
+        assertThat(job("2", true, Optional.empty()).findValue("privileged").asBoolean())
+                .isTrue();
         assertThat(objects.get("CronJob").findValue("privileged")).isNull();
-        assertThat(dryRun().get("Job").findValue("privileged")).isNull();
+        assertThat(job("2", false, Optional.empty()).findValue("privileged")).isNull();
     }
 
     @Test
     void addsFieldsOfPodSpec() throws IOException {
         Path file = Files.writeString(directory.resolve("pod.yaml"), "nodeSelector: {pool: \"1\"}");
 
-        Map<String, JsonNode> objects = dryRun("--pod-spec=" + file);
-
-        assertThat(objects.get("Job").at(JOB_POD + "/nodeSelector/pool").textValue())
+        assertThat(job("2", false, Optional.of(file))
+                        .at(JOB_POD + "/nodeSelector/pool")
+                        .textValue())
                 .isEqualTo("1");
         Files.writeString(file, "containers: []");
         assertThatThrownBy(() -> dryRun("--pod-spec=" + file)).hasMessageContaining("other than containers");
@@ -114,6 +119,41 @@ class ManifestsTest {
                 .hasMessageStartingWith("64 schism: --shards needs --on kubernetes");
         assertThatThrownBy(() -> schism(List.of("nightly", "--on=kubernetes")))
                 .hasMessageStartingWith("64 schism: --on kubernetes needs --image");
+    }
+
+    @Test
+    void nothingIsImmutableSoThatTheManifestsCanBeAppliedAgain() throws IOException {
+        assertThat(dryRun())
+                .containsOnlyKeys(
+                        "ServiceAccount", "Role", "RoleBinding", "PersistentVolumeClaim", "CronJob", "Deployment");
+    }
+
+    @Test
+    void lostNightEndsAndTakesItsShardsWithIt() throws IOException {
+        JsonNode cronJob = dryRun("--budget=2h", "--start-timeout=5m").get("CronJob");
+
+        assertThat(cronJob.at("/spec/concurrencyPolicy").asText()).isEqualTo("Replace");
+        assertThat(cronJob.findValue("activeDeadlineSeconds").asLong()).isEqualTo(3 * 3_600 + 300);
+        assertThat(job("2", false, Optional.empty())
+                        .at("/metadata/ownerReferences/0/uid")
+                        .asText())
+                .isEqualTo("42");
+    }
+
+    private static JsonNode job(String cpu, boolean privileged, Optional<Path> podSpec) throws IOException {
+        JobOptions options = new JobOptions(
+                "example:1",
+                8,
+                "",
+                "",
+                privileged,
+                cpu,
+                "4Gi",
+                podSpec,
+                Duration.ZERO,
+                Duration.ZERO,
+                Optional.of(new JobOptions.Night("tonight", "42", "node1")));
+        return new YAMLMapper().readTree(new Manifests(options).job("shards"));
     }
 
     private static Map<String, JsonNode> dryRun(String... options) throws IOException {

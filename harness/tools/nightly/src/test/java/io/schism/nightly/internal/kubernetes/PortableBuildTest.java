@@ -9,6 +9,8 @@ import io.schism.cli.CommandRun;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.campaign.LocalBuilds;
 import io.schism.nightly.internal.campaign.MatrixOptions;
+import io.schism.nightly.internal.campaign.ShardFiles;
+import io.schism.results.spi.report.PathAliases;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -20,6 +22,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -48,7 +51,7 @@ class PortableBuildTest {
 
         receive(sent());
 
-        List<String> paths = List.copyOf(command.originals().keySet());
+        List<String> paths = pathsInPod();
         assertThat(pod.resolve(paths.get(0))).hasContent("tonight").isExecutable();
         assertThat(pod.resolve(paths.get(0)).resolveSibling("etcdutl")).isExecutable();
         assertThat(pod.resolve(paths.get(1))).hasContent("yesterday");
@@ -71,7 +74,7 @@ class PortableBuildTest {
 
         receive(sent());
 
-        Path build = pod.resolve(List.copyOf(command.originals().keySet()).get(0));
+        Path build = pod.resolve(pathsInPod().get(0));
         BuildFiles found = Binaries.of(Plugins.installed().system("ratis"))
                 .filesOf(build.toString())
                 .orElseThrow();
@@ -89,19 +92,45 @@ class PortableBuildTest {
     }
 
     @Test
-    void commandsInReportsGetTheCallersPaths() throws IOException {
-        Path report = Files.writeString(
-                caller.resolve("report.html"), "replay /work/runs/campaigns/a/runs/1 --binary build-0/etcd");
+    void commandsGetTheUsersPaths() throws IOException {
+        Path jar = Files.writeString(caller.resolve("server.jar"), "tonight");
+        command.addBuild("R&D/jars", new BuildFiles(caller, List.of(jar), Optional.empty()));
+        String build = pathsInPod().get(0);
+        PathAliases paths = command.aliases(Map.of("runs/campaigns/a", "out/a/part-2"));
 
-        new CallerPaths(Map.of("build-0/etcd", "R&D/etcd"), "runs/campaigns/a/runs", Path.of("/a/part-2/runs"))
-                .restoreIn(report);
+        assertThat(List.of("/work/runs/campaigns/a/runs/1", "runs/campaigns/ab", "--binary=" + build, "/work/" + build))
+                .map(argument -> paths.apply(argument))
+                .containsExactly("out/a/part-2/runs/1", "runs/campaigns/ab", "--binary=R&D/jars", "R&D/jars");
+    }
 
-        assertThat(report).hasContent("replay /a/part-2/runs/1 --binary 'R&amp;D/etcd'");
+    @Test
+    void releaseThatTheImageHasIsNotSent() throws IOException {
+        Path etcd = Files.writeString(caller.resolve("etcd"), "the release");
+        command.addBuild("3.7", new BuildFiles(etcd, List.of(etcd), Optional.of("etcd/3.7.5")));
+
+        assertThat(sent(true)).doesNotContain("the release");
+        assertThat(sent(false)).contains("the release");
+    }
+
+    private List<String> pathsInPod() {
+        List<String> arguments = command.arguments();
+        return IntStream.range(0, arguments.size())
+                .filter(i -> arguments.get(i).equals(PortableCommand.SENT_BUILD))
+                .mapToObj(i -> arguments.get(i + 2))
+                .toList();
     }
 
     private String sent() throws IOException {
+        return sent(false);
+    }
+
+    private String sent(boolean cached) throws IOException {
+        ByteArrayOutputStream response = new ByteArrayOutputStream();
+        PodProtocol ofPod = new PodProtocol(InputStream.nullInputStream(), response, () -> {});
+        ofPod.send(PodProtocol.Kind.CACHED, cached);
+        ofPod.flush();
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        PodProtocol wire = new PodProtocol(InputStream.nullInputStream(), bytes, () -> {});
+        PodProtocol wire = new PodProtocol(new ByteArrayInputStream(response.toByteArray()), bytes, () -> {});
         for (PortableBuild build : command.builds()) {
             build.send(wire);
         }

@@ -10,11 +10,14 @@ import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.nightly.internal.campaign.MatrixOptions;
 import io.schism.nightly.internal.campaign.PlanOptions;
 import io.schism.nightly.internal.campaign.RemoteShards;
+import io.schism.nightly.internal.campaign.ShardFiles;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.Purposes;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunStore;
+import java.io.ByteArrayOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -34,6 +37,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Connects a {@link ShardClient} to a {@link PodSession} through pipes. The test plays the shard's process. */
 @Timeout(300)
@@ -49,6 +54,9 @@ class ShardClientTest {
             {"purpose":%s,"target":"in the image","workload":"set","verdict":"%s","directory":"runs/set/%s",\
             "started":"2026-12-20T21:04:0%d.%dZ","explanation":{}}
             """;
+
+    /** The runs from this number on have the same failure. */
+    private static final int FAILING = 5;
 
     @TempDir
     Path directory;
@@ -86,11 +94,87 @@ class ShardClientTest {
         assertThat(shards.shard(1).runs()).extracting(Purposes::numberOf).containsExactly(0, 1, 3);
         CampaignReport report = shards.merge(Map.of());
         assertThat(report.verdict()).as(report.reason()).isEqualTo(Verdict.VALID);
-        assertThat(shards.campaign().path().resolve("part-1/runs/set/1/history.jsonl"))
+        assertThat(shards.campaign().path().resolve("part-1/runs/set/1/verdict.json"))
                 .hasContent("of evicted");
         assertThat(shards.campaign().path().resolve("part-1/runs/set/unfinished"))
                 .doesNotExist();
         assertThat(directory.resolve("runs/shards")).doesNotExist();
+    }
+
+    @Test
+    void onlyTheFirstRunWithAFailureArrivesInFull() throws Exception {
+        runPod(1, "first", true, 0, 1, FAILING, FAILING + 2);
+        runPod(2, "second", true, 0, FAILING + 1);
+
+        assertThat(shards.merge(Map.of()).verdict()).isEqualTo(Verdict.INVALID);
+        Path merged = shards.campaign().path();
+        assertThat(ShardFiles.list(merged, merged))
+                .contains("part-1/runs/set/1/verdict.json", "part-2/runs/set/6/verdict.json")
+                .filteredOn(file -> file.endsWith("history.jsonl"))
+                .containsExactly("part-1/runs/set/5/history.jsonl");
+    }
+
+    @Test
+    void laterTurnBringsOnlyWhatIsNew() throws Exception {
+        Path pod = Files.createDirectories(directory.resolve("pod"));
+        ShardClient client = new ShardClient(shards, 1, new PortableCommand(), Long.MAX_VALUE, lines::add);
+        connect(pod, client, false);
+        record(pod, 1, 0, 1);
+        connect(pod, client, false);
+        record(pod, 1, 3);
+
+        assertThat(connect(pod, client, false)).contains("runs/set/3").doesNotContain("runs/set/1");
+        assertThat(connect(pod, client, false)).doesNotContain("runs/set");
+        assertThat(shards.shard(1).runs()).extracting(Purposes::numberOf).containsExactly(0, 1, 3);
+
+        Path runs = pod.resolve(PodDirectory.campaign("tonight")).resolve("campaign.jsonl");
+        Files.writeString(runs, Files.readString(runs).replace("\"valid\"", "\"unknown\""));
+        connect(pod, client, false);
+
+        assertThat(shards.shard(1).runsFile()).hasSameTextualContentAs(runs);
+    }
+
+    @Test
+    void reportNamesTheLostNodes() throws Exception {
+        runPod(1, "first", true, 0, 1);
+        runPod(2, "second", true, 0, 2);
+        shards.nodeLost("node2");
+        shards.nodeLost("node2");
+
+        assertThat(shards.merge(Map.of()).html()).contains("Lost during the campaign: node node2.");
+        assertThat(Json.object(Files.readString(shards.campaign().path().resolve("summary.json"))))
+                .containsEntry("lostNodes", List.of("node2"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 2000, UNKNOWN", "true, 2000, VALID", "false, 2999, VALID"})
+    void scheduledNightFailsForAnEarlierOneThatFellSilent(boolean reported, int lastSeen, Verdict expected)
+            throws Exception {
+        runPod(1, "of last night", false, 0, 1);
+        shards.checkIn("node2", reported);
+        shards.close();
+        Path states = directory.resolve("runs/shards");
+        Files.move(states.resolve("tonight"), states.resolve("last-night"));
+        Path caller = states.resolve("last-night/caller.json");
+        Files.writeString(caller, Files.readString(caller).replaceFirst("\\d{4}-", lastSeen + "-"));
+        shards = open("--image a");
+        runPod(1, "first", true, 0, 1);
+        runPod(2, "second", true, 0, 2);
+        shards.checkIn("node1", false);
+
+        CampaignReport report = shards.merge(Map.of());
+
+        assertThat(report.verdict()).as(report.reason()).isEqualTo(expected);
+        assertThat(Files.exists(caller))
+                .as("only a night that still runs keeps its state")
+                .isEqualTo(lastSeen > 2000);
+        if (expected == Verdict.UNKNOWN) {
+            assertThat(report.reason())
+                    .startsWith("the earlier campaign last-night was lost with its caller on node node2");
+            assertThat(CampaignDirectory.named(directory.resolve("runs"), "last-night")
+                            .runs())
+                    .hasSize(2);
+        }
     }
 
     @Test
@@ -175,27 +259,56 @@ class ShardClientTest {
     /** Lets a pod record runs and exit, and returns its working directory. */
     private Path runPod(int shard, String name, boolean finishes, int... runs) throws Exception {
         Path pod = Files.createDirectories(directory.resolve(name));
+        Files.writeString(pod.resolve("output.log"), "output of " + name + "\nincomplete");
+        connect(
+                pod,
+                new ShardClient(shards, shard, new PortableCommand(), Long.MAX_VALUE, line -> {
+                    lines.add(line);
+                    if (line.endsWith("output of " + name)) {
+                        play(pod, shard, finishes, runs);
+                    }
+                }),
+                true);
+        return pod;
+    }
+
+    /** Returns what the pod has sent. */
+    private String connect(Path pod, ShardClient client, boolean stays) throws Exception {
         Pipe requests = Pipe.open();
         Pipe responses = Pipe.open();
-        PodSession session = new PodSession(
-                pod,
-                List.of("sh", "-c", probe),
-                Channels.newInputStream(requests.source()),
-                Channels.newOutputStream(responses.sink()));
-        Thread server = DaemonThread.start("pod", session::serve);
-        Files.writeString(pod.resolve("output.log"), "output of " + name + "\nincomplete");
-        ShardClient client = new ShardClient(shards, shard, new PortableCommand(), Long.MAX_VALUE, line -> {
-            lines.add(line);
-            if (line.endsWith("output of " + name)) {
-                play(pod, shard, finishes, runs);
+        ByteArrayOutputStream sent = new ByteArrayOutputStream();
+        OutputStream recorded = new FilterOutputStream(Channels.newOutputStream(responses.sink())) {
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                sent.write(bytes, offset, length);
+                out.write(bytes, offset, length);
             }
-        });
+        };
+        PodSession session =
+                new PodSession(pod, List.of("sh", "-c", probe), Channels.newInputStream(requests.source()), recorded);
+        Thread server = DaemonThread.start("pod", session::serve);
         try (OutputStream out = Channels.newOutputStream(requests.sink())) {
-            client.follow(new PodProtocol(Channels.newInputStream(responses.source()), out, () -> {}));
+            client.follow(new PodProtocol(Channels.newInputStream(responses.source()), out, () -> {}), stays);
         } finally {
             server.join();
         }
-        return pod;
+        return sent.toString(StandardCharsets.ISO_8859_1);
+    }
+
+    private static void record(Path pod, int shard, int... runs) throws IOException {
+        Path campaign = pod.resolve(PodDirectory.campaign("tonight"));
+        for (int run : runs) {
+            Path files = Files.createDirectories(campaign.resolve("runs/set/" + run));
+            for (String file : List.of("history.jsonl", "verdict.json")) {
+                Files.writeString(files.resolve(file), "of " + pod.getFileName());
+            }
+            String verdict = run == 0 || run >= FAILING ? "invalid" : "valid";
+            Files.writeString(
+                    campaign.resolve("campaign.jsonl"),
+                    RUN.formatted(Json.line(Purposes.of(run)), verdict, run, run, shard),
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.APPEND);
+        }
     }
 
     private static void play(Path pod, int shard, boolean finishes, int... runs) {
@@ -205,16 +318,7 @@ class ShardClientTest {
                     Files.createDirectories(campaign.resolve("runs/set/unfinished"))
                             .resolve("file"),
                     "");
-            for (int run : runs) {
-                Path history = Files.createDirectories(campaign.resolve("runs/set/" + run))
-                        .resolve("history.jsonl");
-                Files.writeString(history, "of " + pod.getFileName());
-                Files.writeString(
-                        campaign.resolve("campaign.jsonl"),
-                        RUN.formatted(Json.line(Purposes.of(run)), run == 0 ? "invalid" : "valid", run, run, shard),
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.APPEND);
-            }
+            record(pod, shard, runs);
             if (finishes) {
                 Path progress = campaign.resolve(RemoteShards.SHARD_FILE);
                 Files.writeString(

@@ -10,6 +10,7 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
 import io.schism.results.spi.verdict.Assessment.Result;
 import io.schism.results.spi.verdict.Failure;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -29,7 +30,7 @@ class CompletenessTest {
     @Test
     void isUnknownWhenWorkIsMissing() {
         assertThat(of(100, CANARY).result()).isEqualTo(new Result(Verdict.UNKNOWN, "nothing was tested"));
-        assertThat(new Completeness(List.of(CANARY, run(1, "")), Optional.of("stopped"), 100).result())
+        assertThat(new Completeness(Path.of(""), List.of(CANARY, run(1, "")), Optional.of("stopped"), 100).result())
                 .isEqualTo(new Result(Verdict.UNKNOWN, "stopped"));
     }
 
@@ -98,6 +99,6 @@ class CompletenessTest {
     }
 
     private static Completeness of(double maxUnknown, CampaignRun... runs) {
-        return new Completeness(List.of(runs), Optional.empty(), maxUnknown);
+        return new Completeness(Path.of(""), List.of(runs), Optional.empty(), maxUnknown);
     }
 }

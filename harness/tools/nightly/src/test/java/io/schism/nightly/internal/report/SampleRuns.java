@@ -53,7 +53,8 @@ public final class SampleRuns {
         return new CampaignRun(
                 Purposes.of(number),
                 new RunRequest(ETCD, "store", List.of("kill@one", "power@all"), List.of(), "", TestSpec.EMPTY),
-                new RunExecution(Instant.EPOCH, 1, failedFast, "runs/" + number, Map.of(), verifiedFaults),
+                new RunExecution(
+                        Instant.EPOCH.plusSeconds(number), 1, failedFast, "runs/" + number, Map.of(), verifiedFaults),
                 new RunFindings(
                         failures.length > 0 ? Verdict.INVALID : verdict, incomplete, List.of(failures), incomplete),
                 explanation);

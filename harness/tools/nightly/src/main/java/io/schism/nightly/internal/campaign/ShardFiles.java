@@ -1,0 +1,124 @@
+package io.schism.nightly.internal.campaign;
+
+import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.report.Gate;
+import io.schism.results.spi.store.RunStore;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Lists the files of a shard that travel between it and its caller, by their paths relative to its directory. */
+public final class ShardFiles {
+    /** The files that describe a run in progress, which mean nothing on another machine. */
+    private static final Set<String> LOCAL = Set.of("running.json", "last-test.yaml", "last-run.json", "last-run.log");
+
+    private static final long MAX_SCHEDULE_BYTES = 1 << 20;
+
+    private ShardFiles() {}
+
+    /** Returns the schedules to which the shard's searches have shrunk old failures. */
+    static List<String> shrunkSchedules(CampaignDirectory shard) throws IOException {
+        return list(shard.path(), shard.path().resolve("runs").resolve(RunStore.SHRUNK)).stream()
+                .filter(name -> name.endsWith(".schedule"))
+                .filter(name -> shard.path().resolve(name).toFile().length() <= MAX_SCHEDULE_BYTES)
+                .toList();
+    }
+
+    /** Returns the files that record the shard's plan and progress. The caller renders the reports itself. */
+    public static List<String> records(CampaignDirectory shard) throws IOException {
+        List<String> names = new ArrayList<>(list(shard.path(), shard.path().resolve("jobs")));
+        names.removeIf(name -> !name.endsWith("/" + BaselineFile.EXPORT));
+        try (Stream<Path> files = Files.list(shard.path())) {
+            files.filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
+                    .map(file -> String.valueOf(file.getFileName()))
+                    .filter(name ->
+                            !name.startsWith(".") && !LOCAL.contains(name) && !CampaignDirectory.REPORTS.contains(name))
+                    .sorted()
+                    .forEach(names::add);
+        }
+        return names;
+    }
+
+    /** Returns the files of the failing runs, which a shard needs to continue on another machine. */
+    public static List<String> ofFailingRuns(CampaignDirectory shard) throws IOException {
+        return ofRuns(shard, CampaignRun::hasFailure, run -> true);
+    }
+
+    /**
+     * Returns the files of its runs that a shard delivers. A run is delivered in full if it is inconclusive, or is the
+     * first of the campaign to have one of its failures, and stays so because its report can change.
+     *
+     * @param delivered whether the caller has a version of a file
+     */
+    public static List<String> toDeliver(CampaignDirectory shard, Predicate<Path> delivered) throws IOException {
+        Gate gate = new Gate(BaselineFile.storedIn(shard.path()), LocalDate.now(ZoneOffset.UTC), 0);
+        CampaignFindings findings = CampaignFindings.knownTo(shard, gate);
+        List<String> names = ofRuns(
+                shard,
+                run -> true,
+                run -> run.inconclusive()
+                        || gate.decide(run).stream().anyMatch(decision -> findings.isFirst(run, decision))
+                        || delivered.test(shard.path().resolve(run.directory()).resolve(CampaignRun.REPORT)));
+        names.addAll(shrunkSchedules(shard));
+        return names;
+    }
+
+    /** The report of a run holds most of its history, so it is no part of the summary that is delivered. */
+    private static boolean isSummary(Path file) {
+        return DiskBudget.isSummary(file.getName(0).toString()) && !file.startsWith(CampaignRun.REPORT);
+    }
+
+    /** Returns the regular files of the selected runs: all but the nodes' data for some, and the summary for the rest. */
+    private static List<String> ofRuns(
+            CampaignDirectory shard, Predicate<CampaignRun> selected, Predicate<CampaignRun> inFull)
+            throws IOException {
+        List<String> names = new ArrayList<>();
+        for (CampaignRun run : shard.runs().stream().filter(selected).toList()) {
+            Optional<Path> directory = run.trustedDirectory();
+            Predicate<Path> wanted =
+                    inFull.test(run) ? file -> !file.startsWith(CampaignRun.DATA) : ShardFiles::isSummary;
+            if (directory.isPresent()) {
+                list(shard.path(), shard.path().resolve(directory.get())).stream()
+                        .filter(name -> wanted.test(directory.get().relativize(Path.of(name))))
+                        .forEach(names::add);
+            }
+        }
+        return names;
+    }
+
+    /** Lists the regular files under a directory, relative to {@code base}. Files may vanish during the walk. */
+    public static List<String> list(Path base, Path directory) throws IOException {
+        List<String> names = new ArrayList<>();
+        Files.walkFileTree(directory, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                if (attributes.isRegularFile()) {
+                    names.add(base.relativize(file).toString().replace(File.separatorChar, '/'));
+                }
+                return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFileFailed(Path file, IOException e) throws IOException {
+                return e instanceof NoSuchFileException ? FileVisitResult.CONTINUE : super.visitFileFailed(file, e);
+            }
+        });
+        names.sort(null);
+        return names;
+    }
+}
