@@ -50,8 +50,7 @@ public final class CampaignMetrics {
     private static final String ACCEPTED = "accepted.";
 
     /** The part of an exploration's result that a campaign needs. */
-    private record SearchDetails(
-            Map<String, Long> accepted, @Nullable Double sufficiency) {}
+    private record SearchDetails(Map<String, Long> accepted, Optional<Double> sufficiency) {}
 
     private CampaignMetrics() {}
 
@@ -79,7 +78,7 @@ public final class CampaignMetrics {
                     .flatMap(search -> search.details(SearchDetails.class))
                     .ifPresent(search -> {
                         search.accepted().forEach((id, episodes) -> metrics.put(ACCEPTED + id, (double) episodes));
-                        put(metrics, SUFFICIENCY, search.sufficiency());
+                        search.sufficiency().ifPresent(share -> metrics.put(SUFFICIENCY, share));
                     });
         }
         return metrics;
