@@ -146,14 +146,14 @@ final class CampaignFindings {
         for (Decision decision : gate.decide(run)) {
             Optional<Tally> tally = find(run, decision.id());
             if (tally.isPresent() && decision.failure().comparison() instanceof Sampled stored) {
-                Sampled evidence = decide(stored, tally.get());
+                Sampled evidence = decide(stored, tally.get(), ReferenceTrials.namesBug(decision.failure()));
                 decided = evidence.equals(stored) ? decided : decided.withComparison(decision.failures(), evidence);
             }
         }
         return decided;
     }
 
-    private Sampled decide(Sampled stored, Tally tally) {
+    private Sampled decide(Sampled stored, Tally tally, boolean namesBug) {
         Sampled own = (tally.onReference() ? stored.knownOnReference() : stored).withDecidingTrials(null);
         Status alone = StatusRule.of(own);
         boolean cleared =
@@ -163,8 +163,9 @@ final class CampaignFindings {
         }
         Optional<Sampled> proof = tally.proofOf(Status.NEW);
         if (proof.isEmpty() && alone == Status.UNDECIDED) {
+            boolean checked = namesBug || own.build().played() >= ReferenceTrials.SPOT_CHECKS;
             proof = tally.proofOf(Status.OLD)
-                    .filter(old -> StatusRule.pValue(own) * Math.max(1, tally.series()) > CONTRADICTION)
+                    .filter(old -> checked && StatusRule.pValue(own) * Math.max(1, tally.series()) > CONTRADICTION)
                     .or(() -> provenElsewhere(tally));
         }
         Sampled decided = own.withDecidingTrials(proof.orElse(null));
@@ -224,10 +225,11 @@ final class CampaignFindings {
                 .allMatch(anomaly -> find(search, idOf(finding, anomaly))
                         .filter(Tally::onReference)
                         .isPresent());
+        boolean namesBug = !finding.bug().isEmpty() || ReferenceTrials.namesBug(finding.anomaly());
         return find(search, idOf(finding, finding.anomaly()))
                 .filter(tally -> allOnReference)
                 .flatMap(tally -> finding.comparison() instanceof Sampled trials
-                        ? Optional.of(decide(trials, tally))
+                        ? Optional.of(decide(trials, tally, namesBug))
                         : Optional.empty())
                 .filter(evidence -> StatusRule.of(evidence) == Status.OLD)
                 .map(finding::withComparison);

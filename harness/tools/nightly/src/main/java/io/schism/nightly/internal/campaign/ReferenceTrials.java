@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.verdict.Fingerprint;
@@ -42,7 +43,7 @@ final class ReferenceTrials {
     private static final int MAX_REPLAYS = 60;
 
     /** How often the tested build replays a run whose failure is old elsewhere, in case it is another bug. */
-    private static final int SPOT_CHECKS = 2;
+    static final int SPOT_CHECKS = 2;
 
     /** The replays in a row that may count for no failure before the trials give up. */
     private static final int MAX_INCONCLUSIVE = 4;
@@ -66,7 +67,7 @@ final class ReferenceTrials {
     }
 
     /** Which faults the trials play. It is stored, because trials of different faults must not be added up. */
-    private record Choice(boolean excerpt) {
+    record Choice(boolean excerpt) {
         static final String FILE = "choice.json";
     }
 
@@ -175,25 +176,29 @@ final class ReferenceTrials {
         }
     }
 
-    /**
-     * Returns whether a failure is undecided, or is old in the campaign but may be another bug in this run. Most ids name
-     * little more than a guarantee, but that of a known bug or of a crash at one place names the bug.
-     */
+    /** Returns whether a failure is a known bug or a crash at one place. Other ids name little more than a guarantee. */
+    static boolean namesBug(Failure failure) {
+        return !failure.bug().isEmpty() || namesBug(failure.anomaly());
+    }
+
+    /** Returns whether an anomaly is a crash at one place. */
+    static boolean namesBug(Anomaly anomaly) {
+        return anomaly.signature()
+                .filter(signature -> !signature.function().isEmpty())
+                .isPresent();
+    }
+
+    /** Returns whether a failure is undecided, or is old in the campaign but may be another bug in this run. */
     static boolean needsTrials(Failure failure, ReferenceEvidence.Sampled evidence) {
         Status status = StatusRule.of(evidence);
-        boolean namesBug = !failure.bug().isEmpty()
-                || failure.anomaly()
-                        .signature()
-                        .filter(signature -> !signature.function().isEmpty())
-                        .isPresent();
-        if (status != Status.OLD || namesBug) {
+        if (status != Status.OLD || namesBug(failure)) {
             return status == Status.UNDECIDED;
         }
         Trials build = evidence.build();
         boolean suspicious = build.failed() >= build.passed()
                 && build.failed() > 2 * evidence.reference().failed();
         return StatusRule.of(evidence.withDecidingTrials(null)) == Status.UNDECIDED
-                && (build.played() < SPOT_CHECKS || suspicious || needsReference(evidence));
+                && (suspicious || needsReference(evidence));
     }
 
     /** Returns whether another replay could change the verdict of the run. */

@@ -45,6 +45,9 @@ record Tally(
         /** The sum is a further comparison. It gets a fixed part of the significance level of its first series. */
         private static final int ORDINAL_FACTOR = 2;
 
+        /** Up to this p-value, the sum reopens a failure that earlier trials showed to be old. */
+        private static final double REOPENS = 0.001;
+
         static Pool of(Sampled trials, Instant started) {
             long lead = Math.max(0, trials.build().played() - trials.reference().played());
             long unpaired = Math.min(lead, trials.build().failed());
@@ -70,6 +73,10 @@ record Tally(
             long excluded = status == Status.NEW ? unpaired : 0;
             Trials counted = new Trials(build.failed() - excluded, build.played() - excluded);
             return new Sampled(counted, reference, onReference, ordinal * ORDINAL_FACTOR);
+        }
+
+        boolean contradictsOld() {
+            return StatusRule.pValue(evidenceFor(Status.NEW, true)) <= REOPENS;
         }
     }
 
@@ -110,9 +117,11 @@ record Tally(
 
     /** Returns trials that show the failure to be old or new: their sum, or else those that once did. */
     Optional<Sampled> proofOf(Status status) {
-        return Optional.ofNullable(pool)
-                .filter(sum -> sum.series > 1)
-                .map(sum -> sum.evidenceFor(status, onReference))
+        Optional<Pool> several = Optional.ofNullable(pool).filter(sum -> sum.series > 1);
+        if (status == Status.OLD && several.filter(Pool::contradictsOld).isPresent()) {
+            return Optional.empty();
+        }
+        return several.map(sum -> sum.evidenceFor(status, onReference))
                 .filter(sum -> StatusRule.of(sum) == status)
                 .or(() -> Optional.ofNullable(verdicts.get(status)));
     }

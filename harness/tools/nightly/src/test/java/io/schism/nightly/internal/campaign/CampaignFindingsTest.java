@@ -159,8 +159,24 @@ class CampaignFindingsTest {
 
     @Test
     void runWhoseTrialsContradictAnOldFailureStaysUndecided() {
-        assertThat(statuses(compared(1, 5, 9, 5, 9), compared(2, 4, 4, 0, 4), compared(3, 1, 1, 0, 1)))
+        assertThat(statuses(compared(1, 5, 9, 5, 9), compared(2, 4, 4, 0, 4), compared(3, 1, 2, 0, 1)))
                 .containsExactly(Status.OLD, Status.UNDECIDED, Status.OLD);
+    }
+
+    @Test
+    void runWithoutItsSpotChecksStaysUndecided() {
+        assertThat(statuses(compared(1, 5, 9, 5, 9), compared(2, 0, 0, 0, 0), compared(3, 0, 2, 0, 0)))
+                .containsExactly(Status.OLD, Status.UNDECIDED, Status.OLD);
+    }
+
+    @Test
+    void sumThatContradictsAnOldFailureReopensIt() {
+        CampaignRun[] runs = IntStream.rangeClosed(1, 12)
+                .mapToObj(number -> number == 1 ? compared(1, 1, 9, 1, 9) : compared(number, 1, 2, 0, 2))
+                .toArray(CampaignRun[]::new);
+
+        assertThat(statuses(runs).skip(1)).containsOnly(Status.UNDECIDED);
+        assertThat(statuses(runs[0], runs[1], runs[2])).containsOnly(Status.OLD);
     }
 
     @Test
