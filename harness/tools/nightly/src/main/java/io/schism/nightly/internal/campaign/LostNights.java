@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -22,6 +21,7 @@ import java.util.function.Consumer;
  */
 final class LostNights {
     private static final String FILE = "caller.json";
+    private static final String LOSSES_FILE = "losses.jsonl";
 
     /** A caller that has not seen its cluster for this long no longer counts as running beside this one. */
     private static final Duration SILENCE = Duration.ofMinutes(2);
@@ -37,34 +37,59 @@ final class LostNights {
         }
     }
 
+    /** A reason outside its shards why a campaign must not pass. */
+    private record Loss(String clause) {}
+
     private LostNights() {}
 
     /**
-     * Removes the states of the scheduled campaigns that have ended, which nobody resumes.
+     * Writes the reports of the scheduled campaigns that have ended, which nobody resumes, and removes their states. A
+     * loss is stored first, so that it still counts if this caller is replaced.
      *
      * @param own the state of this campaign, beside those of the others
-     * @param salvage merges the runs in the state of a lost campaign
-     * @return a clause for each campaign that was lost
+     * @param salvage merges the runs in the state of another campaign
      */
-    static List<String> close(CampaignDirectory own, Instant now, Consumer<CampaignDirectory> salvage) {
-        List<String> lost = new ArrayList<>();
+    static void close(CampaignDirectory own, Instant now, Consumer<CampaignDirectory> salvage) {
         try {
-            for (Path other : DirectoryTree.entries(own.path().resolve("..").normalize())) {
-                Optional<Caller> gone = JsonLines.readFirst(other.resolve(FILE), Caller.class)
-                        .filter(caller -> !other.equals(own.path())
+            for (Path path : DirectoryTree.entries(own.path().resolve("..").normalize())) {
+                Optional<Caller> gone = JsonLines.readFirst(path.resolve(FILE), Caller.class)
+                        .filter(caller -> !path.equals(own.path())
                                 && (caller.reported || caller.seen.plus(SILENCE).isBefore(now)));
-                if (gone.filter(caller -> !caller.reported).isPresent()) {
-                    lost.add("the earlier campaign " + other.getFileName() + " was lost with its caller on node "
-                            + gone.get().node + trySalvage(CampaignDirectory.at(other), salvage));
-                }
                 if (gone.isPresent()) {
-                    DirectoryTree.remove(other);
+                    close(CampaignDirectory.at(path), gone.get(), own, salvage);
                 }
             }
         } catch (IOException e) {
-            lost.add("the state of an earlier campaign cannot be removed (" + e.getMessage() + ")");
+            addLoss(own, "the state of an earlier campaign cannot be removed (" + e.getMessage() + ")");
         }
-        return lost;
+    }
+
+    private static void close(
+            CampaignDirectory other, Caller caller, CampaignDirectory own, Consumer<CampaignDirectory> salvage)
+            throws IOException {
+        if (caller.reported) {
+            // It may have exited with an error before its merge. Its Job has failed for that.
+            var unused = trySalvage(other, salvage);
+        } else {
+            addLoss(other, "its caller was lost");
+            addLoss(
+                    own,
+                    "the earlier campaign " + other.name() + " was lost with its caller on node " + caller.node
+                            + trySalvage(other, salvage));
+        }
+        DirectoryTree.remove(other.path());
+    }
+
+    /** Returns a clause for each loss that keeps the campaign with this state from passing. */
+    static List<String> losses(CampaignDirectory state) {
+        return JsonLines.read(state.path().resolve(LOSSES_FILE), Loss.class).stream()
+                .map(Loss::clause)
+                .distinct()
+                .toList();
+    }
+
+    private static void addLoss(CampaignDirectory state, String clause) {
+        JsonLines.add(state.path().resolve(LOSSES_FILE), new Loss(clause));
     }
 
     private static String trySalvage(CampaignDirectory state, Consumer<CampaignDirectory> salvage) {

@@ -271,19 +271,17 @@ public final class RemoteShards implements AutoCloseable {
                 .ifPresent(shard -> shard.interrupted(problem).write(shard(number))));
         // A resumed campaign may have other rules for passing than those with which the shards started.
         numbers().forEach(number -> matrix.file().write(shard(number)));
-        List<String> losses = scheduled ? LostNights.close(state, Instant.now(), this::salvage) : List.of();
-        CampaignReport report = merge(state, losses);
+        if (scheduled) {
+            LostNights.close(state, Instant.now(), this::merge);
+        }
+        CampaignReport report = merge(state);
         if (numbers().allMatch(this::finished)) {
             discard();
         }
         return report;
     }
 
-    private void salvage(CampaignDirectory lost) {
-        var unused = merge(lost, List.of("its caller was lost"));
-    }
-
-    private CampaignReport merge(CampaignDirectory copies, List<String> losses) {
+    private CampaignReport merge(CampaignDirectory copies) {
         List<Path> directories = Stream.iterate(1, number -> number + 1)
                 .map(number -> copies.path().resolve(Integer.toString(number)))
                 .takeWhile(Files::isDirectory)
@@ -298,7 +296,7 @@ public final class RemoteShards implements AutoCloseable {
                         .map(LostNode::name)
                         .distinct()
                         .toList(),
-                losses);
+                LostNights.losses(copies));
         CampaignDirectory merged = CampaignDirectory.at(campaign.path().resolveSibling(copies.name()));
         return MergedCampaign.of(matrix.plugins(), directories, merged, baseline, known);
     }

@@ -250,11 +250,13 @@ public final class KubernetesCampaign {
         try {
             kubectl.require("delete job " + job, "", "delete", "jobs.batch", job, "--ignore-not-found", "--wait=false");
             shards.write(JOB_FILE, new JobReference("", "", ""));
+            checkIn(false);
             boolean left = Polling.until(
                     anythingLeft -> !anythingLeft,
                     () -> JobStatus.of(kubectl, job).anythingLeft(),
                     POLL_PERIOD.dividedBy(2),
                     REMOVAL_TIMEOUT);
+            checkIn(false);
             if (left) {
                 progress.accept("job " + job + " was deleted, but its pods are still terminating");
             }

@@ -150,14 +150,7 @@ class ShardClientTest {
     @CsvSource({"false, 2000, UNKNOWN", "true, 2000, VALID", "false, 2999, VALID"})
     void scheduledNightFailsForAnEarlierOneThatFellSilent(boolean reported, int lastSeen, Verdict expected)
             throws Exception {
-        runPod(1, "of last night", false, 0, 1);
-        shards.checkIn("node2", reported);
-        shards.close();
-        Path states = directory.resolve("runs/shards");
-        Files.move(states.resolve("tonight"), states.resolve("last-night"));
-        Path caller = states.resolve("last-night/caller.json");
-        Files.writeString(caller, Files.readString(caller).replaceFirst("\\d{4}-", lastSeen + "-"));
-        shards = open("--image a");
+        Path caller = leaveLastNight(reported, lastSeen);
         runPod(1, "first", true, 0, 1);
         runPod(2, "second", true, 0, 2);
         shards.checkIn("node1", false);
@@ -171,10 +164,38 @@ class ShardClientTest {
         if (expected == Verdict.UNKNOWN) {
             assertThat(report.reason())
                     .startsWith("the earlier campaign last-night was lost with its caller on node node2");
-            assertThat(CampaignDirectory.named(directory.resolve("runs"), "last-night")
-                            .runs())
-                    .hasSize(2);
         }
+        assertThat(CampaignDirectory.named(directory.resolve("runs"), "last-night")
+                        .runs())
+                .hasSize(lastSeen > 2000 ? 0 : 2);
+    }
+
+    @Test
+    void lostNightStillCountsAfterTheCallerThatNoticedItIsReplaced() throws Exception {
+        leaveLastNight(false, 2000);
+        runPod(1, "first", true, 0, 1);
+        shards.checkIn("node1", false);
+        assertThat(shards.merge(Map.of(2, "pod p1 is Pending")).verdict()).isEqualTo(Verdict.UNKNOWN);
+        shards.close();
+
+        shards = open("--image a");
+        runPod(2, "second", true, 0, 2);
+        shards.checkIn("node1", false);
+
+        assertThat(shards.merge(Map.of()).reason()).startsWith("the earlier campaign last-night was lost");
+    }
+
+    /** Leaves the state of an earlier campaign, and returns the file of its caller. */
+    private Path leaveLastNight(boolean reported, int yearLastSeen) throws Exception {
+        runPod(1, "of last night", false, 0, 1);
+        shards.checkIn("node2", reported);
+        shards.close();
+        Path states = directory.resolve("runs/shards");
+        Files.move(states.resolve("tonight"), states.resolve("last-night"));
+        Path caller = states.resolve("last-night/caller.json");
+        Files.writeString(caller, Files.readString(caller).replaceFirst("\\d{4}-", yearLastSeen + "-"));
+        shards = open("--image a");
+        return caller;
     }
 
     @Test
