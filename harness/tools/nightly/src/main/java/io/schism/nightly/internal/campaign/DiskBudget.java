@@ -49,6 +49,7 @@ final class DiskBudget {
             "run.json",
             "verdict.json",
             "faults.jsonl",
+            "roles.jsonl",
             CampaignRun.REPORT,
             ChangeReport.FILE,
             ReferenceComparison.FILE);

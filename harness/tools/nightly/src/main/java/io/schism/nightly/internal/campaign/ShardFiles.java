@@ -78,9 +78,13 @@ public final class ShardFiles {
         return names;
     }
 
-    /** The report of a run holds most of its history, so it is no part of the summary that is delivered. */
+    /**
+     * The report of a run holds most of its history, so it is no part of the summary that is delivered. The choice of
+     * faults for its trials is, because another pod may have to continue them.
+     */
     private static boolean isSummary(Path file) {
-        return DiskBudget.isSummary(file.getName(0).toString()) && !file.startsWith(CampaignRun.REPORT);
+        return (DiskBudget.isSummary(file.getName(0).toString()) && !file.startsWith(CampaignRun.REPORT))
+                || file.equals(Path.of(Triage.TRIALS, ReferenceTrials.Choice.FILE));
     }
 
     /** Returns the regular files of the selected runs: all but the nodes' data for some, and the summary for the rest. */

@@ -48,7 +48,7 @@ final class Triage {
     private static final int CANARY_BUDGET_DIVISOR = 5;
 
     /** The directory, within that of a run, of its replays. */
-    private static final String TRIALS = "trials";
+    static final String TRIALS = "trials";
 
     private final Plugins plugins;
     private final BugCatalog catalog;

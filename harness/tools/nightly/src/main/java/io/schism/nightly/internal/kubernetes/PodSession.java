@@ -161,6 +161,10 @@ public final class PodSession {
             boolean grown = isRuns
                     && deliveredRuns.length <= content.length
                     && deliveredRuns.equals(Prefix.of(content, deliveredRuns.length));
+            if (isRuns && !grown) {
+                // Until the caller confirms this version, a later connection cannot know which one it has.
+                Files.deleteIfExists(directory.delivered());
+            }
             wire.sendFile(record.getKey(), content, grown ? deliveredRuns.length : 0);
             deliveredRuns = isRuns ? Prefix.of(content, content.length) : deliveredRuns;
         }
