@@ -236,7 +236,7 @@ class TwoNodeCampaignIT {
         applyCronJob(options + " --pod-memory 3Gi --keep 1GB");
         Path manifests = applyCronJob(options);
         try {
-            copyBuildToVolume();
+            copyWithReportsPod(build.toString(), "POD:/work/runs/etcd");
 
             cluster.kubectl("create", "job", "first-night", "--from=cronjob/schism-nightly");
             String conditions = await(() -> conditionsOf("job/first-night"), found -> !found.isBlank());
@@ -244,7 +244,9 @@ class TwoNodeCampaignIT {
             assertThat(conditions)
                     .as(cluster.kubectl("logs", "job/first-night"))
                     .contains("SuccessCriteriaMet");
-            assertThat(runsOf("first-night")).isNotEmpty();
+            Path fetched = directory.resolve("fetched/first-night");
+            copyWithReportsPod("POD:runs/campaigns/first-night", fetched.toString());
+            assertThat(runsIn(fetched)).isNotEmpty().hasSameSizeAs(runsOf("first-night"));
         } finally {
             cluster.kubectl("delete", "job", "first-night", "--ignore-not-found");
             cluster.kubectl("delete", "--filename=" + manifests);
@@ -256,7 +258,8 @@ class TwoNodeCampaignIT {
         return cluster.kubectl("get", job, "--output=jsonpath={.status.conditions[*].type}");
     }
 
-    private void copyBuildToVolume() throws IOException {
+    /** Runs {@code kubectl cp} with the name of the pod that serves the reports in place of {@code POD}. */
+    private static void copyWithReportsPod(String from, String to) throws IOException {
         cluster.kubectl("scale", "deployment", "schism-reports", "--replicas=1");
         cluster.kubectl("rollout", "status", "deployment/schism-reports");
         String pod = cluster.kubectl(
@@ -264,7 +267,7 @@ class TwoNodeCampaignIT {
                 "pods",
                 "--selector=app.kubernetes.io/name=schism-reports",
                 "--output=jsonpath={.items[0].metadata.name}");
-        cluster.kubectl("cp", build.toString(), pod.strip() + ":/work/runs/etcd");
+        cluster.kubectl("cp", from.replace("POD:", pod.strip() + ":"), to.replace("POD:", pod.strip() + ":"));
         cluster.kubectl("scale", "deployment", "schism-reports", "--replicas=0");
     }
 
