@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * a merge applies it once more. Immutable.
  *
  * <p>Each run keeps its own trials. A failure is new or old in all runs once the trials of one run or their
- * {@linkplain Tally.Pool sum} show that. Two bugs can have the same id, so a run whose own trials contradict the others
+ * {@linkplain FailureTally.Pool sum} show that. Two bugs can have the same id, so a run whose own trials contradict the others
  * keeps its own status.
  */
 final class CampaignFindings {
@@ -39,14 +39,14 @@ final class CampaignFindings {
     private static final double CONTRADICTION = 0.05;
 
     /** The tallies by their target and id. */
-    private final Map<List<String>, Tally> tallies;
+    private final Map<List<String>, FailureTally> tallies;
 
     /** The {@linkplain CampaignMetrics#sufficiency sufficiency} of all searches that lack nothing else, by target. */
     private final Map<String, Double> episodes;
 
-    private record Stored(List<Tally> tallies, Map<String, Double> episodes) {}
+    private record Stored(List<FailureTally> tallies, Map<String, Double> episodes) {}
 
-    private CampaignFindings(Map<List<String>, Tally> tallies, Map<String, Double> episodes) {
+    private CampaignFindings(Map<List<String>, FailureTally> tallies, Map<String, Double> episodes) {
         this.tallies = tallies;
         this.episodes = episodes;
     }
@@ -68,16 +68,16 @@ final class CampaignFindings {
                         .orElse(NONE));
     }
 
-    private static CampaignFindings sum(Stream<Tally> all, Map<String, Double> episodes) {
-        Map<List<String>, Tally> tallies = new LinkedHashMap<>();
-        all.forEach(tally -> tallies.merge(List.of(tally.target(), tally.id()), tally, Tally::plus));
+    private static CampaignFindings sum(Stream<FailureTally> all, Map<String, Double> episodes) {
+        Map<List<String>, FailureTally> tallies = new LinkedHashMap<>();
+        all.forEach(tally -> tallies.merge(List.of(tally.target(), tally.id()), tally, FailureTally::plus));
         return new CampaignFindings(tallies, episodes);
     }
 
-    private static Stream<Tally> talliesOf(CampaignRun run, Gate gate) {
-        List<Tally> found = new ArrayList<>();
+    private static Stream<FailureTally> talliesOf(CampaignRun run, Gate gate) {
+        List<FailureTally> found = new ArrayList<>();
         for (Decision decision : gate.decide(run)) {
-            found.add(Tally.of(
+            found.add(FailureTally.of(
                     run.target(),
                     decision.id(),
                     run.bugOf(decision),
@@ -87,7 +87,7 @@ final class CampaignFindings {
         }
         for (Finding finding : Stream.concat(run.oldFindings().stream(), run.undecidedFindings().stream())
                 .toList()) {
-            found.add(Tally.of(
+            found.add(FailureTally.of(
                     run.target(),
                     idOf(finding, finding.anomaly()),
                     "",
@@ -133,7 +133,7 @@ final class CampaignFindings {
         return !first.isEmpty() && !first.contains(true);
     }
 
-    private Optional<Tally> find(CampaignRun run, String id) {
+    private Optional<FailureTally> find(CampaignRun run, String id) {
         return Optional.ofNullable(tallies.get(List.of(run.target(), id)));
     }
 
@@ -144,7 +144,7 @@ final class CampaignFindings {
         }
         CampaignRun decided = run;
         for (Decision decision : gate.decide(run)) {
-            Optional<Tally> tally = find(run, decision.id());
+            Optional<FailureTally> tally = find(run, decision.id());
             if (tally.isPresent() && decision.failure().comparison() instanceof Sampled stored) {
                 Sampled evidence = decide(stored, tally.get(), ReferenceTrials.namesBug(decision.failure()));
                 decided = evidence.equals(stored) ? decided : decided.withComparison(decision.failures(), evidence);
@@ -153,7 +153,7 @@ final class CampaignFindings {
         return decided;
     }
 
-    private Sampled decide(Sampled stored, Tally tally, boolean namesBug) {
+    private Sampled decide(Sampled stored, FailureTally tally, boolean namesBug) {
         Sampled own = (tally.onReference() ? stored.knownOnReference() : stored).withDecidingTrials(null);
         Status alone = StatusRule.of(own);
         boolean cleared =
@@ -176,7 +176,7 @@ final class CampaignFindings {
     }
 
     /** Returns the trials by which the same build has shown a failure to be new in another environment. */
-    private Optional<Sampled> provenElsewhere(Tally tally) {
+    private Optional<Sampled> provenElsewhere(FailureTally tally) {
         return tallies.values().stream()
                 .filter(other -> !other.bug().isEmpty() && other.bug().equals(tally.bug()))
                 .flatMap(other -> other.proofOf(Status.NEW).stream())
@@ -223,7 +223,7 @@ final class CampaignFindings {
     private Optional<Finding> asOld(CampaignRun search, Finding finding) {
         boolean allOnReference = finding.anomalies().stream()
                 .allMatch(anomaly -> find(search, idOf(finding, anomaly))
-                        .filter(Tally::onReference)
+                        .filter(FailureTally::onReference)
                         .isPresent());
         boolean namesBug = !finding.bug().isEmpty() || ReferenceTrials.namesBug(finding.anomaly());
         return find(search, idOf(finding, finding.anomaly()))

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param verdicts the trials that have shown it to be old or new, if any have
  * @param pool the sum of all its trials; null if it has had none
  */
-record Tally(
+record FailureTally(
         String target,
         String id,
         String bug,
@@ -81,12 +81,13 @@ record Tally(
     }
 
     /** Returns the tally of one run. */
-    static Tally of(String target, String id, String bug, Status status, ReferenceEvidence evidence, Instant started) {
+    static FailureTally of(
+            String target, String id, String bug, Status status, ReferenceEvidence evidence, Instant started) {
         Map<Status, Instant> first = Map.of(status, started);
         if (status == Status.ACCEPTED || !(evidence instanceof Sampled trials)) {
-            return new Tally(target, id, bug, first, status == Status.OLD, Map.of(), null);
+            return new FailureTally(target, id, bug, first, status == Status.OLD, Map.of(), null);
         }
-        return new Tally(
+        return new FailureTally(
                 target,
                 id,
                 bug,
@@ -97,8 +98,8 @@ record Tally(
     }
 
     /** Returns the sum with another tally of the same failure. */
-    Tally plus(Tally other) {
-        return new Tally(
+    FailureTally plus(FailureTally other) {
+        return new FailureTally(
                 target,
                 id,
                 bug,
