@@ -225,6 +225,7 @@ final class DiskBudget {
 
     private static long prune(Path run, Predicate<String> kept) throws IOException {
         long before = size(run);
+        DirectoryTree.remove(RunShrinker.trialsIn(run));
         for (Path file : DirectoryTree.entries(run)) {
             if (!kept.test(String.valueOf(file.getFileName()))) {
                 DirectoryTree.remove(file);

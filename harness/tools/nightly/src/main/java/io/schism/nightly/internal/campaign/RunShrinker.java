@@ -77,6 +77,9 @@ public final class RunShrinker {
 
     private static final int CLIENT_DIVISOR = 4;
 
+    /** The directory, within that of a run, of its trials. Neither a reproducer nor a resumed search needs them. */
+    static final String TRIALS = "shrunk/runs";
+
     private final RecordedIncident incident;
     private final Options options;
     private final Optional<String> binary;
@@ -153,7 +156,7 @@ public final class RunShrinker {
 
     /** Returns the directory for the trials of a run. */
     static Path trialsIn(Path run) {
-        return run.resolve("shrunk/runs");
+        return run.resolve(TRIALS);
     }
 
     /** Lets trials share the machine, unless they could cause each other's failure. Call this before {@link #run}. */

@@ -87,15 +87,16 @@ public final class ShardFiles {
                 || file.equals(Path.of(Triage.TRIALS, ReferenceTrials.Choice.FILE));
     }
 
-    /** Returns the regular files of the selected runs: all but the nodes' data for some, and the summary for the rest. */
+    /** Returns the files of the selected runs: the summary, or all but the nodes' data and the shrinker's trials. */
     private static List<String> ofRuns(
             CampaignDirectory shard, Predicate<CampaignRun> selected, Predicate<CampaignRun> inFull)
             throws IOException {
         List<String> names = new ArrayList<>();
         for (CampaignRun run : shard.runs().stream().filter(selected).toList()) {
             Optional<Path> directory = run.trustedDirectory();
-            Predicate<Path> wanted =
+            Predicate<Path> extent =
                     inFull.test(run) ? file -> !file.startsWith(CampaignRun.DATA) : ShardFiles::isSummary;
+            Predicate<Path> wanted = extent.and(file -> !file.startsWith(RunShrinker.TRIALS));
             if (directory.isPresent()) {
                 list(shard.path(), shard.path().resolve(directory.get())).stream()
                         .filter(name -> wanted.test(directory.get().relativize(Path.of(name))))

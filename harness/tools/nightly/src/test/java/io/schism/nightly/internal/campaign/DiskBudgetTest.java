@@ -67,6 +67,7 @@ class DiskBudgetTest {
         campaign.add(SampleRuns.run(3, ""));
         Path old = write("runs/2", "history.jsonl", BUDGET_BYTES / 2);
         Path reproducer = write("runs/2/shrunk", "reproducer.yaml", 1);
+        Path trial = write("runs/2/shrunk/runs/set/1", "history.jsonl", 1);
         Path valid = write("runs/3", "history.jsonl", BUDGET_BYTES / 2);
 
         budget.enforce();
@@ -79,7 +80,7 @@ class DiskBudgetTest {
         budget.enforce();
         budget.enforce();
 
-        assertThat(old).doesNotExist();
+        assertThat(List.of(old, trial)).noneMatch(Files::exists);
         assertThat(List.of(reproducer, rejected)).allMatch(Files::exists);
         assertThat(warnings).singleElement().asString().contains("more than --keep");
     }

@@ -320,7 +320,8 @@ class ShardClientTest {
         Path campaign = pod.resolve(PodDirectory.campaign("tonight"));
         for (int run : runs) {
             Path files = Files.createDirectories(campaign.resolve("runs/set/" + run));
-            for (String file : List.of("history.jsonl", "verdict.json")) {
+            for (String file : List.of("history.jsonl", "verdict.json", "shrunk/runs/history.jsonl")) {
+                Files.createDirectories(files.resolve(file).getParent());
                 Files.writeString(files.resolve(file), "of " + pod.getFileName());
             }
             String verdict = run == 0 || run >= FAILING ? "invalid" : "valid";
