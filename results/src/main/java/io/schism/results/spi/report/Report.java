@@ -300,7 +300,7 @@ public final class Report {
                 RunDiagram.of(run, end(run)).eventsBefore(failures.get(0)),
                 consequences,
                 run.info().build(),
-                directory + "/report.html",
+                PathAliases.OF_THIS_PROCESS.apply(directory) + "/report.html",
                 replayable ? CommandLine.replay(run.info(), directory) : "");
     }
 
