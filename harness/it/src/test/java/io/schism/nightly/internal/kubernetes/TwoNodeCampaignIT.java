@@ -158,7 +158,7 @@ class TwoNodeCampaignIT {
     @Test
     void nightAfterALostCallerRunsAndFails() throws Exception {
         Files.writeString(directory.resolve("pod.yaml"), "nodeSelector: {kubernetes.io/hostname: node1}");
-        Path manifests = applyCronJob(" --binary 3.7 --budget 150s --pod-spec pod.yaml");
+        Path manifests = applyCronJob(" --budget 150s --pod-spec pod.yaml");
         try {
             String lost = startNightOn("node2", "");
             String shards = await(() -> jobs("schism.io/job"), names -> !names.isEmpty())
