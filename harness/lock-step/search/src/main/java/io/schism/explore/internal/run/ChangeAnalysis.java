@@ -195,7 +195,7 @@ final class ChangeAnalysis {
 
     /** Returns the episodes that the change has had after its opening, as a fraction of those that it needs. */
     double sufficiency() {
-        long opening = minEpisodes - MIN_AFTER_OPENING;
+        long opening = (long) minEpisodes - MIN_AFTER_OPENING;
         return Math.max(0, progress.totals().episodes() - opening) / (double) MIN_AFTER_OPENING;
     }
 
