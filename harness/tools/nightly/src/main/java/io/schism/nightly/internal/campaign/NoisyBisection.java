@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.core.spi.run.FailureTally;
+import io.schism.core.spi.run.Tally;
 import io.schism.core.spi.run.TrialSeries;
 import java.util.Arrays;
 import java.util.List;
@@ -20,10 +20,10 @@ final class NoisyBisection {
     /** The number of passing runs of the newest version after which the failure counts as not reproducible. */
     private static final int MAX_PASSES_OF_NEWEST = 10;
 
-    private final List<FailureTally> tallies;
+    private final List<Tally> tallies;
 
     /** Assesses the trials so far, given the tally of each version. */
-    NoisyBisection(List<FailureTally> tallies) {
+    NoisyBisection(List<Tally> tallies) {
         this.tallies = List.copyOf(tallies);
     }
 
@@ -85,12 +85,10 @@ final class NoisyBisection {
 
     /** Returns the probability of being the first bad version, for each version up to the oldest that failed. */
     private double[] posterior() {
-        int failures = tallies.stream().mapToInt(FailureTally::failed).sum();
+        int failures = tallies.stream().mapToInt(Tally::failed).sum();
         double[] weights = new double[oldestBad().orElseThrow() + 1];
-        int passes = tallies.stream()
-                .mapToInt(FailureTally::passed)
-                .skip(weights.length)
-                .sum();
+        int passes =
+                tallies.stream().mapToInt(Tally::passed).skip(weights.length).sum();
         // The likelihood is the beta function B(failures + 1, passes + 1) of the runs on bad versions. Only its ratios
         // matter, and one more pass multiplies it by (passes + 1) / (failures + passes + 2).
         double weight = 1;

@@ -4,10 +4,10 @@ import io.schism.api.spi.shrink.DeltaDebugging;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.core.spi.run.FailureTally;
 import io.schism.core.spi.run.Replayer.Finding;
 import io.schism.core.spi.run.Replayer.Options;
 import io.schism.core.spi.run.Replayer.Trial;
+import io.schism.core.spi.run.Tally;
 import io.schism.core.spi.run.TrialRunner;
 import io.schism.core.spi.run.TrialSeries;
 import io.schism.nightly.internal.campaign.RecordedIncident.Selection;
@@ -321,11 +321,11 @@ public final class RunShrinker {
      * so a pass undoes it. If none is that reliable, takes the one with the highest failure rate.
      */
     private void measure() {
-        Predicate<FailureTally> measured = tally -> tally.conclusive() >= MEASUREMENTS;
+        Predicate<Tally> measured = tally -> tally.conclusive() >= MEASUREMENTS;
         double highest = 0;
         for (Selection selection : List.copyOf(failing)) {
             Selection repeated = repeated(selection);
-            FailureTally before = seriesOf(incident.part(repeated)).tally();
+            Tally before = seriesOf(incident.part(repeated)).tally();
             if (before.passed() == 0) {
                 playAhead(Collections.nCopies(Math.max(0, MEASUREMENTS - before.conclusive()), repeated));
             }
@@ -413,7 +413,7 @@ public final class RunShrinker {
         if (tooSmall.stream().anyMatch(guess -> guess.includes(smaller))) {
             return false;
         }
-        FailureTally tally = playUntil(smaller, sofar -> sofar.conclusive() > 0 || diverged(smaller));
+        Tally tally = playUntil(smaller, sofar -> sofar.conclusive() > 0 || diverged(smaller));
         if (tally.failed() > 0) {
             adopt(smaller);
         } else if (tally.conclusive() > 0) {
@@ -438,7 +438,7 @@ public final class RunShrinker {
     }
 
     /** Plays a selection until its tally suffices, or too many of its trials were inconclusive. */
-    private FailureTally playUntil(Selection selection, Predicate<FailureTally> enough) {
+    private Tally playUntil(Selection selection, Predicate<Tally> enough) {
         RunReproducer reproducer = incident.part(selection);
         TrialSeries<Trial> played = seriesOf(reproducer);
         if (played.needsTrial(enough) && !announced.equals(Optional.of(reproducer))) {

@@ -3,8 +3,8 @@ package io.schism.nightly.internal.campaign;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.schism.core.spi.run.FailureTally;
 import io.schism.core.spi.run.Replayer.Finding;
+import io.schism.core.spi.run.Tally;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -57,7 +57,7 @@ class NoisyBisectionTest {
     }
 
     private static NoisyBisection search(int versions, IntFunction<Finding> run) {
-        List<FailureTally> tallies = new ArrayList<>(Collections.nCopies(versions, FailureTally.NONE));
+        List<Tally> tallies = new ArrayList<>(Collections.nCopies(versions, Tally.NONE));
         NoisyBisection search = new NoisyBisection(tallies);
         while (search.next().isPresent()) {
             int version = search.next().getAsInt();
