@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -56,47 +57,45 @@ public final class ShardFiles {
 
     /** Returns the files of the failing runs, which a shard needs to continue on another machine. */
     public static List<String> ofFailingRuns(CampaignDirectory shard) throws IOException {
-        return ofRuns(shard, CampaignRun::hasFailure, run -> true);
+        return ofRuns(shard, run -> file -> run.hasFailure());
     }
 
     /**
-     * Returns the files of its runs that a shard delivers. A run is delivered in full if it is inconclusive, or is the
-     * first of the campaign to have one of its failures, and stays so because its report can change.
+     * Returns the files of its runs that a shard delivers. Most runs get only their summary. The first run of the
+     * campaign with one of its failures also gets its report, and is delivered in full if the gate rejects it. So is an
+     * inconclusive run.
      *
      * @param delivered whether the caller has a version of a file
      */
     public static List<String> toDeliver(CampaignDirectory shard, Predicate<Path> delivered) throws IOException {
         Gate gate = new Gate(BaselineFile.storedIn(shard.path()), LocalDate.now(ZoneOffset.UTC), 0);
         CampaignFindings findings = CampaignFindings.knownTo(shard, gate);
-        List<String> names = ofRuns(
-                shard,
-                run -> true,
-                run -> run.inconclusive()
-                        || gate.decide(run).stream().anyMatch(decision -> findings.isFirst(run, decision))
-                        || delivered.test(shard.path().resolve(run.directory()).resolve(CampaignRun.REPORT)));
+        List<String> names = ofRuns(shard, run -> {
+            // A report can change after it was delivered.
+            boolean isExample = gate.decide(run).stream().anyMatch(decision -> findings.isFirst(run, decision))
+                    || delivered.test(shard.path().resolve(run.directory()).resolve(CampaignRun.REPORT));
+            boolean inFull = run.inconclusive() || (isExample && gate.rejects(run));
+            return file -> inFull || (file.startsWith(CampaignRun.REPORT) ? isExample : isSummary(file));
+        });
         names.addAll(shrunkSchedules(shard));
         return names;
     }
 
-    /**
-     * The report of a run holds most of its history, so it is no part of the summary that is delivered. The choice of
-     * faults for its trials is, because another pod may have to continue them.
-     */
+    /** Includes the choice of faults for a run's trials, because another pod may have to continue them. */
     private static boolean isSummary(Path file) {
-        return (DiskBudget.isSummary(file.getName(0).toString()) && !file.startsWith(CampaignRun.REPORT))
+        return DiskBudget.isSummary(file.getName(0).toString())
                 || file.equals(Path.of(Triage.TRIALS, ReferenceTrials.Choice.FILE));
     }
 
-    /** Returns the files of the selected runs: the summary, or all but the nodes' data and the shrinker's trials. */
-    private static List<String> ofRuns(
-            CampaignDirectory shard, Predicate<CampaignRun> selected, Predicate<CampaignRun> inFull)
+    /** Returns the selected files of each run. The nodes' data and the shrinker's trials never travel. */
+    private static List<String> ofRuns(CampaignDirectory shard, Function<CampaignRun, Predicate<Path>> selection)
             throws IOException {
         List<String> names = new ArrayList<>();
-        for (CampaignRun run : shard.runs().stream().filter(selected).toList()) {
+        for (CampaignRun run : shard.runs()) {
             Optional<Path> directory = run.trustedDirectory();
-            Predicate<Path> extent =
-                    inFull.test(run) ? file -> !file.startsWith(CampaignRun.DATA) : ShardFiles::isSummary;
-            Predicate<Path> wanted = extent.and(file -> !file.startsWith(RunShrinker.TRIALS));
+            Predicate<Path> wanted = selection
+                    .apply(run)
+                    .and(file -> !file.startsWith(CampaignRun.DATA) && !file.startsWith(RunShrinker.TRIALS));
             if (directory.isPresent()) {
                 list(shard.path(), shard.path().resolve(directory.get())).stream()
                         .filter(name -> wanted.test(directory.get().relativize(Path.of(name))))

@@ -3,6 +3,7 @@ package io.schism.nightly.internal.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
@@ -14,8 +15,11 @@ import io.schism.nightly.internal.campaign.ShardFiles;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.Purposes;
+import io.schism.nightly.internal.report.SampleRuns;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunStore;
+import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.ReferenceEvidence;
 import java.io.ByteArrayOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -112,6 +116,23 @@ class ShardClientTest {
                 .contains("part-1/runs/set/1/verdict.json", "part-2/runs/set/6/verdict.json")
                 .filteredOn(file -> file.endsWith("history.jsonl"))
                 .containsExactly("part-1/runs/set/5/history.jsonl");
+    }
+
+    @Test
+    void firstRunWithAnOldFailureDeliversItsReportButNotItsHistory() throws IOException {
+        CampaignDirectory shard = CampaignDirectory.named(directory, "pod");
+        Failure old = new Failure("replay", Anomaly.LOST_WRITE, "", 1, "Lost write.")
+                .withComparison(new ReferenceEvidence.SameBuild());
+        for (int run = 1; run <= 2; run++) {
+            shard.add(SampleRuns.run(run, "", old));
+            Path files = Files.createDirectories(shard.path().resolve("runs/" + run));
+            for (String file : List.of("history.jsonl", "report.html", "verdict.json")) {
+                Files.createFile(files.resolve(file));
+            }
+        }
+
+        assertThat(ShardFiles.toDeliver(shard, file -> false))
+                .containsExactly("runs/1/report.html", "runs/1/verdict.json", "runs/2/verdict.json");
     }
 
     @Test
