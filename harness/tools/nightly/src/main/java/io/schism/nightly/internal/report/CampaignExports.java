@@ -112,7 +112,7 @@ final class CampaignExports {
                         .filter(sentence -> !sentence.isEmpty())
                         .forEach(sentence -> lines.add(indent + sentence));
             }
-            if (answer.equals(overview.risks()) && !overview.further().isEmpty()) {
+            if (answer.countsFurther() && !overview.further().isEmpty()) {
                 lines.add("  " + overview.describeFurther() + " The report lists them.");
             }
             lines.add("");

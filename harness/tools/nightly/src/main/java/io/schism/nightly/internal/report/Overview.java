@@ -26,8 +26,15 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
     /** New failures leave this many rows for the second question. */
     private static final int MIN_RISKS = 3;
 
+    private static final String RISKS = "risks";
+
     /** A heading with sentences and rows. */
-    record Answer(String id, String heading, List<String> sentences, List<Row> rows) {}
+    record Answer(String id, String heading, List<String> sentences, List<Row> rows) {
+        /** Returns whether the count of the {@link Overview#further} rows follows this answer. */
+        boolean countsFurther() {
+            return id.equals(RISKS);
+        }
+    }
 
     /**
      * One cause, or all unexplained causes of one build.
@@ -85,7 +92,7 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
         return new Overview(
                 new Answer("news", "Is anything new?", describeNews(campaign, news), news.subList(0, shownNews)),
                 new Answer(
-                        "risks",
+                        RISKS,
                         "What can hurt a cluster with your settings?",
                         risks.isEmpty()
                                 ? List.of("The runs found nothing" + (news.isEmpty() ? "." : " else."))

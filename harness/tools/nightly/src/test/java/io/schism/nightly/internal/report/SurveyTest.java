@@ -70,6 +70,7 @@ class SurveyTest {
                 .isEqualTo("Needs an election, lost or delayed messages; seen only in lock-step.");
         assertThat(overview.describeFurther())
                 .isEqualTo("Seen only with other settings: 1. No harm to a client seen: 1.");
+        assertThat(report().html()).containsSubsequence(overview.describeFurther(), "What was not tested?");
         assertThat(overview.further().get(0).rows())
                 .extracting(Row::action)
                 .containsExactly("Shrinking could not remove segment=64B.");
