@@ -2,6 +2,7 @@ package io.schism.results.spi.spec;
 
 import io.schism.checkers.spi.history.FaultPeriod;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonValue;
@@ -18,6 +19,7 @@ public enum Need {
     MESSAGE_LOSS("lost or delayed messages", Frequency.ROUTINE),
     PAUSE("a paused node", Frequency.ROUTINE),
     MAINTENANCE("maintenance", Frequency.ROUTINE),
+    IDLE_CLIENTS("idle clients", Frequency.ROUTINE),
     LEARNER("a learner", Frequency.OCCASIONAL),
     MEMBERSHIP_CHANGE("a membership change", Frequency.OCCASIONAL),
     ROLLOUT("a rolling change of the version or settings", Frequency.OCCASIONAL),
@@ -39,6 +41,9 @@ public enum Need {
 
     /** The variants of the disk fault that fail operations. The others delay them. */
     private static final Set<String> DISK_ERRORS = Set.of("full", "read-only", "io-error");
+
+    /** The built-in families that disturb no node, and therefore have no {@link FaultPeriod.Family}. */
+    private static final Map<String, Need> OTHER_FAMILIES = Map.of("idle", IDLE_CLIENTS, "leadership", LEADER_CHANGE);
 
     private final String label;
     private final Frequency frequency;
@@ -65,7 +70,7 @@ public enum Need {
                     case MEMBERSHIP -> MEMBERSHIP_CHANGE;
                     case POWER -> POWER_FAILURE;
                 })
-                .orElse(CUSTOM_FAULT);
+                .orElseGet(() -> OTHER_FAMILIES.getOrDefault(fault, CUSTOM_FAULT));
     }
 
     /** Returns the name in files, such as {@code power-failure}. */
