@@ -3,8 +3,8 @@ package io.schism.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.learn.internal.lessons.Experiment;
 import io.schism.learn.internal.lessons.Experiment.Stepped;
 import io.schism.learn.internal.lessons.LessonCatalog;
 import io.schism.learn.internal.lessons.Recordings;
@@ -17,38 +17,44 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code schism learn} against a real cluster. */
 class LearnCommandIT {
-    /** The result of this test file does not depend on timing luck. */
     @Test
     @Timeout(300)
-    void runsLessonOfLecturerInRealTime(@TempDir Path directory) throws IOException {
-        Files.writeString(
-                directory.resolve("bank.yaml"),
-                "{system: ratis, nodes: 3, faults: none, time-limit: 3s, workload: bank-naive}");
-        Files.writeString(directory.resolve("19.md"), """
-                # Transfers
-                Chapter: Banks
-                Clients read and then write.
+    void recordsAndExportsLessonOfLecturer(@TempDir Path lessons, @TempDir Path site) throws IOException {
+        Requires.etcd();
+        SteppedProcess.unsupportedReason().ifPresent(Assumptions::abort);
+        Files.writeString(lessons.resolve("lonely.schedule"), """
+                system etcd
+                cluster voters=3
+                stop n2
+                stop n3
+                write n1
+                # The write has to wait.
+                #: expect client.outcome=pending
+                """);
+        Files.writeString(lessons.resolve("30.md"), """
+                # A lonely leader
+                Chapter: Outages
+                Both followers crash.
                 ## Question
-                Does the total change?
-                - [x] Yes.
-                Experiment (invalid): bank.yaml
-                Updates are lost.
+                Does a write succeed?
+                - [x] No.
+                Experiment: lonely.schedule
+                One of three is no quorum.
                 ## Summary
-                Use transactions.
+                Keep a majority running.
                 """);
 
-        CommandRun run =
-                CommandRun.of("learn", "19", "--yes", "--lang=en", "--lessons=" + directory, "--runs=" + directory);
+        CommandRun run = CommandRun.of("learn", "--lessons=" + lessons, "--export=" + site);
 
         assertThat(run.exit()).as(run.out() + run.err()).isZero();
-        assertThat(run.out()).contains("INVALID. A guarantee was violated.", "The checker says:", "Use transactions.");
+        assertThat(lessons.resolve("recordings")).isDirectoryContaining("glob:**.json.gz");
+        assertThat(Files.readString(site.resolve("30.html"))).contains("The write has to wait.", "write n1");
     }
 
     /** A schedule diverges if the servers do anything else than it has recorded. */
@@ -58,17 +64,14 @@ class LearnCommandIT {
         Requires.etcd();
         SteppedProcess.unsupportedReason().ifPresent(Assumptions::abort);
         LessonCatalog catalog = new LessonCatalog(Optional.of(directory));
-        Recordings recordings = new Recordings(catalog, Plugins.installed(), (run, attempt) -> {
-            throw new AssertionError("nothing runs in real time");
-        });
+        Recordings recordings = new Recordings(catalog, Plugins.installed());
         List<Stepped> schedules = catalog.all().stream()
                 .flatMap(lesson -> lesson.experiments().stream())
                 .filter(Stepped.class::isInstance)
                 .map(Stepped.class::cast)
                 .distinct()
                 .toList();
-        Stepped first = new Stepped(
-                "figure-8.schedule", catalog.schedule("figure-8.schedule"), Experiment.ExperimentOutcome.VALID);
+        Stepped first = new Stepped("figure-8.schedule", catalog.schedule("figure-8.schedule"), Verdict.VALID);
         Recordings.Recorded again =
                 recordings.record(new Stepped("header", first.schedule().split("\n\n", -1)[0], first.expected()));
         Assumptions.assumeTrue(
@@ -84,15 +87,5 @@ class LearnCommandIT {
         assertThatThrownBy(() -> recordings.of(wrong))
                 .hasMessageContainingAll("wrong.schedule", "but the recording has");
         assertThat(directory).isEmptyDirectory();
-    }
-
-    /** Runs in real time differ from their recordings, but must have the same outcome. */
-    @Tag("soak")
-    @Test
-    @Timeout(900)
-    void recordedOutcomesStillOccur(@TempDir Path runs) {
-        CommandRun run = CommandRun.of("learn", "1", "--yes", "--runs", runs.toString());
-
-        assertThat(run.exit()).as(run.out() + run.err()).isZero();
     }
 }

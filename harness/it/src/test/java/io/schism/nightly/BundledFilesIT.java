@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.cli.CommandRun;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
-import io.schism.learn.internal.lessons.Experiment;
-import io.schism.learn.internal.lessons.LessonCatalog;
 import io.schism.linux.Requires;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestSpec;
@@ -15,14 +13,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Replays the plans, schedules and lesson experiments that ship with Schism. */
+/** Replays the plans and schedules that ship with Schism. */
 @Timeout(600)
 class BundledFilesIT {
     private static final Path ROOT = Path.of("../..");
@@ -41,26 +38,10 @@ class BundledFilesIT {
         }
     }
 
-    static Stream<Named<Experiment.ClusterRun>> experiments() {
-        return LessonCatalog.builtIn().all().stream()
-                .flatMap(lesson -> lesson.experiments().stream())
-                .filter(Experiment.ClusterRun.class::isInstance)
-                .map(Experiment.ClusterRun.class::cast)
-                .distinct()
-                .map(run -> Named.of(run.command(), run));
-    }
-
     @ParameterizedTest
     @MethodSource("plansAndSchedules")
     void readsAFile(Path file) {
         assertThat(open(file).lockStep()).isNotEqualTo(TestFile.hasExtension(file));
-    }
-
-    @ParameterizedTest
-    @MethodSource("experiments")
-    void readsAnExperiment(Experiment.ClusterRun run) throws IOException {
-        assertThat(open(fileOf(run)).system()).isEqualTo("ratis");
-        assertThat(TestSpec.parse(String.join(" ", run.arguments()))).isEqualTo(run.test());
     }
 
     @Tag("soak")
@@ -76,24 +57,6 @@ class BundledFilesIT {
         CommandRun run = CommandRun.of("replay", source, "--runs=" + directory);
 
         assertThat(run.exit()).as("%s", run).isIn(0, 1);
-    }
-
-    @Tag("soak")
-    @ParameterizedTest
-    @MethodSource("experiments")
-    void replaysAnExperiment(Experiment.ClusterRun experiment) throws IOException {
-        Requires.fuse();
-
-        CommandRun run =
-                CommandRun.of("replay", fileOf(experiment).toString(), "--seed=1", "--repeat=2", "--runs=" + directory);
-
-        assertThat(run.exit())
-                .as("%s", run)
-                .isEqualTo(experiment.expected() == Experiment.ExperimentOutcome.INVALID ? 1 : 0);
-    }
-
-    private Path fileOf(Experiment.ClusterRun run) throws IOException {
-        return Files.writeString(directory.resolve(TestFile.NAME), TestFile.format(run.test()));
     }
 
     private Replayer.Recording open(Path file) {

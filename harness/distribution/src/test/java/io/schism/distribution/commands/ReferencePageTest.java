@@ -6,7 +6,7 @@ import io.schism.cli.Main;
 import io.schism.cli.TestHelp;
 import io.schism.distribution.reference.ElectionPlot;
 import io.schism.distribution.reference.FoundBugsPage;
-import io.schism.distribution.reference.LessonPages;
+import io.schism.distribution.reference.LessonsPage;
 import io.schism.distribution.reference.ReferencePage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -79,7 +79,7 @@ class ReferencePageTest {
                 "reference/schemas/nightly.schema.json",
                 TestSchema.matrix(schism.getSubcommands().get("test").getCommandSpec()));
         pages.put("found/README.md", FoundBugsPage.text());
-        LessonPages.all(DOCS.resolve("learn")).forEach((file, text) -> pages.put("learn/" + file, text));
+        pages.put("learn/README.md", LessonsPage.text());
         return pages;
     }
 

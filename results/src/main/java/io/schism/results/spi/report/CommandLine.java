@@ -25,8 +25,7 @@ public final class CommandLine {
     /** The last digit of a number and the unit that follows it. */
     private static final String QUANTITY = "\\d (?:ns|µs|ms|s|min|h|%|[KMG]i?B|kB|bytes?)(?![\\w-])";
 
-    private static final Pattern UNBREAKABLE = Pattern.compile(EMBEDDED + "|" + QUANTITY);
-    private static final Pattern PART = Pattern.compile("(?:" + UNBREAKABLE + "|[^ ])++");
+    private static final Pattern PART = Pattern.compile("(?:" + EMBEDDED + "|" + QUANTITY + "|[^ ])++");
 
     private static final Pattern PLAIN = Pattern.compile("\\d[\\d.]*(ns|us|ms|s|m|h|[kKMGT]B|%)?|on|off|true|false");
 
@@ -88,11 +87,6 @@ public final class CommandLine {
 
     private static String quote(String argument) {
         return argument.matches("[A-Za-z0-9_@%+=:,./-]+") ? argument : "'" + argument.replace("'", "'\\''") + "'";
-    }
-
-    /** Returns whether a line break before {@code index} would split a {@code schism} command or a quantity. */
-    public static boolean isUnbreakable(String text, int index) {
-        return UNBREAKABLE.matcher(text).results().anyMatch(found -> found.start() < index && index < found.end());
     }
 
     /** Splits prose at spaces for wrapping, but never within a {@code schism} command or before a number's unit. */

@@ -145,9 +145,4 @@ public final class ProgressLine implements AutoCloseable {
     public static ProgressLine onErr(PrintWriter err) {
         return new ProgressLine(err, Terminal.ERR.rewrites());
     }
-
-    /** Returns whether standard output is a terminal that can rewrite a line. */
-    public static boolean canRewriteOut() {
-        return Terminal.OUT.rewrites();
-    }
 }

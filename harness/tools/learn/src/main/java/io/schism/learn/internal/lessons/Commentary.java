@@ -3,13 +3,14 @@ package io.schism.learn.internal.lessons;
 import io.schism.checkers.UsageException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * A lesson's schedule and what its comments say. Each concerns the moment after the step above it. Immutable.
  *
- * @param steps the steps, without their recordings
+ * @param steps the lines of the steps, with their recordings
  * @param remarks the sentences that tell the story
  * @param marks the comments that start with {@code #:}
  */
@@ -40,7 +41,7 @@ record Commentary(List<String> steps, List<Remark> remarks, List<Mark> marks) {
                 continue;
             }
             if (!line.startsWith("#")) {
-                steps.add(line.split("->", 2)[0].strip());
+                steps.add(line);
             } else if (line.startsWith("#:")) {
                 marks.add(Mark.parse(i + 1, steps.size(), line.substring("#:".length())));
             } else if (!translation.matches()) {
@@ -50,6 +51,11 @@ record Commentary(List<String> steps, List<Remark> remarks, List<Mark> marks) {
             }
         }
         return new Commentary(steps, remarks, marks);
+    }
+
+    /** Returns the last step that the learner sees before answering, if the schedule marks it. */
+    OptionalInt question() {
+        return marks(Mark.Kind.QUESTION).stream().mapToInt(Mark::step).findFirst();
     }
 
     List<Mark> marks(Mark.Kind kind) {
@@ -63,6 +69,8 @@ record Commentary(List<String> steps, List<Remark> remarks, List<Mark> marks) {
 
     /** Returns the words of a step, counted from 1. The two ends of a link are two words. */
     List<String> words(int step) {
-        return step == 0 ? List.of() : List.of(steps.get(step - 1).split("[\\s>]+"));
+        return step == 0
+                ? List.of()
+                : List.of(steps.get(step - 1).split("->", 2)[0].split("[\\s>]+"));
     }
 }

@@ -1,8 +1,6 @@
 package io.schism.learn.internal.lessons;
 
 import io.schism.checkers.UsageException;
-import io.schism.results.spi.spec.TestFile;
-import io.schism.results.spi.spec.TestSpec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -19,7 +17,8 @@ import java.util.stream.Collectors;
 
 /**
  * The lessons of {@code schism learn}: the files {@code NUMBER.md} among the resources of this package and in a
- * lecturer's directory, whose files replace the built-in ones of the same name. Immutable.
+ * lecturer's directory, whose files replace the built-in ones of the same name.
+ * Immutable.
  */
 public final class LessonCatalog {
     private static final int MAX_NUMBER = 99;
@@ -50,7 +49,7 @@ public final class LessonCatalog {
 
     private Lesson parse(int number, LessonFile english) {
         Map<String, Map<String, String>> texts = new HashMap<>(Map.of("en", english.texts()));
-        for (String language : Phrases.LANGUAGES) {
+        for (String language : Lesson.LANGUAGES) {
             // The translation of a built-in lesson does not fit one that replaces it.
             text(number + "." + language + ".md")
                     .filter(unused -> own(number + ".md").isEmpty()
@@ -58,7 +57,7 @@ public final class LessonCatalog {
                     .ifPresent(markdown -> texts.put(language, new LessonFile(markdown).texts()));
         }
         try {
-            return new Lesson(number, english.scenes(this), texts);
+            return new Lesson(number, english.questions(this), texts);
         } catch (UsageException e) {
             throw new UsageException(number + ".md: " + e.getMessage(), e);
         }
@@ -71,11 +70,6 @@ public final class LessonCatalog {
      */
     public String schedule(String name) {
         return text(name).orElseThrow(() -> new UsageException("the lessons have no file " + name));
-    }
-
-    /** Reads a test file, or throws a {@link UsageException}. */
-    TestSpec test(String name) {
-        return own(name).map(TestFile::read).orElseGet(() -> TestFile.parse(schedule(name)));
     }
 
     /** Returns the lecturer's directory, if there is one. */
@@ -102,16 +96,17 @@ public final class LessonCatalog {
         }
     }
 
-    /** Returns all lessons, ordered by number. */
+    /** Returns all lessons in reading order, which is that of the {@link #chapters}. */
     public List<Lesson> all() {
-        return List.copyOf(lessons);
+        return chapters().stream().flatMap(List::stream).toList();
     }
 
-    /** Returns the lessons by the title of their chapter. Chapters are in the order of their first lessons. */
-    public Map<String, List<Lesson>> chapters(Phrases phrases) {
-        return lessons.stream()
+    /** Returns the lessons of each chapter, by number. Chapters are in the order of their first lessons. */
+    public List<List<Lesson>> chapters() {
+        Map<String, List<Lesson>> byTitle = lessons.stream()
                 .collect(Collectors.groupingBy(
-                        lesson -> phrases.of(lesson).format("chapter"), LinkedHashMap::new, Collectors.toList()));
+                        lesson -> lesson.text("chapter", "en"), LinkedHashMap::new, Collectors.toUnmodifiableList()));
+        return List.copyOf(byTitle.values());
     }
 
     /**

@@ -1,23 +1,19 @@
 package io.schism.learn.internal.lessons;
 
 import io.schism.checkers.UsageException;
-import io.schism.learn.internal.lessons.Experiment.ClusterRun;
-import io.schism.learn.internal.lessons.Experiment.ExperimentOutcome;
+import io.schism.checkers.Verdict;
 import io.schism.learn.internal.lessons.Experiment.HandWritten;
-import io.schism.learn.internal.lessons.Experiment.RequiredEvent;
 import io.schism.learn.internal.lessons.Experiment.Stepped;
-import io.schism.learn.internal.lessons.Lesson.Prediction;
-import io.schism.learn.internal.lessons.Lesson.Remedy;
-import io.schism.learn.internal.lessons.Lesson.Scene;
-import io.schism.results.spi.spec.TestFile;
-import io.schism.results.spi.spec.TestKey;
-import io.schism.results.spi.spec.TestSpec;
+import io.schism.learn.internal.lessons.Lesson.Choice;
+import io.schism.learn.internal.lessons.Lesson.Question;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -25,21 +21,22 @@ import java.util.stream.Stream;
 /**
  * The Markdown file of a lesson, which {@code docs/how-to/write-a-lesson.md} describes. A translation has the same
  * sections and choices, and no experiments. Not thread-safe.
+ *
+ * <p>The keys of its texts are {@code title}, {@code chapter}, {@code introduction} and {@code summary}, {@code q1} for
+ * the question of the first section, and {@code q1.a} for its first choice. An explanation adds {@code .why}.
  */
 final class LessonFile {
     private static final Pattern CHOICE = Pattern.compile("- \\[([ x])] (.+)");
-    private static final Pattern EXPERIMENT =
-            Pattern.compile("Experiment(?: \\(([a-z-]+)(?:, after ([a-z-]+))?\\))?: (.+)");
-    private static final Pattern TEST = Pattern.compile("([\\w-]+\\.yaml)(?: with (.+))?");
-    private static final Pattern REQUEST = Pattern.compile("\\d{1,9} (read|write) \\d{1,9} \\d{1,9}-\\d{1,9}");
+    private static final Pattern EXPERIMENT = Pattern.compile("Experiment(?: \\((.*)\\))?: (.+)");
+    private static final Pattern REQUEST = Pattern.compile("[0-2] (read|write) \\d{1,9} \\d{1,9}-\\d{1,9}");
     private static final int MAX_CHOICES = 4;
 
     private final Map<String, String> texts = new LinkedHashMap<>();
+    private final List<String> questions = new ArrayList<>();
+    private final Set<String> correct = new HashSet<>();
 
     /** The experiment of a question or a choice, by its key. */
     private final Map<String, Matcher> experiments = new HashMap<>();
-
-    private final Map<String, Character> answers = new LinkedHashMap<>();
 
     /** Parses a file. Each section that has choices is a question, and any other is the summary. */
     LessonFile(String markdown) {
@@ -67,25 +64,24 @@ final class LessonFile {
     private void question(String name, String section) {
         String choice = "";
         int choices = 0;
-        answers.put(name, ' ');
+        questions.add(name);
         for (String line : section.lines().toList()) {
             Matcher item = CHOICE.matcher(line);
             Matcher experiment = EXPERIMENT.matcher(line.strip());
             // What is indented below a choice belongs to it.
             choice = line.isBlank() || line.startsWith("  ") ? choice : "";
             if (item.matches()) {
-                char letter = (char) ('a' + choices++);
-                choice = name + "." + letter;
+                choice = name + "." + (char) ('a' + choices++);
                 append(choice, item.group(2));
-                answers.compute(name, (key, old) -> item.group(1).equals("x") ? Character.valueOf(letter) : old);
+                if (item.group(1).equals("x")) {
+                    correct.add(choice);
+                }
             } else if (experiment.matches()) {
                 experiments.put(choice.isEmpty() ? name : choice, experiment);
-            } else if (line.startsWith("Yourself: ")) {
-                append(name + ".yourself", line.substring("Yourself: ".length()));
             } else if (!choice.isEmpty()) {
                 append(choice + ".why", line.strip());
             } else {
-                append(name + (choices == 0 ? ".question" : ".why"), line);
+                append(choices == 0 ? name : name + ".why", line);
             }
         }
     }
@@ -94,7 +90,7 @@ final class LessonFile {
         texts.merge(key, line, (before, added) -> before + "\n" + added);
     }
 
-    /** Returns the wording, under the keys of {@link Phrases}. */
+    /** Returns the wording, by key. */
     Map<String, String> texts() {
         return Map.copyOf(texts);
     }
@@ -102,37 +98,36 @@ final class LessonFile {
     /**
      * Returns the questions.
      *
-     * @param files the source of the tests and schedules that the lesson names
+     * @param files the source of the schedules that the lesson names
      * @throws UsageException if a part of the lesson is missing
      */
-    List<Scene> scenes(LessonCatalog files) {
+    List<Question> questions(LessonCatalog files) {
         Stream.of("title", "chapter", "introduction", "summary")
                 .forEach(key -> require(texts.containsKey(key), "the " + key));
-        require(!answers.isEmpty(), "a question");
-        List<Scene> scenes = new ArrayList<>();
-        answers.forEach((name, answer) -> {
-            String where = " in section " + name.substring(1);
-            require(texts.containsKey(name + ".question"), "the question" + where);
-            require(answer != ' ', "a choice that is marked with [x]" + where);
-            boolean remedy = !experiments.containsKey(name);
-            require(remedy || texts.containsKey(name + ".why"), "the explanation below the choices" + where);
-            List<Experiment> changes = new ArrayList<>();
-            for (char letter = 'a'; texts.containsKey(name + "." + letter); letter++) {
-                String choice = name + "." + letter;
-                require(letter < 'a' + MAX_CHOICES, "a question with at most " + MAX_CHOICES + " choices" + where);
-                require(
-                        texts.containsKey(choice + ".why") || (!remedy && letter == answer),
-                        "an explanation of each choice" + where);
-                if (remedy) {
-                    changes.add(experiment(choice, where, files));
-                }
-            }
-            scenes.add(
-                    remedy
-                            ? new Remedy(name, answer, changes)
-                            : new Prediction(name, answer, experiment(name, where, files)));
-        });
-        return scenes;
+        require(!questions.isEmpty(), "a question");
+        return questions.stream().map(name -> validated(name, files)).toList();
+    }
+
+    private Question validated(String name, LessonCatalog files) {
+        String where = " in section " + name.substring(1);
+        boolean fix = !experiments.containsKey(name);
+        List<Choice> choices = new ArrayList<>();
+        for (char letter = 'a'; texts.containsKey(name + "." + letter); letter++) {
+            String key = name + "." + letter;
+            choices.add(new Choice(key, correct.contains(key), experiment(fix ? key : name, where, files)));
+        }
+        require(texts.containsKey(name), "the question" + where);
+        require(choices.size() <= MAX_CHOICES, "a question with at most " + MAX_CHOICES + " choices" + where);
+        require(choices.stream().filter(Choice::correct).count() == 1, "one choice that is marked with [x]" + where);
+        require(fix || texts.containsKey(name + ".why"), "the explanation below the choices" + where);
+        for (Choice choice : choices) {
+            require(
+                    texts.containsKey(choice.key() + ".why") || (!fix && choice.correct()),
+                    "an explanation of each choice" + where);
+        }
+        choices.sort(
+                Comparator.comparing(choice -> texts.getOrDefault(choice.key(), ""), String.CASE_INSENSITIVE_ORDER));
+        return new Question(name, choices, fix);
     }
 
     private Experiment experiment(String key, String where, LessonCatalog files) {
@@ -140,38 +135,16 @@ final class LessonFile {
         if (line == null) {
             throw new UsageException("expected an experiment for the question, or for each choice" + where);
         }
-        ExperimentOutcome expected =
-                line.group(1) == null ? ExperimentOutcome.VALID : constant(ExperimentOutcome.values(), line.group(1));
-        String what = line.group(3);
-        Matcher file = TEST.matcher(what);
-        if (file.matches()) {
-            RequiredEvent event =
-                    line.group(2) == null ? RequiredEvent.FAULTS : constant(RequiredEvent.values(), line.group(2));
-            TestSpec changes = file.group(2) == null ? TestSpec.EMPTY : TestFile.parse(file.group(2));
-            TestSpec test = files.test(file.group(1)).overriddenBy(changes).without(TestKey.SEED, TestKey.RUNS);
-            require(test.has(TestKey.SYSTEM), "a system in " + file.group(1));
-            require(changes.inlinePlan().isEmpty(), "a test file of its own for another list of faults" + where);
-            List<String> arguments = test.inlinePlan().isEmpty()
-                    ? test.arguments()
-                    : Stream.concat(Stream.of(file.group(1)), changes.arguments().stream())
-                            .toList();
-            return new ClusterRun(test, arguments, event, expected);
-        }
+        require(line.group(1) == null || line.group(1).equals("invalid"), "(invalid) or no parentheses" + where);
+        Verdict expected = line.group(1) == null ? Verdict.VALID : Verdict.INVALID;
+        String what = line.group(2);
         if (what.startsWith("history ")) {
             List<String> requests = List.of(what.substring("history ".length()).split(", "));
             require(requests.stream().allMatch(REQUEST.asMatchPredicate()), "requests like 0 write 1 0-10" + where);
             return new HandWritten(requests, expected);
         }
-        require(what.matches("[\\w-]+\\.schedule"), "NAME.yaml or NAME.schedule as the experiment" + where);
+        require(what.matches("[\\w-]+\\.schedule"), "NAME.schedule as the experiment" + where);
         return new Stepped(what, files.schedule(what), expected);
-    }
-
-    private static <E extends Enum<E>> E constant(E[] constants, String id) {
-        return Stream.of(constants)
-                .filter(constant ->
-                        constant.name().equals(id.toUpperCase(Locale.ROOT).replace('-', '_')))
-                .findFirst()
-                .orElseThrow(() -> new UsageException("an experiment cannot expect " + id + "; use valid or invalid"));
     }
 
     private static void require(boolean present, String what) {

@@ -2,11 +2,7 @@ package io.schism.learn.internal.lessons;
 
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.run.LockStepService.Moment;
-import io.schism.learn.internal.lessons.Experiment.ClusterRun;
-import io.schism.learn.internal.lessons.Experiment.ExperimentOutcome;
-import io.schism.learn.internal.lessons.Lesson.Prediction;
-import io.schism.learn.internal.lessons.Lesson.Remedy;
-import io.schism.learn.internal.lessons.Lesson.Scene;
+import io.schism.learn.internal.lessons.Experiment.Stepped;
 import io.schism.learn.internal.lessons.Recordings.Recorded;
 import io.schism.results.spi.file.ResourceText;
 import io.schism.results.spi.page.Page;
@@ -15,14 +11,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Random;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The lessons as static pages, each of which works on its own, without a server or Java. Not thread-safe. */
+/** The lessons as static pages, each of which works on its own, without a server or Java. Thread-safe. */
 public final class LessonSite {
     private final LessonCatalog catalog;
-    private final Recordings recordings;
+    private final Map<Experiment, Recorded> recorded = new LinkedHashMap<>();
 
     /** The data for {@code lesson.js}. The list of lessons has {@code chapters}, and any other page a lesson. */
     private record Data(
@@ -37,16 +32,14 @@ public final class LessonSite {
     private record Link(int number, String title, String file) {}
 
     private record Content(
-            int number,
-            String title,
+            Link link,
             String introduction,
             List<Question> questions,
             String summary,
             List<Shown> experiments,
             @Nullable Link next) {}
 
-    /** {@code why} explains a prediction, and is empty if each choice has an experiment of its own. */
-    private record Question(String text, List<Choice> choices, String why, String yourself) {}
+    private record Question(String text, boolean fix, List<Choice> choices, String why) {}
 
     /** {@code experiment} is an index into {@link Content#experiments}. */
     private record Choice(String text, boolean correct, String why, int experiment) {}
@@ -54,75 +47,63 @@ public final class LessonSite {
     /**
      * A recorded experiment.
      *
-     * @param command runs it again; empty for a hand-written history
-     * @param playCommand starts a cluster with its settings, to break by hand; empty unless it ran in real time
-     * @param story what to draw of its schedule, if it has one
+     * @param schedule the name of its file; empty for a hand-written history, which has no story either
      */
     private record Shown(
-            String outcome,
             boolean violation,
             String software,
-            String command,
-            String playCommand,
-            List<Sentence> lines,
+            String schedule,
             @Nullable Storyboard story,
             Object run,
             List<Moment> moments) {}
 
-    private record Sentence(@Nullable Long time, String text) {}
-
+    /** Creates the site. Experiments that have no recording are run first; see {@link Recordings#of}. */
     public LessonSite(LessonCatalog catalog, Recordings recordings) {
         this.catalog = catalog;
-        this.recordings = recordings;
+        for (Lesson lesson : catalog.all()) {
+            lesson.experiments().forEach(experiment -> recorded.computeIfAbsent(experiment, recordings::of));
+        }
     }
 
     /** Returns the name of a page: {@code index} or a number, in a language. */
     public static String file(Object name, String language) {
-        return name + (language.equals(Phrases.LANGUAGES.get(0)) ? "" : "." + language) + ".html";
+        return name + (language.equals(Lesson.LANGUAGES.get(0)) ? "" : "." + language) + ".html";
     }
 
-    /** Returns the content of each file by its name. Experiments that have no recording are run first. */
+    /** Returns the content of each file by its name. */
     public Map<String, Supplier<String>> files() {
         Map<String, Supplier<String>> files = new LinkedHashMap<>();
-        Map<Experiment, Recorded> recorded = new LinkedHashMap<>();
-        catalog.all()
-                .forEach(lesson -> lesson.experiments().forEach(one -> recorded.computeIfAbsent(one, recordings::of)));
-        for (String language : Phrases.LANGUAGES) {
-            Phrases phrases = Phrases.in(language);
+        for (String language : Lesson.LANGUAGES) {
             List<Chapter> chapters = new ArrayList<>();
-            catalog.chapters(phrases)
-                    .forEach((title, lessons) -> chapters.add(new Chapter(
-                            title,
-                            lessons.stream()
-                                    .map(lesson -> link(lesson, phrases))
-                                    .toList())));
+            catalog.chapters().forEach(lessons -> {
+                List<Link> links =
+                        lessons.stream().map(lesson -> link(lesson, language)).toList();
+                chapters.add(new Chapter(lessons.get(0).text("chapter", language), links));
+            });
             files.put(file("index", language), () -> page("Schism", "index", language, chapters, null));
-            List<Link> order = chapters.stream()
-                    .flatMap(chapter -> chapter.lessons().stream())
-                    .toList();
-            for (int i = 0; i < order.size(); i++) {
-                Link link = order.get(i);
-                Link next = i + 1 < order.size() ? order.get(i + 1) : null;
-                files.put(link.file(), () -> {
-                    Content content = content(catalog.byNumber(link.number()), phrases, recorded, next);
-                    return page(link.title(), link.number(), language, List.of(), content);
-                });
+            for (Lesson lesson : catalog.all()) {
+                String title = lesson.text("title", language);
+                files.put(
+                        file(lesson.number(), language),
+                        () -> page(title, lesson.number(), language, List.of(), content(lesson, language)));
             }
         }
         for (Experiment experiment : recorded.keySet()) {
-            experiment.files().forEach((name, text) -> files.put(name, () -> text));
+            if (experiment instanceof Stepped stepped) {
+                files.put(stepped.name(), stepped::schedule);
+            }
         }
         return files;
     }
 
-    private static Link link(Lesson lesson, Phrases phrases) {
-        return new Link(lesson.number(), phrases.of(lesson).format("title"), file(lesson.number(), phrases.language()));
+    private static Link link(Lesson lesson, String language) {
+        return new Link(lesson.number(), lesson.text("title", language), file(lesson.number(), language));
     }
 
     private static String page(
             String title, Object name, String language, List<Chapter> chapters, @Nullable Content lesson) {
         Map<String, String> translations = new LinkedHashMap<>();
-        Phrases.LANGUAGES.forEach(other -> translations.put(other, file(name, other)));
+        Lesson.LANGUAGES.forEach(other -> translations.put(other, file(name, other)));
         return Page.withScripts(
                 title,
                 resource("lesson.html"),
@@ -135,56 +116,41 @@ public final class LessonSite {
         return ResourceText.read(LessonSite.class, name);
     }
 
-    private static Content content(
-            Lesson lesson, Phrases general, Map<Experiment, Recorded> recorded, @Nullable Link next) {
-        Phrases phrases = general.of(lesson);
+    private Content content(Lesson lesson, String language) {
         List<Experiment> experiments = lesson.experiments();
         List<Question> questions = new ArrayList<>();
-        Random random = lesson.random();
-        for (Scene scene : lesson.scenes()) {
-            List<Choice> choices = new ArrayList<>();
-            for (char key : ChoiceOrder.of(scene, phrases).shuffled(random).keys()) {
-                Experiment experiment =
-                        scene instanceof Remedy remedy ? remedy.change(key) : ((Prediction) scene).experiment();
-                choices.add(new Choice(
-                        phrases.raw(scene.name() + "." + key),
-                        key == scene.correctChoice(),
-                        phrases.raw(scene.name() + "." + key + ".why"),
-                        experiments.indexOf(experiment)));
-            }
+        for (Lesson.Question question : lesson.questions()) {
+            List<Choice> choices = question.choices().stream()
+                    .map(choice -> new Choice(
+                            lesson.text(choice.key(), language),
+                            choice.correct(),
+                            lesson.text(choice.key() + ".why", language),
+                            experiments.indexOf(choice.experiment())))
+                    .toList();
             questions.add(new Question(
-                    phrases.raw(scene.name() + ".question"),
+                    lesson.text(question.key(), language),
+                    question.fix(),
                     choices,
-                    scene instanceof Remedy ? "" : phrases.raw(scene.name() + ".why"),
-                    phrases.raw(scene.name() + ".yourself")));
+                    lesson.text(question.key() + ".why", language)));
         }
+        List<Lesson> all = catalog.all();
+        int next = all.indexOf(lesson) + 1;
         return new Content(
-                lesson.number(),
-                phrases.raw("title"),
-                phrases.raw("introduction"),
+                link(lesson, language),
+                lesson.text("introduction", language),
                 questions,
-                phrases.raw("summary"),
-                experiments.stream()
-                        .map(experiment -> shown(experiment, Objects.requireNonNull(recorded.get(experiment)), phrases))
-                        .toList(),
-                next);
+                lesson.text("summary", language),
+                experiments.stream().map(one -> shown(one, language)).toList(),
+                next < all.size() ? link(all.get(next), language) : null);
     }
 
-    private static Shown shown(Experiment experiment, Recorded recorded, Phrases phrases) {
-        return new Shown(
-                phrases.format(
-                        experiment.expected() == ExperimentOutcome.INVALID && recorded.verdict() == Verdict.VALID
-                                ? "outcome.application"
-                                : experiment.expected().key()),
-                experiment.expected() == ExperimentOutcome.INVALID,
-                recorded.software(),
-                experiment.command(),
-                experiment instanceof ClusterRun run ? run.playCommand() : "",
-                recorded.lines().stream()
-                        .map(line -> new Sentence(line.time(), line.text(phrases)))
-                        .toList(),
-                experiment.story(recorded, phrases.language()).orElse(null),
-                recorded.run(),
-                recorded.moments());
+    private Shown shown(Experiment experiment, String language) {
+        Recorded recording = Objects.requireNonNull(recorded.get(experiment));
+        boolean violation = experiment.expected() == Verdict.INVALID;
+        if (!(experiment instanceof Stepped stepped)) {
+            return new Shown(violation, "", "", null, recording.run(), List.of());
+        }
+        Storyboard story = stepped.storyboard(recording, language);
+        return new Shown(violation, recording.software(), stepped.name(), story, recording.run(), recording.moments());
     }
 }

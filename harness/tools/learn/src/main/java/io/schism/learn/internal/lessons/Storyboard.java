@@ -64,10 +64,7 @@ record Storyboard(
         }
         return new Storyboard(
                 commentary.remarks(),
-                commentary.marks(Kind.QUESTION).stream()
-                        .mapToInt(Mark::step)
-                        .findFirst()
-                        .orElse(0),
+                commentary.question().orElse(0),
                 !commentary.marks(Kind.HIDE).isEmpty(),
                 skipped(commentary),
                 commentary.marks(Kind.CLIENT).stream()
@@ -97,7 +94,7 @@ record Storyboard(
         });
     }
 
-    /** Returns the steps from each {@code skip} mark to the next remark. */
+    /** Returns the steps from each {@code skip} mark to the next remark. A mark at the top also skips the start. */
     private static List<Integer> skipped(Commentary commentary) {
         List<Integer> skipped = new ArrayList<>();
         for (Mark mark : commentary.marks(Kind.SKIP)) {
@@ -106,7 +103,7 @@ record Storyboard(
                     .filter(step -> step > mark.step())
                     .findFirst()
                     .orElse(commentary.steps().size());
-            IntStream.rangeClosed(mark.step() + 1, end).forEach(skipped::add);
+            IntStream.rangeClosed(mark.step() == 0 ? 0 : mark.step() + 1, end).forEach(skipped::add);
         }
         return skipped;
     }

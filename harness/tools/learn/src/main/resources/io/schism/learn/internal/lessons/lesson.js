@@ -19,37 +19,22 @@ Object.assign(TEXTS, {
   'lesson.preview': ['Show the situation', '显示当前情形'],
   'lesson.slide': ['Question', '问题'],
   'lesson.run': ['Run it yourself', '自己运行'],
-  'lesson.by-hand': ['Or break the cluster by hand:', '或者手动制造故障：'],
   'lesson.score': ['{0} of {1} at the first try', '一次答对 {0}/{1}'],
   'lesson.next': ['Next: {0}', '下一课：{0}'],
   'lesson.checker': ['The checker says: {0}', '检查器的结论：{0}'],
 });
 
 /** Returns the recording of an experiment, the lines that tell its story, and the time up to which it gives nothing away. */
-function decodeExperiment({ run, moments, lines, story, software, violation }) {
-  if (story) {
-    const recording = withStory(run, moments, story);
-    return {
-      recording,
-      lines: recording.notes.filter(note => note.kind !== 'step'),
-      question: (story.question + 1) * STEP_NANOS,
-    };
+function decodeExperiment({ run, moments, story }) {
+  if (!story) {
+    const timeline = { ...run.timeline, counts: run.timeline.counts.map(() => [[], [], []]) };
+    return { recording: { ...run, timeline, clientsOnly: true }, lines: [], question: Infinity };
   }
-  const uncounted = timeline => ({ ...timeline, counts: timeline.counts.map(() => [[], [], []]) });
-  // A line about a call is best seen once the call has returned.
-  const callAt = time => run.timeline.calls.find(([, from, to]) => [from, to].includes(Math.floor(time / 1e3)));
-  const timed = lines.map(({ time, text }) => ({
-      text,
-      time: callAt(time)?.[2] > 0 ? callAt(time)[2] * 1e3 + 500 : time,
-    })),
-    spoken = timed.filter(line => callAt(line.time));
-  const notes = spoken.map(line => ({ ...line, kind: violation && line === spoken.at(-1) ? 'violation' : 'remark' }));
+  const recording = withStory(run, moments, story);
   return {
-    recording: software
-      ? { ...run, notes: [...run.notes, ...notes] }
-      : { ...run, timeline: uncounted(run.timeline), clientsOnly: true },
-    lines: timed,
-    question: software ? (run.faults[0]?.begun ?? run.timeline.end / 20) + 10 : Infinity,
+    recording,
+    lines: recording.notes.filter(note => note.kind !== 'step'),
+    question: (story.question + 1) * STEP_NANOS,
   };
 }
 
@@ -131,22 +116,11 @@ function beforeAnswer({ recording, question }) {
     }
   }
 
-  /** Renders a diagram in characters, in type that is small enough for the column. */
-  function diagram(text) {
-    const element = h('pre', { class: 'diagram' }, text),
-      columns = d3.max(text.split('\n'), line => line.length);
-    element.style.fontSize = `min(.85em, ${155 / columns}cqw)`;
-    return element;
-  }
-
-  /** Renders text. A paragraph that is indented is a diagram, and keeps its layout. */
   const prose = text =>
     text
       .split(/\n\s*\n/)
       .filter(Boolean)
-      .map(paragraph =>
-        paragraph.startsWith('  ') ? diagram(paragraph.replace(/^ {2,4}/gm, '')) : h('p', {}, paragraph),
-      );
+      .map(paragraph => h('p', {}, paragraph));
 
   /** Returns the questions that have been reached, each with its attempts. A fix is chosen until it is right. */
   function progress() {
@@ -158,7 +132,7 @@ function beforeAnswer({ recording, question }) {
       while (!step.done && question.choices[LETTERS.indexOf(answers[number])]) {
         const choice = question.choices[LETTERS.indexOf(answers[number])];
         step.attempts.push({ choice, number: number++ });
-        step.done = choice.correct || !!question.why;
+        step.done = choice.correct || !question.fix;
       }
       if (!step.done) {
         break;
@@ -179,7 +153,7 @@ function beforeAnswer({ recording, question }) {
       recording,
       shown >= 0 && experiment.violation && experiment.software ? undefined : experiment.question - 1,
     );
-    setText($('subject'), [t('lesson.number', lesson.number), experiment.software].filter(Boolean).join(' · '));
+    setText($('subject'), [t('lesson.number', lesson.link.number), experiment.software].filter(Boolean).join(' · '));
   }
 
   function look(number, time) {
@@ -188,7 +162,7 @@ function beforeAnswer({ recording, question }) {
     }
     updateLink({ answers: answers || null, show: number, t: null, step: null });
     if (time !== undefined) {
-      view.goTo((time ?? Infinity) + 10);
+      view.goTo(time + 10);
     }
   }
 
@@ -212,11 +186,12 @@ function beforeAnswer({ recording, question }) {
   }
 
   function drawResult({ choice, number }, question) {
-    const { violation, outcome, software, lines, command, playCommand, run } = experiments[choice.experiment];
-    const line = ({ time, text }, i) =>
+    const { software, lines, schedule, run } = experiments[choice.experiment];
+    const line = ({ time, text, kind }, i) =>
       button(`line-${number}-${i}`, text, () => look(number, time), {
+        class: kind,
         'data-answer': number,
-        'data-at': time ?? 'none',
+        'data-at': time,
       });
     return h(
       'div',
@@ -224,8 +199,7 @@ function beforeAnswer({ recording, question }) {
       h('div', { class: 'response' }, h('p', {}, h('b', {}, t(choice.correct ? 'lesson.right' : 'lesson.wrong')))),
       h(
         'div',
-        { class: 'experiment' + (violation ? ' violated' : '') },
-        h('b', {}, outcome),
+        { class: 'experiment' },
         h('small', {}, software ? t('lesson.recorded', software) : t('lesson.written')),
         h(
           'ol',
@@ -235,15 +209,13 @@ function beforeAnswer({ recording, question }) {
       ),
       prose(choice.why),
       prose(question.why),
-      command &&
+      schedule &&
         h(
           'details',
           { class: 'experiment' },
           h('summary', {}, t('lesson.run')),
-          h('pre', {}, command),
+          h('pre', {}, './schism play ' + schedule),
           run.notes.filter(note => note.kind === 'violation').map(note => h('p', {}, t('lesson.checker', note.text))),
-          question.yourself && playCommand && [h('p', {}, t('lesson.by-hand')), h('pre', {}, playCommand)],
-          prose(question.yourself),
         ),
     );
   }
@@ -263,7 +235,7 @@ function beforeAnswer({ recording, question }) {
         ),
       );
     // Each prediction is about an experiment of its own, whose start the learner may want to see.
-    const previews = number > 0 && question.why && !done;
+    const previews = number > 0 && !question.fix && !done;
     return h(
       'div',
       { class: 'question', role: 'group' },
@@ -288,10 +260,10 @@ function beforeAnswer({ recording, question }) {
       finished = reached.length === lesson.questions.length && reached.at(-1).done,
       points = reached.filter(step => step.attempts[0]?.choice.correct).length;
     if (finished) {
-      score(lesson.number, `✓ ${points}/${reached.length}`);
+      score(lesson.link.number, `✓ ${points}/${reached.length}`);
     }
     render($('text'), answers, () => [
-      h('h2', {}, lesson.title),
+      h('h2', {}, lesson.link.title),
       prose(lesson.introduction),
       reached.map(drawQuestion),
       finished &&

@@ -20,10 +20,9 @@ class PlayCommandTest {
         "play --lock-step --faults kill, --faults has no effect in lock-step",
         "play --lock-step,        lock-step is not installed; add the module schism-explore",
         "play nowhere.schedule,   neither a readable schedule nor that of a lesson",
-        "learn --export x --web,  remove --web",
-        "learn --port 8080,       add --web",
-        "learn --web --yes,       --yes has no effect",
-        "learn --web 99,          there is no lesson 99",
+        "learn --export x --port 80, remove --port",
+        "learn --export x 1,      remove the number",
+        "learn --port 70000,      --port (70000)",
     })
     void rejectsInvalidOptionsBeforeServingThePage(String arguments, String reason) {
         CommandRun run = CommandRun.of(arguments.split(" "));

@@ -3,11 +3,11 @@ package io.schism.learn.internal.lessons;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.schism.checkers.Verdict;
 import io.schism.learn.internal.lessons.Commentary.Remark;
-import io.schism.learn.internal.lessons.Experiment.ExperimentOutcome;
-import io.schism.learn.internal.lessons.Experiment.HandWritten;
 import io.schism.learn.internal.lessons.Experiment.Stepped;
-import io.schism.learn.internal.lessons.Lesson.Prediction;
+import io.schism.learn.internal.lessons.Lesson.Choice;
+import io.schism.learn.internal.lessons.Lesson.Question;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,8 +46,6 @@ class LessonCatalogTest {
 
             Who wins?
 
-                n2 | n3
-
             - [ ] n2.
 
               It has one vote.
@@ -71,17 +69,15 @@ class LessonCatalogTest {
         LessonCatalog catalog = with(LESSON);
 
         Lesson lesson = catalog.byNumber(19);
-        Phrases phrases = Phrases.in("zh").of(lesson);
-        assertThat(lesson.scenes())
-                .containsExactly(
-                        new Prediction("q1", 'b', new Stepped("split.schedule", SCHEDULE, ExperimentOutcome.VALID)));
-        assertThat(phrases.format("introduction")).isEqualTo("Two nodes time out, in a set like {0}.");
-        assertThat(phrases.format("q1.question")).isEqualTo("Who wins?\n\n    n2 | n3");
-        assertThat(phrases.format("q1.a.why")).isEqualTo("It has one vote.");
-        assertThat(phrases.format("q1.why")).isEqualTo("Each voted for itself.");
-        assertThat(catalog.chapters(Phrases.in("en")).get("Raft: leader election"))
-                .extracting(Lesson::number)
-                .containsExactly(5, 6, 7, 8, 19);
+        Stepped split = new Stepped("split.schedule", SCHEDULE, Verdict.VALID);
+        assertThat(lesson.questions())
+                .containsExactly(new Question(
+                        "q1", List.of(new Choice("q1.a", false, split), new Choice("q1.b", true, split)), false));
+        assertThat(lesson.text("introduction", "zh")).isEqualTo("Two nodes time out, in a set like {0}.");
+        assertThat(lesson.text("q1", "zh")).isEqualTo("Who wins?");
+        assertThat(lesson.text("q1.a.why", "zh")).isEqualTo("It has one vote.");
+        assertThat(lesson.text("q1.why", "zh")).isEqualTo("Each voted for itself.");
+        assertThat(catalog.chapters().get(1)).extracting(Lesson::number).containsExactly(5, 6, 7, 8, 19);
     }
 
     @ParameterizedTest
@@ -89,7 +85,7 @@ class LessonCatalogTest {
             [x]                 | [ ]                  | marked with [x] in section 1
             Experiment: split   | Experiment: other    | no file other.schedule
             Experiment: split   | Experiment: ../split | NAME.schedule
-            Experiment:         | Experiment (odd):    | cannot expect odd
+            Experiment:         | Experiment (odd):    | (invalid) or no parentheses
             Experiment:         | Run:                 | expected an
             Chapter:            | Topic:               | the chapter
             It has one vote.    | ''                   | an explanation of each choice
@@ -113,7 +109,8 @@ class LessonCatalogTest {
     @Test
     void hasOneSmallRecordingOfEachExperimentAndNoOther() throws IOException {
         List<Path> needed = experiments()
-                .filter(experiment -> !(experiment instanceof HandWritten))
+                .filter(Stepped.class::isInstance)
+                .map(Stepped.class::cast)
                 .map(experiment -> BUILT_IN.resolve(Recordings.file(experiment)))
                 .toList();
 
@@ -127,10 +124,7 @@ class LessonCatalogTest {
 
     @Test
     void numbersLessonsInReadingOrder() {
-        assertThat(LessonCatalog.builtIn().chapters(Phrases.in("en")).values().stream()
-                        .flatMap(List::stream)
-                        .map(Lesson::number))
-                .isSorted();
+        assertThat(LessonCatalog.builtIn().all().stream().map(Lesson::number)).isSorted();
     }
 
     private static Stream<Experiment> experiments() {

@@ -3,8 +3,8 @@ package io.schism.learn.internal.lessons;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.learn.internal.lessons.Experiment.ExperimentOutcome;
 import io.schism.learn.internal.lessons.Experiment.Stepped;
 import io.schism.learn.internal.lessons.Mark.Kind;
 import io.schism.results.spi.store.Json;
@@ -28,9 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class StoryboardTest {
     private static final LessonCatalog CATALOG = LessonCatalog.builtIn();
     private static final Map<Stepped, Storyboard> STORIES = new HashMap<>();
-    private static final Recordings RECORDINGS = new Recordings(CATALOG, Plugins.installed(), (run, attempt) -> {
-        throw new AssertionError("nothing runs");
-    });
+    private static final Recordings RECORDINGS = new Recordings(CATALOG, Plugins.installed());
     private static final Pattern NUMBER = Pattern.compile("(?<![n\\d])\\d+(\\.\\d+)?");
     private static final Pattern NAME = Pattern.compile("n\\d|Anna|Ben|Carla");
 
@@ -55,8 +53,8 @@ class StoryboardTest {
     @MethodSource("schedules")
     void backsEachSentenceAndItsNumbersWithVerifiedClaims(Stepped schedule) {
         Storyboard story = storyOf(schedule);
-        assertThat(story.breaches().isEmpty()).isEqualTo(schedule.expected() == ExperimentOutcome.VALID);
-        for (String language : Phrases.LANGUAGES) {
+        assertThat(story.breaches().isEmpty()).isEqualTo(schedule.expected() == Verdict.VALID);
+        for (String language : Lesson.LANGUAGES) {
             Commentary commentary = Commentary.of(schedule.schedule(), language);
             assertThat(commentary.remarks())
                     .extracting(Commentary.Remark::step)
@@ -76,7 +74,6 @@ class StoryboardTest {
     @ParameterizedTest
     @MethodSource("lessons")
     void usesOnlyNumbersAndNamesOfItsRecordings(Lesson lesson) {
-        assertThat(schedulesOf(lesson)).isNotEmpty();
         StringBuilder shown = new StringBuilder();
         for (Experiment experiment : lesson.experiments()) {
             if (experiment instanceof Stepped schedule) {
@@ -121,8 +118,7 @@ class StoryboardTest {
             """)
     void drawsWhatTheIntroductionIsAbout(String subject, String fact) {
         assertThat(CATALOG.all())
-                .filteredOn(lesson ->
-                        Phrases.in("en").of(lesson).format("introduction").contains(subject))
+                .filteredOn(lesson -> lesson.text("introduction", "en").contains(subject))
                 .isNotEmpty()
                 .allSatisfy(lesson -> {
                     Storyboard story = storyOf(schedulesOf(lesson).findFirst().orElseThrow());
@@ -164,8 +160,7 @@ class StoryboardTest {
             """)
     void rejectsCommentsThatContradictTheRecording(String name, String text, String replacement, String reason) {
         String file = name + ".schedule";
-        Stepped changed =
-                new Stepped(file, CATALOG.schedule(file).replace(text, replacement), ExperimentOutcome.INVALID);
+        Stepped changed = new Stepped(file, CATALOG.schedule(file).replace(text, replacement), Verdict.INVALID);
 
         assertThatThrownBy(() -> RECORDINGS.of(changed))
                 .hasMessageStartingWith(file)

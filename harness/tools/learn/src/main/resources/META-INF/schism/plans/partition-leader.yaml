@@ -1,2 +1,0 @@
-plan:
-  - {at: 3s, fault: partition@leader, hold: 8s}
