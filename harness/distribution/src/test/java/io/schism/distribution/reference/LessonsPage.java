@@ -21,12 +21,15 @@ public final class LessonsPage {
                 ./schism learn --export site   # write them as static pages, which need no Java
                 ```
 
-                You can also [write your own](../how-to/write-a-lesson.md).
+                A lesson on Raft names the case of [the lab](../how-to/test-your-own-raft.md) that tests the same rule in a node of your own. You can also [write a lesson](../how-to/write-a-lesson.md).
                 """);
         for (List<Lesson> chapter : LessonCatalog.builtIn().chapters()) {
             page.append("\n## ").append(chapter.get(0).text("chapter", "en")).append("\n\n");
             for (Lesson lesson : chapter) {
-                page.append("%d. %s\n".formatted(lesson.number(), lesson.text("title", "en")));
+                String lab = lesson.lab()
+                        .map(labCase -> " (lab: [`%s`](../%s))".formatted(labCase.name(), labCase.guide()))
+                        .orElse("");
+                page.append("%d. %s%s\n".formatted(lesson.number(), lesson.text("title", "en"), lab));
             }
         }
         return page.toString();

@@ -2,7 +2,20 @@
 'use strict';
 
 /** What a step is told by, from the least to the most telling. */
-const TOPICS = ['input', 'message', 'progress', 'log', 'call', 'vote', 'commit', 'role', 'fault', 'note', 'violation'];
+const TOPICS = [
+  'input',
+  'heartbeat',
+  'message',
+  'progress',
+  'log',
+  'call',
+  'vote',
+  'commit',
+  'role',
+  'fault',
+  'note',
+  'violation',
+];
 
 /** The steps of a schedule that are told in place of their effects. */
 const FAULT_STEPS = ['heal', 'stop', 'crash', 'cut', 'heal-link', 'drop', 'backup', 'restore'];
@@ -99,7 +112,7 @@ function describeTransfer({ events, flights, lockStep }, index) {
   if (lockStep && event === 'delivered' && type.endsWith('vote') && !reacts()) {
     return ['vote', t('step.ignores', to, from), t('step.ignores.why')];
   }
-  return ['message', plain, details];
+  return [type.startsWith('heartbeat') ? 'heartbeat' : 'message', plain, details];
 }
 
 /** Returns [topic, sentence, details] for an event itself. */
@@ -160,6 +173,9 @@ function narrate(run, first, last) {
 
 /** Returns what keeps the cluster in a frame from making progress, or an empty string. */
 function remarkOn(frame) {
+  if (frame.factsOnly) {
+    return '';
+  }
   if (hasTerms(frame) && !frame.nodes.some(node => reachesQuorum(node, frame))) {
     return t('no-quorum.cluster', quorumOf(frame), frame.nodes.length);
   }

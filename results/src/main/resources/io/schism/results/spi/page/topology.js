@@ -1,14 +1,14 @@
 // Draws the cluster at one moment: its nodes and its clients, the links, and the messages on them.
 // A frame is as in
 // io.schism.learn.internal.play.Frame. If messages are decoded, it has `packets`, and each node has a member `raft`.
+// With `factsOnly`, the picture leaves the conclusions to the reader: stale leaders, lost quorums and split votes.
 'use strict';
 
 /** Returns the role to show for a node: "stale" for a leader of an outdated term, and "unknown" if there is none. */
 function roleOf(node, frame) {
   const role = (node.role || 'unknown').toLowerCase();
-  return role === 'leader' && frame.nodes.some(other => other.role?.toLowerCase() === role && other.term > node.term)
-    ? 'stale'
-    : role;
+  const newer = other => other.role?.toLowerCase() === role && other.term > node.term;
+  return role === 'leader' && !frame.factsOnly && frame.nodes.some(newer) ? 'stale' : role;
 }
 
 const quorumOf = frame => Math.floor(frame.nodes.length / 2) + 1;
@@ -32,7 +32,7 @@ function troubleOf(node, frame) {
   if (peers.length && peers.every(link => link.cut)) {
     return t('isolated');
   }
-  if (hasTerms(frame) && !reachesQuorum(node, frame)) {
+  if (hasTerms(frame) && !frame.factsOnly && !reachesQuorum(node, frame)) {
     return t('no-quorum');
   }
   if (node.silent) {

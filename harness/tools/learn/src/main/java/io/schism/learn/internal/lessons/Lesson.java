@@ -2,14 +2,17 @@ package io.schism.learn.internal.lessons;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A lesson of {@code schism learn}: a sequence of multiple-choice questions. Immutable.
  *
  * @param number the argument of {@code ./schism learn NUMBER}
+ * @param lab the case of the lab that tests what it teaches
  * @param texts its wording by language, under the keys of {@link LessonFile}; English is never missing
  */
-public record Lesson(int number, List<Question> questions, Map<String, Map<String, String>> texts) {
+public record Lesson(
+        int number, Optional<LabCase> lab, List<Question> questions, Map<String, Map<String, String>> texts) {
     /** The ISO codes of the supported languages. The first is the default. */
     public static final List<String> LANGUAGES = List.of("en", "zh");
 

@@ -57,7 +57,7 @@ public final class LessonCatalog {
                     .ifPresent(markdown -> texts.put(language, new LessonFile(markdown).texts()));
         }
         try {
-            return new Lesson(number, english.questions(this), texts);
+            return new Lesson(number, english.lab(), english.questions(this), texts);
         } catch (UsageException e) {
             throw new UsageException(number + ".md: " + e.getMessage(), e);
         }

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
 
 /**
  * The Markdown file of a lesson, which {@code docs/how-to/write-a-lesson.md} describes. A translation has the same
- * sections and choices, and no experiments. Not thread-safe.
+ * sections and choices, and no experiments or lab case. Not thread-safe.
  *
  * <p>The keys of its texts are {@code title}, {@code chapter}, {@code introduction} and {@code summary}, {@code q1} for
  * the question of the first section, and {@code q1.a} for its first choice. An explanation adds {@code .why}.
@@ -38,6 +39,8 @@ final class LessonFile {
     /** The experiment of a question or a choice, by its key. */
     private final Map<String, Matcher> experiments = new HashMap<>();
 
+    private Optional<String> lab = Optional.empty();
+
     /** Parses a file. Each section that has choices is a question, and any other is the summary. */
     LessonFile(String markdown) {
         String[] sections = markdown.replace("\r\n", "\n").split("(?m)^## .*$", -1);
@@ -46,6 +49,8 @@ final class LessonFile {
                 append("title", line.substring("# ".length()));
             } else if (line.startsWith("Chapter: ")) {
                 append("chapter", line.substring("Chapter: ".length()));
+            } else if (line.startsWith("Lab: ")) {
+                lab = Optional.of(line.substring("Lab: ".length()));
             } else {
                 append("introduction", line);
             }
@@ -93,6 +98,11 @@ final class LessonFile {
     /** Returns the wording, by key. */
     Map<String, String> texts() {
         return Map.copyOf(texts);
+    }
+
+    /** Returns the case of the lab, or throws a {@link UsageException} if its line is malformed. */
+    Optional<LabCase> lab() {
+        return lab.map(LabCase::parse);
     }
 
     /**

@@ -36,6 +36,7 @@ public final class LessonSite {
             String introduction,
             List<Question> questions,
             String summary,
+            @Nullable LabCase lab,
             List<Shown> experiments,
             @Nullable Link next) {}
 
@@ -140,6 +141,7 @@ public final class LessonSite {
                 lesson.text("introduction", language),
                 questions,
                 lesson.text("summary", language),
+                lesson.lab().orElse(null),
                 experiments.stream().map(one -> shown(one, language)).toList(),
                 next < all.size() ? link(all.get(next), language) : null);
     }

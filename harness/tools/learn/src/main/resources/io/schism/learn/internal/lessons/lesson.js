@@ -19,6 +19,10 @@ Object.assign(TEXTS, {
   'lesson.preview': ['Show the situation', '显示当前情形'],
   'lesson.slide': ['Question', '问题'],
   'lesson.run': ['Run it yourself', '自己运行'],
+  'lesson.lab': [
+    'In the lab, the case {0} tests this in a Raft node that you write. See {1}.',
+    '在实验中，用例 {0} 会在你自己编写的 Raft 节点上检验这一点。参见 {1}。',
+  ],
   'lesson.score': ['{0} of {1} at the first try', '一次答对 {0}/{1}'],
   'lesson.next': ['Next: {0}', '下一课：{0}'],
   'lesson.checker': ['The checker says: {0}', '检查器的结论：{0}'],
@@ -98,7 +102,9 @@ function beforeAnswer({ recording, question }) {
     },
     onEnd: () => showSlide(true),
     adjust: frame =>
-      story ? { ...frame, firstEntry: d3.min(Object.keys(story.entryNames), id => parseInt(id)) } : frame,
+      story
+        ? { ...frame, factsOnly: shown < 0, firstEntry: d3.min(Object.keys(story.entryNames), id => parseInt(id)) }
+        : frame,
     onDraw: frame => drawStory(story, frame),
   });
   $('topology').before(h('div', { id: 'board' }));
@@ -272,6 +278,10 @@ function beforeAnswer({ recording, question }) {
           { class: 'question', id: 'summary' },
           h('div', {}, h('p', {}, t('lesson.score', points, reached.length))),
           prose(lesson.summary),
+          lesson.lab && [
+            h('p', {}, t('lesson.lab', lesson.lab.name, 'docs/' + lesson.lab.guide)),
+            h('pre', {}, './schism maelstrom raft --bin NODE --case ' + lesson.lab.name),
+          ],
           h(
             'p',
             {},

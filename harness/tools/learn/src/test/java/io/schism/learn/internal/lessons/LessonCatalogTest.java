@@ -11,8 +11,13 @@ import io.schism.learn.internal.lessons.Lesson.Question;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +44,8 @@ class LessonCatalogTest {
             # Split votes
 
             Chapter: Raft: leader election
+
+            Lab: elections split-vote
 
             Two nodes time out, in a set like {0}.
 
@@ -73,6 +80,7 @@ class LessonCatalogTest {
         assertThat(lesson.questions())
                 .containsExactly(new Question(
                         "q1", List.of(new Choice("q1.a", false, split), new Choice("q1.b", true, split)), false));
+        assertThat(lesson.lab()).contains(new LabCase("split-vote", "how-to/test-your-own-raft.md#stage-1-elections"));
         assertThat(lesson.text("introduction", "zh")).isEqualTo("Two nodes time out, in a set like {0}.");
         assertThat(lesson.text("q1", "zh")).isEqualTo("Who wins?");
         assertThat(lesson.text("q1.a.why", "zh")).isEqualTo("It has one vote.");
@@ -87,6 +95,7 @@ class LessonCatalogTest {
             Experiment: split   | Experiment: ../split | NAME.schedule
             Experiment:         | Experiment (odd):    | (invalid) or no parentheses
             Experiment:         | Run:                 | expected an
+            Lab: elections      | Lab: votes           | one of the stages elections,
             Chapter:            | Topic:               | the chapter
             It has one vote.    | ''                   | an explanation of each choice
             """)
@@ -125,6 +134,57 @@ class LessonCatalogTest {
     @Test
     void numbersLessonsInReadingOrder() {
         assertThat(LessonCatalog.builtIn().all().stream().map(Lesson::number)).isSorted();
+    }
+
+    @Test
+    void givesNoAnswerAwayByItsLengthOrPosition() {
+        List<List<Integer>> lengths = new ArrayList<>();
+        List<Integer> answers = new ArrayList<>();
+        for (Lesson lesson : LessonCatalog.builtIn().all()) {
+            for (Question question : lesson.questions()) {
+                List<Integer> own = question.choices().stream()
+                        .map(choice -> lesson.text(choice.key(), "en").length())
+                        .toList();
+                assertThat(Collections.max(own))
+                        .as("the longest choice of %s in lesson %d", question.key(), lesson.number())
+                        .isLessThanOrEqualTo(Collections.min(own) * 5 / 4 + 1);
+                lengths.add(own);
+                answers.add(question.choices().stream()
+                        .map(Choice::correct)
+                        .toList()
+                        .indexOf(true));
+            }
+        }
+        double chance = lengths.stream().mapToDouble(own -> 1.0 / own.size()).sum();
+        Map<String, ToIntFunction<List<Integer>>> guesses = Map.of(
+                "first", own -> 0,
+                "last", own -> own.size() - 1,
+                "longest", own -> own.indexOf(Collections.max(own)),
+                "shortest", own -> own.indexOf(Collections.min(own)));
+
+        guesses.forEach((name, guess) -> assertThat(IntStream.range(0, answers.size())
+                        .filter(i -> guess.applyAsInt(lengths.get(i)) == answers.get(i))
+                        .count())
+                .as("the score of always choosing the %s", name)
+                .isLessThanOrEqualTo(Math.round(chance * 1.2)));
+    }
+
+    @Test
+    void linksEveryLessonOnRaftToTheLab() {
+        assertThat(LessonCatalog.builtIn().all())
+                .filteredOn(lesson -> lesson.text("chapter", "en").contains("Raft"))
+                .isNotEmpty()
+                .allMatch(lesson -> lesson.lab().isPresent());
+    }
+
+    @Test
+    void translatesEveryText() {
+        for (Lesson lesson : LessonCatalog.builtIn().all()) {
+            assertThat(lesson.texts().get("zh"))
+                    .as("lesson %d", lesson.number())
+                    .containsOnlyKeys(
+                            lesson.texts().getOrDefault("en", Map.of()).keySet());
+        }
     }
 
     private static Stream<Experiment> experiments() {

@@ -94,10 +94,15 @@ class StoryboardTest {
                 shown.append(written.requests()).append(find(NAME, Json.line(RECORDINGS.of(written))));
             }
         }
+        List<String> wrong = lesson.questions().stream()
+                .flatMap(question -> question.choices().stream())
+                .filter(choice -> !choice.correct())
+                .map(Lesson.Choice::key)
+                .toList();
         lesson.texts()
                 .values()
                 .forEach(texts -> texts.forEach((key, text) -> {
-                    if (key.equals("introduction") || key.startsWith("q")) {
+                    if (key.equals("introduction") || (key.startsWith("q") && !wrong.contains(key))) {
                         for (Pattern kind : List.of(NUMBER, NAME)) {
                             assertThat(find(kind, REFERENCE.matcher(text).replaceAll("")))
                                     .as(text)
