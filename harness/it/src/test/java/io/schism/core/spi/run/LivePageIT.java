@@ -263,7 +263,8 @@ class LivePageIT {
         CommandRun export = CommandRun.of("learn", "--export", runs.toString());
         assertThat(export.exit()).as(export.err()).isZero();
         browser.setViewport(1280, 720, false);
-        browser.open(runs.resolve("10.html"));
+        browser.open(runs.resolve("14.html"));
+        continueToQuestion();
 
         assertThat(List.of("n1", "n2", "n3", "n4", "n5").stream().map(LivePageIT::namedEntries))
                 .containsExactly("AC", "A", "AC", "", "B");
@@ -291,13 +292,53 @@ class LivePageIT {
         browser.press("End");
         assertThat(namedEntries("n2")).isEqualTo("B");
 
-        browser.open(runs.resolve("14.html"));
-        browser.clickOn("#choice-a");
+        browser.open(runs.resolve("18.html"));
+        continueToQuestion();
+        browser.clickOn("#choice-b");
         browser.clickOn("#lecture");
         assertThat(count(".actor")).isEqualTo(2);
         assertThat(text("board")).contains("lockAnnaoutdated", "lockBenlease: 9 s left", "fileAAA");
         assertThat(browser.evaluate(SMALLEST_TYPE).asDouble()).isGreaterThanOrEqualTo(20);
         assertThat(browser.consoleErrors()).isEmpty();
+    }
+
+    @Test
+    void drawsNothingThatTheTextHasNotDefinedOrThatGivesTheAnswerAway() {
+        CommandRun export = CommandRun.of("learn", "--export", runs.toString());
+        assertThat(export.exit()).as(export.err()).isZero();
+        browser.setViewport(1280, 720, false);
+
+        browser.open(runs.resolve("1.html"));
+        assertThat(count(".choice")).isZero();
+        while (!text("step").contains("called the term")) {
+            assertThat(text("topology")).doesNotContain("term");
+            browser.clickOn("#continue");
+        }
+        assertThat(text("node-n1")).contains("term 3", "1 of 3 votes");
+        continueToQuestion();
+        assertThat(text("topology")).doesNotContain("commit");
+        assertThat(browser.evaluate("$('replication').offsetHeight").asInt()).isZero();
+        browser.open(runs.resolve("2.html"));
+        assertThat(browser.evaluate("$('replication').offsetHeight").asInt()).isPositive();
+
+        browser.open(runs.resolve("22.html"));
+        continueToQuestion();
+        assertThat(text("viewer")).doesNotContain("quorum");
+        browser.clickOn("#choice-a");
+        assertThat(remark()).startsWith("No quorum");
+        assertThat(count("#choice-a")).isZero();
+        browser.clickOn("#next-question");
+        assertThat(count("#choice-a")).isOne();
+        assertThat(text("viewer")).doesNotContain("quorum");
+        assertThat(browser.consoleErrors()).isEmpty();
+    }
+
+    private static void continueToQuestion() {
+        while (count("#choice-a") == 0) {
+            String before = text("step");
+            browser.clickOn("#continue");
+            assertThat(text("step")).isNotEqualTo(before);
+        }
     }
 
     private static String namedEntries(String node) {

@@ -2,15 +2,19 @@ package io.schism.learn.internal.lessons;
 
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.run.LockStepService.Moment;
+import io.schism.learn.internal.lessons.Commentary.Remark;
 import io.schism.learn.internal.lessons.Experiment.Stepped;
 import io.schism.learn.internal.lessons.Recordings.Recorded;
 import io.schism.results.spi.file.ResourceText;
 import io.schism.results.spi.page.Page;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -49,12 +53,14 @@ public final class LessonSite {
      * A recorded experiment.
      *
      * @param schedule the name of its file; empty for a hand-written history, which has no story either
+     * @param hiddenUntil for each {@link Concept} that is new, the first step at which the picture may show it
      */
     private record Shown(
             boolean violation,
             String software,
             String schedule,
             @Nullable Storyboard story,
+            Map<String, Integer> hiddenUntil,
             Object run,
             List<Moment> moments) {}
 
@@ -136,23 +142,55 @@ public final class LessonSite {
         }
         List<Lesson> all = catalog.all();
         int next = all.indexOf(lesson) + 1;
+        Set<Concept> unknown = unknownConcepts(lesson, language);
         return new Content(
                 link(lesson, language),
                 lesson.text("introduction", language),
                 questions,
                 lesson.text("summary", language),
                 lesson.lab().orElse(null),
-                experiments.stream().map(one -> shown(one, language)).toList(),
+                experiments.stream().map(one -> shown(one, unknown, language)).toList(),
                 next < all.size() ? link(all.get(next), language) : null);
     }
 
-    private Shown shown(Experiment experiment, String language) {
+    /** Returns the concepts that neither an earlier lesson nor the introduction of this one has named. */
+    private Set<Concept> unknownConcepts(Lesson lesson, String language) {
+        List<String> read = new ArrayList<>(List.of(lesson.text("introduction", language)));
+        for (Lesson earlier : catalog.all().subList(0, catalog.all().indexOf(lesson))) {
+            read.add(earlier.text("introduction", language));
+            read.add(earlier.text("summary", language));
+            if (earlier.experiments().get(0) instanceof Stepped opening) {
+                Commentary.of(opening.schedule(), language).remarks().forEach(remark -> read.add(remark.text()));
+            }
+        }
+        Set<Concept> unknown = EnumSet.allOf(Concept.class);
+        unknown.removeIf(concept -> read.stream().anyMatch(concept::isNamedIn));
+        return unknown;
+    }
+
+    private Shown shown(Experiment experiment, Set<Concept> unknown, String language) {
         Recorded recording = Objects.requireNonNull(recorded.get(experiment));
         boolean violation = experiment.expected() == Verdict.INVALID;
         if (!(experiment instanceof Stepped stepped)) {
-            return new Shown(violation, "", "", null, recording.run(), List.of());
+            return new Shown(violation, "", "", null, Map.of(), recording.run(), List.of());
         }
         Storyboard story = stepped.storyboard(recording, language);
-        return new Shown(violation, recording.software(), stepped.name(), story, recording.run(), recording.moments());
+        Map<String, Integer> hiddenUntil = new TreeMap<>();
+        for (Concept concept : unknown) {
+            int step = story.remarks().stream()
+                    .filter(remark -> concept.isNamedIn(remark.text()))
+                    .mapToInt(Remark::step)
+                    .findFirst()
+                    .orElse(Integer.MAX_VALUE);
+            hiddenUntil.put(concept.id(), step);
+        }
+        return new Shown(
+                violation,
+                recording.software(),
+                stepped.name(),
+                story,
+                hiddenUntil,
+                recording.run(),
+                recording.moments());
     }
 }

@@ -4,19 +4,19 @@
 
 Object.assign(TEXTS, {
   lessons: ['lessons', '课程'],
-  'lessons.title': ['How replicated systems fail', '复制系统是怎样出错的'],
+  'lessons.title': ['How Raft works, and how replicated systems fail', 'Raft 怎样工作，复制系统怎样出错'],
   'lessons.about': [
-    'Predict what will happen, step through a recording of real servers, and choose the fix.',
-    '先预测结果，再逐步查看真实服务器的录像，最后选择修复方法。',
+    'Step through a recording of real servers, predict what happens next, and choose the fix. New to Raft? Start with lesson 1.',
+    '逐步查看真实服务器的录像，预测接下来的结果，再选择修复方法。初次接触 Raft？请从第 1 课开始。',
   ],
   'lessons.all': ['All lessons', '全部课程'],
   'lesson.number': ['Lesson {0}', '第 {0} 课'],
   'lesson.right': ['✓ That is right.', '✓ 答对了。'],
   'lesson.wrong': ['✗ That is not right.', '✗ 不对。'],
   'lesson.again': ['Try another answer.', '请换一个答案。'],
-  'lesson.recorded': ['Recorded on {0}. Step through it with ← and →.', '录制于 {0}。用 ← 和 → 逐步查看。'],
-  'lesson.written': ['A hand-written history.', '手写的操作历史。'],
-  'lesson.preview': ['Show the situation', '显示当前情形'],
+  'lesson.recorded': ['Recorded on {0}. Choose Next to continue.', '录制于 {0}。点击“下一步”继续。'],
+  'lesson.continue': ['Next ›', '下一步 ›'],
+  'lesson.next-question': ['Next question', '下一个问题'],
   'lesson.slide': ['Question', '问题'],
   'lesson.run': ['Run it yourself', '自己运行'],
   'lesson.lab': [
@@ -48,6 +48,23 @@ function beforeAnswer({ recording, question }) {
     end = Math.min(question, timeline.end);
   const calls = timeline.calls.map(call => call.with(5, Math.min(1, call[5])));
   return { ...recording, until: question, timeline: { ...timeline, calls, end, view: null } };
+}
+
+/** Returns a frame without the concepts that the text has yet to define: 'term', 'log' or 'quorum'. */
+function withoutConcepts(frame, hidden) {
+  const [term, log, quorum] = ['term', 'log', 'quorum'].map(concept => hidden.includes(concept));
+  return {
+    ...frame,
+    factsOnly: frame.factsOnly || quorum,
+    nodes: frame.nodes.map(node => ({
+      ...node,
+      term: term ? -1 : node.term,
+      raft: log && node.raft ? { ...node.raft, commit: -1 } : node.raft,
+    })),
+    packets: frame.packets
+      .filter(({ message }) => !log || /vote|heartbeat/.test(message.type))
+      .map(packet => (term || log ? { ...packet, message: { ...packet.message, original: '' } } : packet)),
+  };
 }
 
 (() => {
@@ -92,24 +109,64 @@ function beforeAnswer({ recording, question }) {
   /** The letters that the learner has chosen, in order, and which of those answers the viewer shows, or -1. */
   let answers = '',
     shown = -1;
-  /** The storyboard of the recording in the viewer, if it is that of a schedule. */
-  let story = null;
+  /** The experiment in the viewer. */
+  let current = experiments[0];
+  /** The number of the last question whose situation the learner has seen in full, and how far the first is told. */
+  let seen = -1,
+    toldUntil = 0;
   $('viewer').hidden = false;
   const view = viewer($('viewer'), {
     onMove() {
+      if (shown < 0) {
+        toldUntil = Math.max(toldUntil, view.time());
+        seen = current.lines.some(line => isAhead(line) && line.time < current.question) ? seen : progress().length - 1;
+        draw();
+        $('text').scrollTop = $('text').scrollHeight;
+      }
       markLine();
       showSlide(false);
     },
     onEnd: () => showSlide(true),
-    adjust: frame =>
-      story
-        ? { ...frame, factsOnly: shown < 0, firstEntry: d3.min(Object.keys(story.entryNames), id => parseInt(id)) }
-        : frame,
-    onDraw: frame => drawStory(story, frame),
+    adjust,
+    onDraw(frame) {
+      $('viewer').setAttribute('data-hidden', hiddenAt(frame.time).join(' '));
+      drawStory(current.story, frame);
+    },
   });
+  $('moment').after(button('continue', t('lesson.continue'), tellNext, { class: 'primary' }));
   $('topology').before(h('div', { id: 'board' }));
   $('replication').before(h('div', { id: 'objects' }));
   $('lecture').before(button('slide', t('lesson.slide'), () => showSlide(!$('text').classList.contains('slide'))));
+
+  const isAhead = line => line.time > view.time();
+  const hiddenAt = time =>
+    Object.keys(current.hiddenUntil).filter(concept => current.hiddenUntil[concept] > stepAt(time));
+
+  function adjust(frame) {
+    if (!current.story) {
+      return frame;
+    }
+    const firstEntry = d3.min(Object.keys(current.story.entryNames), id => parseInt(id));
+    return withoutConcepts({ ...frame, firstEntry, factsOnly: shown < 0 }, hiddenAt(frame.time));
+  }
+
+  /** Moves to the next sentence, and after the last one to the open question or the summary. */
+  function tellNext() {
+    const next = current.lines.find(line => isAhead(line) && (shown >= 0 || line.time < current.question));
+    if (next) {
+      view.goTo(next.time + 10);
+    } else if ($('viewer').classList.contains('lecture')) {
+      showSlide(true);
+    } else {
+      readAt($('text').lastElementChild);
+    }
+  }
+
+  /** Continues reading, and tabbing, at an element of the text. */
+  function readAt(element) {
+    element.focus({ preventScroll: true });
+    element.scrollIntoView({ block: 'nearest' });
+  }
 
   /** Covers the lecture with the text, at the result that the viewer shows or else at the open question. */
   function showSlide(on) {
@@ -148,18 +205,19 @@ function beforeAnswer({ recording, question }) {
   }
 
   const attempts = () => progress().flatMap(step => step.attempts);
+  const situationOf = ({ lines, question }) => lines.filter(line => line.time < question);
 
-  /** Opens the recording of an answer, or else the start of what the open question is about. */
+  /** Opens the recording of an answer, or else the situation that the open question is about. */
   function openRecording(number) {
     shown = attempts()[number] ? number : -1;
-    const experiment = experiments[(attempts()[shown]?.choice ?? progress().at(-1).question.choices[0]).experiment];
-    const recording = shown < 0 ? beforeAnswer(experiment) : experiment.recording;
-    story = experiment.story;
-    view.open(
-      recording,
-      shown >= 0 && experiment.violation && experiment.software ? undefined : experiment.question - 1,
-    );
-    setText($('subject'), [t('lesson.number', lesson.link.number), experiment.software].filter(Boolean).join(' · '));
+    current = experiments[(attempts()[shown]?.choice ?? progress().at(-1).question.choices[0]).experiment];
+    if (shown >= 0) {
+      view.open(current.recording, current.violation && current.story ? undefined : current.question - 1);
+    } else {
+      const [first] = answers ? [] : situationOf(current);
+      view.open(beforeAnswer(current), first ? first.time + 10 : current.question - 1);
+    }
+    setText($('subject'), [t('lesson.number', lesson.link.number), current.software].filter(Boolean).join(' · '));
   }
 
   function look(number, time) {
@@ -169,15 +227,16 @@ function beforeAnswer({ recording, question }) {
     updateLink({ answers: answers || null, show: number, t: null, step: null });
     if (time !== undefined) {
       view.goTo(time + 10);
+      $('viewer').scrollIntoView({ block: 'nearest' });
     }
   }
 
   function markLine() {
     const lines = [...document.querySelectorAll('.experiment li button')],
-      current = lines.findLast(
+      latest = lines.findLast(
         line => +line.getAttribute('data-answer') === shown && +line.getAttribute('data-at') <= view.time(),
       );
-    lines.forEach(line => line.setAttribute('aria-current', String(line === current)));
+    lines.forEach(line => line.setAttribute('aria-current', String(line === latest)));
   }
 
   function answer(choice) {
@@ -185,36 +244,55 @@ function beforeAnswer({ recording, question }) {
     draw();
     shown = -1;
     look(answers.length - 1);
-    // Continue reading, and tabbing, at the result.
-    const result = $('result-' + shown);
-    result.focus({ preventScroll: true });
-    $('text').scrollTop = result.offsetTop - 12;
+    readAt($('result-' + shown));
+  }
+
+  /** Lists sentences, each of which leads to its moment in the recording of an answer. */
+  const drawLines = (lines, number) =>
+    h(
+      'ol',
+      {},
+      lines.map(({ time, text, kind }) =>
+        h(
+          'li',
+          {},
+          button(`line-${number}-${time}`, text, () => look(number, time), {
+            class: kind,
+            'data-answer': number,
+            'data-at': time,
+          }),
+        ),
+      ),
+    );
+
+  /** Lists the sentences before the first question, as far as the learner has come. */
+  function drawSituation([{ question, attempts: tried }], lines) {
+    const { software } = experiments[question.choices[0].experiment];
+    return (
+      software &&
+      h(
+        'div',
+        { class: 'experiment' },
+        h('small', {}, t('lesson.recorded', software)),
+        drawLines(lines, tried.length ? 0 : -1),
+      )
+    );
   }
 
   function drawResult({ choice, number }, question) {
-    const { software, lines, schedule, run } = experiments[choice.experiment];
-    const line = ({ time, text, kind }, i) =>
-      button(`line-${number}-${i}`, text, () => look(number, time), {
-        class: kind,
-        'data-answer': number,
-        'data-at': time,
-      });
+    const experiment = experiments[choice.experiment],
+      { lines, schedule, run } = experiment;
     return h(
       'div',
       { class: 'result', id: 'result-' + number, tabindex: -1 },
       h('div', { class: 'response' }, h('p', {}, h('b', {}, t(choice.correct ? 'lesson.right' : 'lesson.wrong')))),
+      prose(choice.why),
+      prose(question.why),
       h(
         'div',
         { class: 'experiment' },
-        h('small', {}, software ? t('lesson.recorded', software) : t('lesson.written')),
-        h(
-          'ol',
-          {},
-          lines.map((each, i) => h('li', {}, line(each, i))),
-        ),
+        drawLines(number ? lines : lines.slice(situationOf(experiment).length), number),
       ),
-      prose(choice.why),
-      prose(question.why),
       schedule &&
         h(
           'details',
@@ -231,7 +309,7 @@ function beforeAnswer({ recording, question }) {
       question.choices.map((choice, i) =>
         button(
           open ? 'choice-' + LETTERS[i] : null,
-          [h('span', { class: 'number' }, LETTERS[i]), h('span', {}, choice.text)],
+          [h('span', { class: 'number' }, done && choice.correct ? '✓' : LETTERS[i]), h('span', {}, choice.text)],
           () => answer(i),
           {
             class: 'choice',
@@ -240,18 +318,21 @@ function beforeAnswer({ recording, question }) {
           },
         ),
       );
-    // Each prediction is about an experiment of its own, whose start the learner may want to see.
-    const previews = number > 0 && !question.fix && !done;
+    // A prediction is about an experiment of its own, which the learner sees first.
+    if (!question.fix && !done && number > seen) {
+      const show = () => {
+        look(-1);
+        readAt($('text').lastElementChild);
+      };
+      return (
+        number > 0 &&
+        h('p', { tabindex: -1 }, button('next-question', t('lesson.next-question'), show, { class: 'primary' }))
+      );
+    }
     return h(
       'div',
-      { class: 'question', role: 'group' },
+      { class: 'question', role: 'group', tabindex: -1 },
       h('div', {}, prose(question.text)),
-      previews &&
-        h(
-          'p',
-          {},
-          button('preview', t('lesson.preview'), () => look(-1)),
-        ),
       tried.map((attempt, i) => [
         i > 0 && h('p', {}, t('lesson.again')),
         choices(attempt, false),
@@ -268,14 +349,15 @@ function beforeAnswer({ recording, question }) {
     if (finished) {
       score(lesson.link.number, `✓ ${points}/${reached.length}`);
     }
-    render($('text'), answers, () => [
-      h('h2', {}, lesson.link.title),
-      prose(lesson.introduction),
+    const situation = situationOf(experiments[0]).filter(line => answers || line.time <= toldUntil);
+    render($('text'), [answers, seen, situation.length], () => [
+      h('div', { id: 'introduction' }, h('h2', {}, lesson.link.title), prose(lesson.introduction)),
+      drawSituation(reached, situation),
       reached.map(drawQuestion),
       finished &&
         h(
           'div',
-          { class: 'question', id: 'summary' },
+          { class: 'question', id: 'summary', tabindex: -1 },
           h('div', {}, h('p', {}, t('lesson.score', points, reached.length))),
           prose(lesson.summary),
           lesson.lab && [

@@ -75,7 +75,7 @@ class LessonCatalogTest {
     void addsLessonOfLecturerToItsChapter() throws IOException {
         LessonCatalog catalog = with(LESSON);
 
-        Lesson lesson = catalog.byNumber(19);
+        Lesson lesson = catalog.byNumber(23);
         Stepped split = new Stepped("split.schedule", SCHEDULE, Verdict.VALID);
         assertThat(lesson.questions())
                 .containsExactly(new Question(
@@ -85,7 +85,7 @@ class LessonCatalogTest {
         assertThat(lesson.text("q1", "zh")).isEqualTo("Who wins?");
         assertThat(lesson.text("q1.a.why", "zh")).isEqualTo("It has one vote.");
         assertThat(lesson.text("q1.why", "zh")).isEqualTo("Each voted for itself.");
-        assertThat(catalog.chapters().get(1)).extracting(Lesson::number).containsExactly(5, 6, 7, 8, 19);
+        assertThat(catalog.chapters().get(2)).extracting(Lesson::number).containsExactly(9, 10, 11, 12, 23);
     }
 
     @ParameterizedTest
@@ -102,7 +102,7 @@ class LessonCatalogTest {
     void saysWhatIsWrongWithLesson(String text, String replacement, String reason) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> with(LESSON.replace(text, replacement)))
-                .withMessageStartingWith("19.md: ")
+                .withMessageStartingWith("23.md: ")
                 .withMessageContaining(reason);
     }
 
@@ -194,7 +194,7 @@ class LessonCatalogTest {
     }
 
     private LessonCatalog with(String markdown) throws IOException {
-        Files.writeString(directory.resolve("19.md"), markdown);
+        Files.writeString(directory.resolve("23.md"), markdown);
         Files.writeString(directory.resolve("split.schedule"), SCHEDULE);
         return new LessonCatalog(Optional.of(directory));
     }

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the lessons say and draw what their recordings show. */
 class StoryboardTest {
@@ -110,6 +111,17 @@ class StoryboardTest {
                         }
                     }
                 }));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4})
+    void tellsEachStepOfAnOpeningLessonInOneSentence(int number) {
+        Stepped schedule = schedulesOf(CATALOG.byNumber(number)).findFirst().orElseThrow();
+        Storyboard story = storyOf(schedule);
+
+        assertThat(story.skipped()).as("stops without a sentence").hasSameSizeAs(story.facts());
+        assertThat(story.remarks())
+                .allSatisfy(remark -> assertThat(remark.text()).doesNotContain(". "));
     }
 
     @ParameterizedTest
