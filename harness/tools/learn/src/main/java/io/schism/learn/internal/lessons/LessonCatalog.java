@@ -14,10 +14,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The lessons of {@code schism learn}: the files {@code NUMBER.md} among the resources of this package and in a
- * lecturer's directory, whose files replace the built-in ones of the same name.
+ * lecturer's directory, whose files replace the built-in ones of the same name. An empty file omits its lesson.
  * Immutable.
  */
 public final class LessonCatalog {
@@ -36,9 +37,27 @@ public final class LessonCatalog {
         if (directory.filter(path -> !Files.isDirectory(path)).isPresent()) {
             throw new UsageException("--lessons (" + directory.get() + ") must be a directory");
         }
-        for (int number = 1; number <= MAX_NUMBER; number++) {
+        directory.ifPresent(LessonCatalog::checkNames);
+        for (int number = 0; number <= MAX_NUMBER; number++) {
             int known = number;
-            text(number + ".md").ifPresent(markdown -> lessons.add(parse(known, new LessonFile(markdown))));
+            text(number + ".md")
+                    .filter(markdown -> !markdown.isBlank())
+                    .ifPresent(markdown -> lessons.add(parse(known, new LessonFile(markdown))));
+        }
+    }
+
+    /** Rejects a file that looks like a lesson but would not be read. */
+    private static void checkNames(Path directory) {
+        try (Stream<Path> files = Files.list(directory)) {
+            files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.matches("\\d.*\\.md") && !name.matches("[1-9]?\\d(\\.zh)?\\.md"))
+                    .findFirst()
+                    .ifPresent(name -> {
+                        throw new UsageException(name + ": name a lesson 0.md to " + MAX_NUMBER
+                                + ".md, and its translation NUMBER.zh.md");
+                    });
+        } catch (IOException e) {
+            throw new UsageException("--lessons (" + directory + ") cannot be read: " + e, e);
         }
     }
 

@@ -107,6 +107,22 @@ class LessonCatalogTest {
     }
 
     @Test
+    void letsLecturerPrependAndOmitLessons() throws IOException {
+        Files.writeString(directory.resolve("0.md"), LESSON.replace("Raft: leader election", "Welcome"));
+        Files.writeString(directory.resolve("1.md"), "");
+
+        assertThat(with(LESSON).all()).extracting(Lesson::number).startsWith(0, 2, 3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100.md", "05.md", "5-votes.md", "5.de.md"})
+    void rejectsLessonThatItWouldNotRead(String name) throws IOException {
+        Files.writeString(directory.resolve(name), LESSON);
+
+        assertThatIllegalArgumentException().isThrownBy(() -> with(LESSON)).withMessageStartingWith(name + ": name a");
+    }
+
+    @Test
     void readsCommentsAsFarAsTheyAreTranslated() {
         assertThat(Commentary.of(SCHEDULE, "zh"))
                 .isEqualTo(new Commentary(
