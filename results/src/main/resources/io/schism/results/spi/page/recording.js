@@ -3,6 +3,9 @@
 
 const STEP_NANOS = 1e9;
 
+/** The time within a step of a comment on it, which follows the step's effects. */
+const REMARK_NANOS = STEP_NANOS * 0.95;
+
 /** Returns the number of the step of a schedule that a time of a run in lock-step belongs to. */
 const stepAt = time => Math.floor(time / STEP_NANOS);
 

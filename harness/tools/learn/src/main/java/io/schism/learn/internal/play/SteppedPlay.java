@@ -6,6 +6,7 @@ import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.LockStepService;
 import io.schism.core.spi.run.LockStepService.State;
+import io.schism.learn.internal.lessons.Annotations;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -30,6 +31,7 @@ public final class SteppedPlay implements AutoCloseable {
                     + "|(deliver|drop) [a-z-]+ n[1-9]>n[1-9]( newer=\\d{1,6})?");
 
     private final Options options;
+    private final Annotations annotations;
     private final LiveServer server;
     private @Nullable State state;
     private @Nullable Choice choice;
@@ -54,16 +56,19 @@ public final class SteppedPlay implements AutoCloseable {
     private record Choice(int after, String step) {}
 
     /** The data for {@code stepping.js}. {@code saved} is the file that has exactly these steps, if there is one. */
-    private record View(State episode, @Nullable String saved) {}
+    private record View(
+            State episode, Annotations lesson, @Nullable String saved) {}
 
     /**
      * Starts serving the page.
      *
      * @param port the port on 127.0.0.1, or 0 for any free port
+     * @throws UsageException if a mark in the schedule's comments is malformed
      * @throws EnvironmentException if the port is in use
      */
     public SteppedPlay(Options options, String language, int port) {
         this.options = options;
+        annotations = Annotations.of(options.schedule(), language);
         server = new LiveServer(port);
         String page = Stage.page("stepping.html", List.of("stepping.js"), Map.of("language", language));
         server.page("", () -> page);
@@ -130,7 +135,8 @@ public final class SteppedPlay implements AutoCloseable {
     }
 
     private synchronized View view() {
-        return new View(settled(), saved == null ? null : saved.toString());
+        State now = settled();
+        return new View(now, annotations.validFor(now.steps()), saved == null ? null : saved.toString());
     }
 
     /** Waits until the latest choice has been applied. */

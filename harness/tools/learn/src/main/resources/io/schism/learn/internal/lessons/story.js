@@ -33,14 +33,13 @@ const ICONS = {
 
 /** Returns the recording of a schedule with what its storyboard adds. */
 function withStory(run, moments, story) {
-  const REMARK = STEP_NANOS * 0.95,
-    { timeline } = run,
+  const { timeline } = run,
     nodes = timeline.nodes.map(node => node.name);
   const nameOf = fact => (fact.includes('.') ? t('story.of', ...fact.split('.')) : fact);
   const remarks = story.remarks.map(({ step, text }) => {
     const breach = story.breaches.find(each => each.step === step);
     return {
-      time: step * STEP_NANOS + REMARK,
+      time: step * STEP_NANOS + REMARK_NANOS,
       kind: breach ? 'violation' : 'remark',
       text,
       details: breach && t('story.breach', nameOf(breach.fact), breach.required, breach.actual),

@@ -5,13 +5,15 @@
   /** What a click can do, and what the user has chosen. */
   const TOOLS = { node: ['timeout', 'tick', 'wait', 'write', 'read', 'stop', 'isolate'], message: ['deliver', 'drop'] },
     tool = { node: 'timeout', message: 'deliver' };
+  /** What the server last sent. `lesson` has the sentences and entry names of the schedule's comments. */
   let episode = null,
+    lesson = null,
     saved = null;
 
   const view = viewer($('viewer'), {
     onSelect: ([node, other]) => act(() => (other ? toggleLinks(node, [other]) : useTool(node))),
     onPacket: packet => packet.step && act(() => settle(packet, tool.message)),
-    onMove: draw,
+    onDraw: draw,
     // A waiting message is not lost yet, whatever happened to it in the steps after this one.
     adjust: frame => ({
       ...frame,
@@ -19,7 +21,7 @@
         ...frame.packets.filter(
           packet => packet.current || (packet.fate && isCut(packet.message.from, packet.message.to)),
         ),
-        ...queued(episode.moments[stepAt(frame.time)].waiting),
+        ...queued(episode.moments[stepAt(frame.time)].waiting.filter(packet => !isOutdated(packet, frame))),
       ],
     }),
   });
@@ -31,9 +33,37 @@
   const isDown = node => moment().down.includes(node);
   const isCut = (from, to) => moment().cut.some(link => link[0] === from && link[1] === to);
 
-  async function load() {
-    ({ episode, saved } = await get('state'));
-    view.open({ ...episode.recording, moments: episode.moments }, Infinity);
+  /** Returns whether a waiting message is of an earlier term than the cluster's latest. */
+  const isOutdated = ({ message }, { nodes }) => message.term > 0 && nodes.some(node => node.term > message.term);
+
+  /** Opens the steps at the last one, or if `atStart`, at the question of their lesson. */
+  async function load(atStart = false) {
+    ({ episode, lesson, saved } = await get('state'));
+    const { recording, moments } = episode,
+      remarks = lesson.remarks.map(({ step, text }) => ({
+        time: step * STEP_NANOS + REMARK_NANOS,
+        kind: 'remark',
+        text,
+      }));
+    view.open(
+      { ...recording, moments, notes: [...recording.notes, ...remarks], entryNames: namedEntries(recording) },
+      atStart ? (lesson.start + 1) * STEP_NANOS - 1 : Infinity,
+    );
+  }
+
+  /** Returns the names that the lesson gives to the last entries of a log after a step, by "index/term". */
+  function namedEntries({ trace }) {
+    const entries = lesson.entries.flatMap(({ step, arguments: [names, node] }) => {
+      const log = trace.steps.findLast(({ member, state, time }) => member === node && state && stepAt(time) <= step)
+        ?.state.log;
+      return log
+        ? names
+            .split(',')
+            .reverse()
+            .map((name, i) => [log.last - i + '/' + termOfEntry(log, log.last - i), name])
+        : [];
+    });
+    return Object.fromEntries(entries);
   }
 
   /** Applies a step at the cursor, and resolves to whether it applied. */
@@ -114,7 +144,18 @@
 
   const save = async () => (await send('save')) && load();
 
-  function draw() {
+  const deliveryButton = ({ step, message }) =>
+    button(
+      step.replace(/\W+/g, '-'),
+      [
+        h('b', {}, `${message.from} → ${message.to}: ${nameOfMessage(message)}`),
+        h('small', {}, fieldsOfMessage(message)),
+      ],
+      () => act(() => settle({ step, message }, tool.message)),
+      { class: 'delivery' },
+    );
+
+  function draw(frame) {
     const later = episode.steps.length - cursor(),
       settings = episode.header.match(/(?<=^set ).*/gm) ?? [];
     setText($('subject'), [episode.software, ...settings].join(' · '));
@@ -126,21 +167,13 @@
     );
     setText($('instruction'), later ? t('branching', later) : t('stopped'));
     drawTools();
-    render($('undelivered'), waiting(), () => [
+    const newestFirst = waiting().toReversed(),
+      outdated = newestFirst.filter(packet => isOutdated(packet, frame));
+    render($('undelivered'), [newestFirst, outdated], () => [
       h('h2', {}, t('undelivered')),
-      waiting()
-        .toReversed()
-        .map(({ step, message }) =>
-          button(
-            step.replace(/\W+/g, '-'),
-            [
-              h('b', {}, `${message.from} → ${message.to}: ${nameOfMessage(message)}`),
-              h('small', {}, fieldsOfMessage(message)),
-            ],
-            () => act(() => settle({ step, message }, tool.message)),
-            { class: 'delivery' },
-          ),
-        ),
+      newestFirst.filter(packet => !outdated.includes(packet)).map(deliveryButton),
+      outdated.length > 0 &&
+        h('details', {}, h('summary', {}, t('undelivered.outdated', outdated.length)), outdated.map(deliveryButton)),
       h('p', { class: 'hint' }, t('undelivered.about')),
     ]);
   }
@@ -151,5 +184,5 @@
     .querySelector('.scene')
     .after(h('div', { id: 'tools' }));
   addEventListener('hashchange', view.followLink);
-  act(() => load().then(view.followLink));
+  act(() => load(true).then(view.followLink));
 })();
