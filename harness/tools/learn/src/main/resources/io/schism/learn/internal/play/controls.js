@@ -140,6 +140,7 @@ function drawClient(run, controls, violation) {
         h('output', { id: 'result-' + node }),
       ),
     ),
+    h('div', { id: 'refusal', class: 'hint' }),
     h(
       'div',
       { class: 'load' },
@@ -184,6 +185,25 @@ function drawClient(run, controls, violation) {
       return call && h('span', { class: 'outcome ' + kind, title: call.error || null }, text);
     });
   });
+  drawRefusal(run.frame, calls.at(-1), controls.settings);
+}
+
+/** Explains a read that a node without a quorum has not served, and leads to the setting that decides this. */
+function drawRefusal(frame, call, settings) {
+  const node = frame.nodes[call?.node],
+    mode = settings.find(({ name }) => name === 'read')?.value,
+    failed = call?.f === 'read' && ['fail', 'info'].includes(call.type),
+    refused = failed && mode && !node.down && hasTerms(frame) && !reachesQuorum(node, frame);
+  const showSetting = () => {
+    $('settings').toggleAttribute('open', true);
+    $('set-read').focus();
+  };
+  render(
+    $('refusal'),
+    [refused, node?.name],
+    () =>
+      refused && [h('p', {}, t('read.refused', node.name, mode)), button('change-read', t('read.change'), showSetting)],
+  );
 }
 
 function drawFaults(frame, operable) {
