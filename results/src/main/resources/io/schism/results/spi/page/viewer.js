@@ -24,11 +24,12 @@ function updateLink(changes) {
  * @param {Function} [options.onDraw] called with each frame before it is drawn
  * @param {Function} [options.onEnd] called when a lecturer steps beyond the last stop
  * @param {Function} [options.adjust] returns the frame to draw in place of a recorded one
+ * @param {boolean} [options.ownsKeys] whether Home and End move the cursor even while the focus is elsewhere
  * @param {Function} [options.fetchLatest] resolves to the recording of a live cluster, when the user rewinds
  */
 function viewer(
   element,
-  { onSelect, onPacket, onMove = () => {}, onDraw, onEnd, adjust = frame => frame, fetchLatest } = {},
+  { onSelect, onPacket, onMove = () => {}, onDraw, onEnd, adjust = frame => frame, fetchLatest, ownsKeys = false } = {},
 ) {
   const STEP_MILLIS = 1100,
     MAX_NODES = 9,
@@ -375,7 +376,7 @@ function viewer(
       const action = {
         ArrowLeft: event.shiftKey ? actions.previousHighlight : actions.back,
         ArrowRight: event.shiftKey ? actions.highlight : actions.forward,
-        ...((inside || inLecture()) && { Home: actions.first, End: actions.last }),
+        ...((inside || ownsKeys || inLecture()) && { Home: actions.first, End: actions.last }),
         // A presenter's remote sends the page keys.
         ...(inLecture() && { PageUp: actions.back, PageDown: actions.forward, Escape: () => setLecture(false) }),
       }[event.key];

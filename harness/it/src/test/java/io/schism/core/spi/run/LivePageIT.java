@@ -9,6 +9,7 @@ import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.cli.CommandRun;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.RunOutcome;
+import io.schism.learn.internal.lessons.LessonCatalog;
 import io.schism.learn.internal.play.PlayOptions;
 import io.schism.learn.internal.play.PlayRun;
 import io.schism.learn.internal.play.Playground;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
@@ -115,6 +117,7 @@ class LivePageIT {
                 browser.await("$('subject').textContent.includes('read=linearizable')");
                 old = isolateLeaderAndWriteElsewhere();
                 assertThat(call("read", old)).containsAnyOf("read failed", "no response");
+                assertThat(text("refusal")).contains(old + " cannot reach a quorum", "read=linearizable");
                 browser.evaluate("$('finish').focus()");
                 browser.pressEnter();
                 assertThat(text("result")).contains("Run finished", "--set read=linearizable");
@@ -259,6 +262,32 @@ class LivePageIT {
     }
 
     @Test
+    void continuesLessonAtItsQuestionWithItsNames() {
+        Requires.etcd();
+        SteppedProcess.unsupportedReason().ifPresent(Assumptions::abort);
+        String figure8 = LessonCatalog.builtIn().schedule("figure-8.schedule");
+        SteppedPlay.Options options =
+                new SteppedPlay.Options(Plugins.installed(), figure8, Optional.empty(), Map.of(), runs);
+        try (SteppedPlay play = new SteppedPlay(options, "en", 0)) {
+            CompletableFuture<URI> address = new CompletableFuture<>();
+            CompletableFuture<Verdict> session = CompletableFuture.supplyAsync(() -> play.run(address::complete));
+            try {
+                browser.setViewport(1280, 720, false);
+                browser.open((URI) CompletableFuture.anyOf(address, session).join());
+
+                assertThat(text("step")).startsWith("A is on three of five servers");
+                assertThat(Stream.of("n1", "n2", "n3", "n4", "n5").map(LivePageIT::namedEntries))
+                        .containsExactly("AC", "A", "AC", "", "B");
+                assertThat(count("#undelivered details .delivery")).isPositive();
+                assertThat(browser.consoleErrors()).isEmpty();
+            } finally {
+                play.stop();
+            }
+            assertThat(session.join()).isEqualTo(Verdict.VALID);
+        }
+    }
+
+    @Test
     void opensExportedFigure8FromFileAndStepsThroughItInLargeType() {
         CommandRun export = CommandRun.of("learn", "--export", runs.toString());
         assertThat(export.exit()).as(export.err()).isZero();
@@ -318,6 +347,14 @@ class LivePageIT {
         continueToQuestion();
         assertThat(text("topology")).doesNotContain("commit");
         assertThat(browser.evaluate("$('replication').offsetHeight").asInt()).isZero();
+        browser.evaluate("$('choice-a').focus()");
+        browser.press("Home");
+        assertThat(text("step")).startsWith("Three servers have just started");
+        browser.setViewport(390, false);
+        browser.await("$('viewer').getBoundingClientRect().bottom <= $('choice-a').getBoundingClientRect().top");
+        assertThat(browser.evaluate(OVERFLOWS).asBoolean()).isFalse();
+        browser.setViewport(1280, 720, false);
+
         browser.open(runs.resolve("2.html"));
         assertThat(browser.evaluate("$('replication').offsetHeight").asInt()).isPositive();
 

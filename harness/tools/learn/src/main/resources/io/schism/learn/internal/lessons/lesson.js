@@ -128,6 +128,7 @@ function withoutConcepts(frame, hidden) {
     },
     onEnd: () => showSlide(true),
     adjust,
+    ownsKeys: true,
     onDraw(frame) {
       $('viewer').setAttribute('data-hidden', hiddenAt(frame.time).join(' '));
       drawStory(current.story, frame);
