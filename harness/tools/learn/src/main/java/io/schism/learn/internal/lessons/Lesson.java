@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param texts its wording by language, under the keys of {@link LessonFile}; English is never missing
  */
 public record Lesson(
-        int number, Optional<LabCase> lab, List<Question> questions, Map<String, Map<String, String>> texts) {
+        int number, Optional<LabLink> lab, List<Question> questions, Map<String, Map<String, String>> texts) {
     /** The ISO codes of the supported languages. The first is the default. */
     public static final List<String> LANGUAGES = List.of("en", "zh");
 

@@ -101,8 +101,8 @@ final class LessonFile {
     }
 
     /** Returns the case of the lab, or throws a {@link UsageException} if its line is malformed. */
-    Optional<LabCase> lab() {
-        return lab.map(LabCase::parse);
+    Optional<LabLink> lab() {
+        return lab.map(LabLink::parse);
     }
 
     /**

@@ -40,7 +40,7 @@ public final class LessonSite {
             String introduction,
             List<Question> questions,
             String summary,
-            @Nullable LabCase lab,
+            @Nullable LabLink lab,
             List<Shown> experiments,
             @Nullable Link next) {}
 

@@ -80,7 +80,7 @@ class LessonCatalogTest {
         assertThat(lesson.questions())
                 .containsExactly(new Question(
                         "q1", List.of(new Choice("q1.a", false, split), new Choice("q1.b", true, split)), false));
-        assertThat(lesson.lab()).contains(new LabCase("split-vote", "how-to/test-your-own-raft.md#stage-1-elections"));
+        assertThat(lesson.lab()).contains(new LabLink("split-vote", "how-to/test-your-own-raft.md#stage-1-elections"));
         assertThat(lesson.text("introduction", "zh")).isEqualTo("Two nodes time out, in a set like {0}.");
         assertThat(lesson.text("q1", "zh")).isEqualTo("Who wins?");
         assertThat(lesson.text("q1.a.why", "zh")).isEqualTo("It has one vote.");
