@@ -267,7 +267,7 @@ function withoutConcepts(frame, hidden) {
     );
 
   /** Lists the sentences before the first question, as far as the learner has come. */
-  function drawSituation([{ question, attempts: tried }], lines) {
+  function drawSituation({ question, attempts: tried }, lines) {
     const { software } = experiments[question.choices[0].experiment];
     return (
       software &&
@@ -353,7 +353,7 @@ function withoutConcepts(frame, hidden) {
     const situation = situationOf(experiments[0]).filter(line => answers || line.time <= toldUntil);
     render($('text'), [answers, seen, situation.length], () => [
       h('div', { id: 'introduction' }, h('h2', {}, lesson.link.title), prose(lesson.introduction)),
-      drawSituation(reached, situation),
+      drawSituation(reached[0], situation),
       reached.map(drawQuestion),
       finished &&
         h(
