@@ -349,7 +349,7 @@ class LivePageIT {
         assertThat(browser.evaluate("$('replication').offsetHeight").asInt()).isZero();
         browser.evaluate("$('choice-a').focus()");
         browser.press("Home");
-        assertThat(text("step")).startsWith("Three servers have just started");
+        assertThat(text("step")).startsWith("Three servers have just restarted");
         browser.setViewport(390, false);
         browser.await("$('viewer').getBoundingClientRect().bottom <= $('choice-a').getBoundingClientRect().top");
         assertThat(browser.evaluate(OVERFLOWS).asBoolean()).isFalse();

@@ -11,7 +11,7 @@ Object.assign(TEXTS, {
   'story.clock': ['clock', '时钟'],
   'story.believes': ['believes', '以为'],
   'story.outdated': ['outdated', '已过时'],
-  'story.ok': ['done', '成功'],
+  'outcome.ok': ['done', '成功'], // Replaces the viewer's "ok" with the word of the lessons' text.
   'story.precondition': ['refused', '被拒绝'],
   'story.disks': ['On disk', '磁盘上'],
   'story.backup': ['backup', '备份'],
