@@ -8,7 +8,9 @@ import io.schism.cli.spi.console.Subcommand;
 import io.schism.maelstromcli.internal.lab.CaseOutcome;
 import io.schism.maelstromcli.internal.lab.LabCase;
 import io.schism.maelstromcli.internal.lab.LabSearch;
+import io.schism.maelstromcli.internal.lab.LabStage;
 import io.schism.maelstromcli.internal.lab.RaftLab;
+import io.schism.maelstromcli.internal.lab.StageGrade;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.report.JunitXml;
@@ -20,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -38,21 +41,19 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code schism maelstrom raft}: tests a Raft node case by case. */
+/** {@code schism maelstrom raft}: tests a Raft node stage by stage. */
 @Command(
         name = "raft",
         abbreviateSynopsis = true,
         sortOptions = false,
         description = {
-            "Test your own Raft, case by case: elections, conflicting logs, figure 8, restarts and stale reads.",
+            "Test your own Raft, stage by stage: elections, replication, persistence and reads.",
             "Then search with late, reordered and duplicated messages, and shrink what fails.",
-            "The node must serve the lin-kv workload. Arguments after -- are passed to your program."
+            "Start from examples/raft-skeleton.py. Arguments after -- are passed to your program."
         },
-        footer = {"", "Exit codes: 0 all passed, 1 a case failed, 2 a case is unknown, 64 usage error."})
+        footer = {"", "Exit codes: 0 all passed, 1 a rule was broken, 2 unknown, 64 usage error."})
 final class RaftLabCommand extends Subcommand {
-    private static final String INDENT = " ".repeat(9);
     private static final int SEED_BOUND = 1_000_000;
-    private static final String SUITE = "schism.raft";
     private static final Path DEFAULT_RUNS = Path.of("runs");
 
     @Option(
@@ -66,10 +67,10 @@ final class RaftLabCommand extends Subcommand {
     @Option(names = "--mapping", paramLabel = "FILE", description = MaelstromCommand.MAPPING_HELP)
     private @Nullable Path mapping;
 
-    @Option(names = "--case", split = ",", paramLabel = "NAME", description = "Run only these cases (default: all).")
+    @Option(names = "--case", split = ",", paramLabel = "NAME", description = "Run only these stages or cases (default: all).")
     private List<String> only = List.of();
 
-    @Option(names = "--skip", split = ",", paramLabel = "NAME", description = "Leave out these cases.")
+    @Option(names = "--skip", split = ",", paramLabel = "NAME", description = "Leave out these stages or cases.")
     private List<String> skipped = List.of();
 
     @Option(
@@ -80,9 +81,6 @@ final class RaftLabCommand extends Subcommand {
 
     @Option(names = "--jobs", paramLabel = "N", description = "Cases to run at once (default: 6).")
     private int jobs = 6;
-
-    @Option(names = "--fail-fast", description = "Stop at the first case that fails.")
-    private boolean failFast;
 
     @Option(names = "--episodes", paramLabel = "N", description = "Episodes of the search (default: 6).")
     private int episodes = 6;
@@ -119,49 +117,35 @@ final class RaftLabCommand extends Subcommand {
         }
         List<LabCase> cases = this.cases();
         RaftLab lab = new RaftLab(plugins(), setup());
-        List<CaseOutcome> outcomes = run(lab, cases);
+        LabReport report = new LabReport(cases, run(lab, cases));
         lab.warnings().forEach(this::progress);
-        List<LabCase> notRun = cases.stream()
-                .filter(labCase -> outcomes.stream().noneMatch(outcome -> outcome.labCase() == labCase))
-                .toList();
-        Verdict verdict = outcomes.stream()
-                .map(CaseOutcome::verdict)
-                .reduce(notRun.isEmpty() ? Verdict.VALID : Verdict.UNKNOWN, Verdict::and);
-        PrintWriter out = out();
-        out.println(json ? Json.indented(toJson(verdict, outcomes, notRun)) : "\n" + tally(outcomes, notRun));
-        out.flush();
+        if (json) {
+            print(List.of(Json.indented(report.toJson())));
+        } else {
+            print(report.conclusion());
+            List<String> serve = runs.equals(DEFAULT_RUNS) ? List.of("serve") : List.of("serve", "--runs", runs.toString());
+            print(List.of("To view any case: " + CommandLine.schism(serve)));
+        }
         if (junit != null) {
             Files.createDirectories(junit.toAbsolutePath().resolveSibling(""));
-            Files.writeString(
-                    junit,
-                    JunitXml.of(
-                            SUITE,
-                            Stream.concat(
-                                            outcomes.stream().map(outcome -> outcome.testCase(SUITE)),
-                                            notRun.stream().map(RaftLabCommand::notRun))
-                                    .toList()));
+            Files.writeString(junit, report.toJunit());
         }
-        return ExitCode.of(verdict).number();
-    }
-
-    /** Returns an error, because graders count a skipped or missing test as passed. */
-    private static JunitXml.Case notRun(LabCase labCase) {
-        return new JunitXml.Case(
-                SUITE, labCase.id(), Instant.now(), Duration.ZERO, JunitXml.CaseStatus.ERROR, "not run", "", List.of());
+        return ExitCode.of(report.verdict()).number();
     }
 
     private List<LabCase> cases() {
-        List<LabCase> left = skipped.stream().map(LabCase::named).toList();
-        List<LabCase> cases = (only.isEmpty()
-                        ? Stream.of(LabCase.values())
-                        : only.stream().map(LabCase::named))
-                .filter(labCase -> !left.contains(labCase))
-                .distinct()
+        List<LabCase> cases = Stream.of(LabCase.values())
+                .filter(labCase -> only.isEmpty() || select(only).contains(labCase))
+                .filter(labCase -> !select(skipped).contains(labCase))
                 .toList();
         if (cases.isEmpty()) {
             throw new UsageException("--skip leaves no case to run; remove one of its names");
         }
         return cases;
+    }
+
+    private static List<LabCase> select(List<String> names) {
+        return names.stream().flatMap(name -> LabCase.select(name).stream()).toList();
     }
 
     private RaftLab.Setup setup() {
@@ -182,31 +166,29 @@ final class RaftLabCommand extends Subcommand {
                 command);
     }
 
-    /** Runs the cases, several at once since they mostly wait, and prints them in order. */
+    /** Runs the stages in order and then the search, and prints each result as soon as it is known. */
     private List<CaseOutcome> run(RaftLab lab, List<LabCase> cases) {
         ExecutorService pool = Executors.newFixedThreadPool(jobs, DaemonThread.named("schism-lab"));
-        List<CompletableFuture<Optional<CaseOutcome>>> running = cases.stream()
-                .filter(labCase -> labCase != LabCase.SEARCH)
-                .map(labCase -> CompletableFuture.supplyAsync(() -> runCase(lab, labCase), pool))
-                .toList();
         List<CaseOutcome> outcomes = new ArrayList<>();
-        Consumer<CaseOutcome> report = outcome -> {
-            if (!json) {
-                print(outcome, outcomes);
-            }
-            outcomes.add(outcome);
-        };
+        boolean blocked = false;
         try (Interrupts interrupts = Interrupts.handledBy(lab::stop)) {
-            running.forEach(next -> next.join().ifPresent(report));
-            if (cases.contains(LabCase.SEARCH)
-                    && !lab.stopped()
-                    && outcomes.stream().noneMatch(RaftLabCommand::blocksSearch)) {
-                report.accept(search(lab, pool, outcomes));
+            for (LabStage stage : LabStage.values()) {
+                List<LabCase> chosen = stage.cases().stream().filter(cases::contains).toList();
+                if (!StageGrade.isBlocked(stage, outcomes)) {
+                    outcomes.addAll(runAll(lab, chosen, pool));
+                }
+                StageGrade grade = StageGrade.of(stage, outcomes);
+                blocked |= grade.blocks();
+                if (!json && (!chosen.isEmpty() || grade.cause().isPresent())) {
+                    print(LabReport.describe(grade));
+                }
+            }
+            if (cases.contains(LabCase.SEARCH) && !blocked && !lab.stopped()) {
+                boolean restarts = Collections.disjoint(select(skipped), LabStage.PERSISTENCE.cases());
+                outcomes.add(new LabSearch(lab, pool, this::progress)
+                        .run(new LabSearch.Options(episodes, seed, restarts, Duration.ofSeconds(shrinkTime))));
             }
         } catch (CompletionException e) {
-            lab.stop();
-            running.forEach(
-                    other -> other.exceptionally(ignored -> Optional.empty()).join());
             throw e.getCause() instanceof RuntimeException cause ? cause : e;
         } finally {
             pool.shutdown();
@@ -214,29 +196,26 @@ final class RaftLabCommand extends Subcommand {
         return outcomes;
     }
 
-    /** Returns the outcome, or empty if the lab was stopped before the case had one. */
-    private Optional<CaseOutcome> runCase(RaftLab lab, LabCase labCase) {
-        if (lab.stopped()) {
-            return Optional.empty();
-        }
-        CaseOutcome outcome = lab.run(labCase);
-        if (failFast && outcome.verdict() == Verdict.INVALID) {
+    /** Runs several cases at once, since they mostly wait. Leaves out those that the lab was stopped for. */
+    private static List<CaseOutcome> runAll(RaftLab lab, List<LabCase> cases, ExecutorService pool) {
+        List<CompletableFuture<Optional<CaseOutcome>>> running = cases.stream()
+                .map(labCase -> CompletableFuture.supplyAsync(() -> runCase(lab, labCase), pool))
+                .toList();
+        try {
+            return running.stream().flatMap(next -> next.join().stream()).toList();
+        } catch (CompletionException e) {
             lab.stop();
+            running.forEach(
+                    other -> other.exceptionally(ignored -> Optional.empty()).join());
+            throw e;
         }
-        return lab.stopped() && outcome.verdict() == Verdict.UNKNOWN ? Optional.empty() : Optional.of(outcome);
     }
 
-    /** Returns whether the search would only meet the same problem again. */
-    private static boolean blocksSearch(CaseOutcome outcome) {
-        return outcome.untranslated()
-                || (outcome.verdict() == Verdict.INVALID && !outcome.labCase().needsPersistence());
-    }
-
-    private CaseOutcome search(RaftLab lab, ExecutorService pool, List<CaseOutcome> earlier) {
-        boolean restarts = skipped.stream().map(LabCase::named).noneMatch(LabCase::needsPersistence)
-                && earlier.stream().noneMatch(outcome -> outcome.verdict() == Verdict.INVALID);
-        return new LabSearch(lab, pool, this::progress)
-                .run(new LabSearch.Options(episodes, seed, restarts, Duration.ofSeconds(shrinkTime)));
+    private static Optional<CaseOutcome> runCase(RaftLab lab, LabCase labCase) {
+        return lab.stopped()
+                ? Optional.empty()
+                : Optional.of(lab.run(labCase))
+                        .filter(outcome -> !lab.stopped() || outcome.verdict() != Verdict.UNKNOWN);
     }
 
     private void progress(String line) {
@@ -245,62 +224,9 @@ final class RaftLabCommand extends Subcommand {
         err.flush();
     }
 
-    private void print(CaseOutcome outcome, List<CaseOutcome> earlier) {
-        LabCase labCase = outcome.labCase();
+    private void print(List<String> lines) {
         PrintWriter out = out();
-        out.println("%-8s %-21s %s (%s)"
-                .formatted(
-                        outcome.status().toUpperCase(Locale.ROOT), labCase.id(), labCase.summary(), labCase.section()));
-        // Advice about the mapping is the same for every case, except for the message that it quotes.
-        boolean repeated = outcome.verdict() == Verdict.UNKNOWN
-                && earlier.stream()
-                        .anyMatch(other -> outcome.untranslated()
-                                ? other.untranslated()
-                                : other.reason().equals(outcome.reason()));
-        if (outcome.verdict() != Verdict.VALID && !repeated) {
-            outcome.details().forEach(line -> out.println(INDENT + line));
-        } else if (outcome.verdict() == Verdict.VALID) {
-            outcome.notes().forEach(line -> out.println(INDENT + line));
-        }
+        lines.forEach(out::println);
         out.flush();
-    }
-
-    private String tally(List<CaseOutcome> outcomes, List<LabCase> notRun) {
-        Map<Verdict, Long> counts =
-                outcomes.stream().collect(Collectors.groupingBy(CaseOutcome::verdict, Collectors.counting()));
-        return "%s passed, %s failed, %s unknown%s. To view any case: %s"
-                .formatted(
-                        counts.getOrDefault(Verdict.VALID, 0L),
-                        counts.getOrDefault(Verdict.INVALID, 0L),
-                        counts.getOrDefault(Verdict.UNKNOWN, 0L),
-                        notRun.isEmpty()
-                                ? ""
-                                : ", " + (notRun.size() == 1 ? notRun.get(0).id() : notRun.size()) + " not run",
-                        CommandLine.schism(
-                                runs.equals(DEFAULT_RUNS)
-                                        ? List.of("serve")
-                                        : List.of("serve", "--runs", runs.toString())));
-    }
-
-    private static Map<String, Object> toJson(Verdict verdict, List<CaseOutcome> outcomes, List<LabCase> notRun) {
-        Map<String, Object> all = new LinkedHashMap<>();
-        all.put("verdict", verdict.id());
-        all.put("cases", outcomes.stream().map(RaftLabCommand::toJson).toList());
-        all.put("notRun", notRun.stream().map(LabCase::id).toList());
-        return all;
-    }
-
-    private static Map<String, Object> toJson(CaseOutcome outcome) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("name", outcome.labCase().id());
-        fields.put("result", outcome.status());
-        fields.put("section", outcome.labCase().section());
-        fields.put("reason", outcome.reason());
-        outcome.anomaly().ifPresent(id -> fields.put("rule", id));
-        outcome.statement().ifPresent(statement -> fields.put("statement", statement));
-        fields.put("notes", outcome.notes());
-        fields.put("report", outcome.link());
-        fields.put("millis", outcome.time().toMillis());
-        return fields;
     }
 }

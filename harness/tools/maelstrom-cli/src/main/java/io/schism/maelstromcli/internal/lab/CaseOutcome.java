@@ -2,8 +2,6 @@ package io.schism.maelstromcli.internal.lab;
 
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
-import io.schism.checkers.spi.raft.RaftRule;
-import io.schism.results.spi.report.JunitXml;
 import io.schism.results.spi.store.RunDirectory;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,6 +15,8 @@ import java.util.stream.Stream;
  *
  * @param reason the violation, or why the verdict is unknown
  * @param anomaly the id of the broken rule, or of another violation; empty unless the verdict is invalid
+ * @param violation the broken rule, unless the violation is of another kind
+ * @param deferred a rule of replication that a case of elections broke, which does not count in its verdict
  * @param untranslated whether the lab could not understand a message of the node
  * @param notes further sentences, such as the first exception in the nodes' logs
  */
@@ -25,6 +25,8 @@ public record CaseOutcome(
         Verdict verdict,
         String reason,
         Optional<String> anomaly,
+        Optional<LabViolation> violation,
+        Optional<LabViolation> deferred,
         boolean untranslated,
         List<String> notes,
         Effort effort,
@@ -53,6 +55,8 @@ public record CaseOutcome(
                 verdict,
                 reason,
                 anomaly,
+                violation,
+                deferred,
                 untranslated,
                 Stream.concat(notes.stream(), Stream.of(note)).toList(),
                 total,
@@ -70,37 +74,36 @@ public record CaseOutcome(
         };
     }
 
-    /** Returns the rule that was broken and its source, if the violation is of a rule. */
-    public Optional<String> statement() {
-        return anomaly.flatMap(id -> Stream.concat(
-                        Stream.of(RaftRule.values())
-                                .filter(rule -> rule.id().equals(id))
-                                .map(RaftRule::describe),
-                        Stream.of(ProgressRule.values())
-                                .filter(rule -> rule.anomaly().id().equals(id))
-                                .map(ProgressRule::describe))
-                .findFirst());
+    /** Returns the outcome by the {@link #deferred} violation, if there is one. */
+    Optional<CaseOutcome> deferredFailure() {
+        return deferred.map(broken -> new CaseOutcome(
+                labCase,
+                Verdict.INVALID,
+                broken.reason(),
+                Optional.of(broken.anomaly().id()),
+                deferred,
+                Optional.empty(),
+                untranslated,
+                notes,
+                effort,
+                directory,
+                started,
+                time));
     }
 
-    /** Returns the reason, the rule, the notes and the link, one per line. */
+    /** Returns the reason, the rule, its messages, the notes and the link, one per line. */
     public List<String> details() {
         List<String> lines = new ArrayList<>(List.of(reason));
-        statement().ifPresent(lines::add);
+        violation.ifPresent(broken -> {
+            lines.add(broken.statement());
+            broken.steps()
+                    .forEach(step -> lines.add("  %9s  %s -> %s  %s"
+                            .formatted(Formats.timestamp(step.time()), step.from(), step.to(), step.label())));
+        });
         lines.addAll(notes);
+        lines.add("Case %s: %s (%s)".formatted(labCase.id(), labCase.summary(), labCase.section()));
         lines.add(link());
         return lines;
-    }
-
-    /** Returns it for JUnit XML. An unknown case is an error, because graders count a skipped test as passed. */
-    public JunitXml.Case testCase(String group) {
-        JunitXml.CaseStatus outcome =
-                switch (verdict) {
-                    case VALID -> JunitXml.CaseStatus.PASSED;
-                    case INVALID -> JunitXml.CaseStatus.FAILURE;
-                    case UNKNOWN -> JunitXml.CaseStatus.ERROR;
-                };
-        return new JunitXml.Case(
-                group, labCase.id(), started, time, outcome, reason, String.join("\n", details()), List.of());
     }
 
     /** Returns the URL of the viewer. */

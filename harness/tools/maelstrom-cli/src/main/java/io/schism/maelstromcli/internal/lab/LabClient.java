@@ -37,11 +37,11 @@ final class LabClient {
             boolean done = cluster.query(trace -> cluster.nodes().stream().allMatch(trace::caughtUp));
             if (!done && cluster.nanos() - reminded[0] > REMINDER.toNanos()) {
                 reminded[0] = cluster.nanos();
-                submit(leader().name(), 1);
+                submit(cluster.leader().name(), 1);
             }
             return done;
         });
-        return leader();
+        return cluster.leader();
     }
 
     /** Returns the leader of a term after the given one, once it has served a write. */
@@ -60,10 +60,6 @@ final class LabClient {
         }
     }
 
-    private Leader leader() {
-        return cluster.query(LabTrace::leader);
-    }
-
     /** One request and its retries. */
     private final class Call {
         private final String name;
@@ -73,7 +69,7 @@ final class LabClient {
         /** The attempts at the current leader. */
         private final List<CompletableFuture<Operation>> attempts = new ArrayList<>();
 
-        private Leader target = leader();
+        private Leader target = cluster.leader();
         private long sent;
 
         Call(String name, long afterTerm, Function<String, CompletableFuture<Operation>> request) {
@@ -91,10 +87,10 @@ final class LabClient {
         }
 
         private boolean poll() {
-            if (leader().term() != target.term()) {
+            if (cluster.leader().term() != target.term()) {
                 attempts.clear();
             }
-            target = leader();
+            target = cluster.leader();
             if (responses().anyMatch(response -> response.type() == Operation.Type.OK)) {
                 return true;
             }

@@ -7,21 +7,23 @@ import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.checkers.spi.raft.RaftRule;
 import io.schism.maelstrom.spi.raft.RaftNetwork;
 import io.schism.maelstromcli.internal.lab.LabNetwork.Copy;
 import io.schism.maelstromcli.internal.lab.LabNetwork.Fate;
 import io.schism.maelstromcli.internal.lab.LabNetwork.Rule;
-import io.schism.maelstromcli.internal.lab.ProgressRule.Stall;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
 import io.schism.results.RoleChange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
@@ -49,11 +51,16 @@ final class LabCluster implements RaftNetwork.Router {
 
     private static final int POLLS_PER_CHECK = 20;
 
+    /** The safety rules that do not concern logs. */
+    private static final Set<String> ELECTION_RULES = Set.of(
+            RaftRule.ONE_VOTE_PER_TERM.id(), RaftRule.ELECTED_BY_QUORUM.id(), RaftRule.ONE_LEADER_PER_TERM.id());
+
     private final long origin = System.nanoTime();
     private final LabTrace trace = new LabTrace();
     private final LabNetwork network = new LabNetwork(this::nanos);
     private final List<Operation> operations = new ArrayList<>();
     private final Map<Integer, Operation> pending = new HashMap<>();
+    private final LabCase labCase;
     private final RaftNetwork system;
     private final List<String> nodes;
     private final ProcessControl processes;
@@ -61,7 +68,7 @@ final class LabCluster implements RaftNetwork.Router {
     private final ProgressWatch progress;
     private long deadline = Long.MAX_VALUE;
     private List<String> connected = List.of();
-    private Optional<CheckResult> stall = Optional.empty();
+    private Optional<LabViolation> failure = Optional.empty();
     private long polls;
     private int redelivered;
     private int restarts;
@@ -73,6 +80,12 @@ final class LabCluster implements RaftNetwork.Router {
 
         NotSetUpException(String reason) {
             super(reason, null, false, false);
+        }
+
+        static void require(boolean condition, String otherwise) {
+            if (!condition) {
+                throw new NotSetUpException(otherwise);
+            }
         }
     }
 
@@ -86,18 +99,34 @@ final class LabCluster implements RaftNetwork.Router {
     }
 
     /** A message that was sent. {@code next} is the {@linkplain #mark mark} right after it. */
-    record Seen(RaftMessage message, long time, int next) {}
+    record Seen(RaftEvent.Sent event, int next) {
+        RaftMessage message() {
+            return event.message();
+        }
 
-    /** What a case recorded. */
+        long time() {
+            return event.time();
+        }
+    }
+
+    /**
+     * What a case recorded.
+     *
+     * @param violations those that count in the case's stage, the earliest first
+     * @param deferred those that count in a later stage
+     */
     record Recorded(
             boolean untranslated,
             History history,
             List<FaultPeriod> faults,
             List<RoleChange> roles,
-            List<CheckResult> results,
+            List<LabViolation> violations,
+            List<LabViolation> deferred,
+            Optional<CheckResult> coverage,
             CaseOutcome.Effort effort) {}
 
-    LabCluster(RaftNetwork system, List<String> nodes, ProcessControl processes, BooleanSupplier cancelled) {
+    LabCluster(LabCase labCase, RaftNetwork system, List<String> nodes, ProcessControl processes, BooleanSupplier cancelled) {
+        this.labCase = labCase;
         this.system = system;
         this.nodes = nodes;
         this.processes = processes;
@@ -140,6 +169,10 @@ final class LabCluster implements RaftNetwork.Router {
 
     synchronized <T> T query(Function<LabTrace, T> question) {
         return question.apply(trace);
+    }
+
+    synchronized LabTrace.Leader leader() {
+        return trace.leader();
     }
 
     synchronized void heal() {
@@ -258,7 +291,7 @@ final class LabCluster implements RaftNetwork.Router {
             }
             return next[0] < sent.size();
         });
-        return new Seen(sent.get(next[0]).message(), sent.get(next[0]).time(), next[0] + 1);
+        return new Seen(sent.get(next[0]), next[0] + 1);
     }
 
     /**
@@ -319,7 +352,7 @@ final class LabCluster implements RaftNetwork.Router {
                 throw new CaseOverException("the lab was stopped");
             }
             if (allReady()) {
-                progress.tick(nanos() - before).ifPresent(this::stalled);
+                progress.tick(nanos() - before).ifPresent(stall -> fail(stall.violation(nanos())));
             }
         }
     }
@@ -328,9 +361,10 @@ final class LabCluster implements RaftNetwork.Router {
         return nodes.stream().map(Node::new).allMatch(system::isReady);
     }
 
-    private void stalled(Stall found) {
+    /** Ends the case with a violation that the trace alone does not show, unless an earlier one explains it. */
+    synchronized void fail(LabViolation violation) {
         requireUndecided();
-        stall = Optional.of(found.result(nanos()));
+        failure = Optional.of(violation);
         throw new CaseOverException("the case ended at its first violation");
     }
 
@@ -344,9 +378,18 @@ final class LabCluster implements RaftNetwork.Router {
             throw new CaseOverException("the lab was stopped");
         } else if (trace.gap().isPresent()) {
             throw new CaseOverException(trace.gap().get());
-        } else if (trace.brokeRule() || exited().isPresent()) {
+        } else if (trace.violations().anyMatch(this::counts) || exited().isPresent()) {
             throw new CaseOverException("the case ended at its first violation");
         }
+    }
+
+    /** A leader that begins its term with an entry can break a rule of replication without any client. */
+    private boolean counts(LabViolation violation) {
+        return !labCase.isIn(LabStage.ELECTIONS) || ELECTION_RULES.contains(violation.anomaly().id());
+    }
+
+    private List<LabViolation> explained(Stream<LabViolation> violations) {
+        return violations.sorted(Comparator.comparingLong(LabViolation::time)).map(trace::withRequests).toList();
     }
 
     /** Returns a node whose process has exited by itself. */
@@ -366,7 +409,9 @@ final class LabCluster implements RaftNetwork.Router {
                 History.of(operations),
                 network.faults(),
                 trace.roles(),
-                Stream.concat(trace.results().stream(), stall.stream()).toList(),
+                explained(Stream.concat(trace.violations().filter(this::counts), failure.stream())),
+                explained(trace.violations().filter(violation -> !counts(violation))),
+                trace.coverage(),
                 new CaseOutcome.Effort(
                         trace.roles().stream()
                                 .filter(change -> change.role() == RoleChange.Role.LEADER)

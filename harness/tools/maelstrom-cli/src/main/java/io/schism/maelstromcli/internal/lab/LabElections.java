@@ -4,14 +4,18 @@ import static io.schism.checkers.raft.RaftMessage.MessageType.PRE_VOTE;
 import static io.schism.checkers.raft.RaftMessage.MessageType.PRE_VOTE_RESPONSE;
 import static io.schism.checkers.raft.RaftMessage.MessageType.VOTE;
 import static io.schism.checkers.raft.RaftMessage.MessageType.VOTE_RESPONSE;
+import static io.schism.maelstromcli.internal.lab.LabCluster.NotSetUpException.require;
 import static io.schism.maelstromcli.internal.lab.LabMessages.between;
 import static io.schism.maelstromcli.internal.lab.LabMessages.campaigns;
+import static io.schism.maelstromcli.internal.lab.LabMessages.grants;
 import static io.schism.maelstromcli.internal.lab.LabMessages.leads;
 import static io.schism.maelstromcli.internal.lab.LabNetwork.Fate.deliverIf;
 
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.maelstromcli.internal.lab.LabCluster.Seen;
 import io.schism.maelstromcli.internal.lab.LabNetwork.Fate;
+import io.schism.maelstromcli.internal.lab.LabTrace.Leader;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Steers the elections of a script: who may campaign, and when each vote request arrives. */
@@ -19,10 +23,58 @@ final class LabElections {
     /** The refusals after which a candidate counts as stopped by pre-votes. */
     private static final int PRE_VOTE_REFUSALS = 4;
 
+    /** The appends after which a node that stays quiet counts as a follower. It need not respond to heartbeats. */
+    private static final int FOLLOWING = 3;
+
+    /** The appends after which a follower's log is left as it is. Repairing it belongs to a later stage. */
+    private static final int LAGGING = 10;
+
     private final LabCluster cluster;
 
     LabElections(LabCluster cluster) {
         this.cluster = cluster;
+    }
+
+    /** Heals the network, and returns a leader that all nodes follow. Sends no client request. */
+    Leader settle() {
+        cluster.heal();
+        return awaitLeader(cluster.nodes());
+    }
+
+    /** Isolates the leader, and returns the one that the other nodes follow next. */
+    Leader replace(Leader old) {
+        cluster.partition(List.of(old.name()));
+        return awaitLeader(cluster.except(old.name()));
+    }
+
+    private Leader awaitLeader(List<String> group) {
+        cluster.awaitProgress(
+                "a leader that " + String.join(", ", group) + " follow",
+                ReplicationProgress::ofStaleLeader,
+                () -> group.contains(cluster.leader().name())
+                        && cluster.query(trace -> group.stream().allMatch(node -> follows(node, trace))));
+        return cluster.leader();
+    }
+
+    private static boolean follows(String node, LabTrace trace) {
+        boolean sameLog = trace.leader().end() == 0 || trace.caughtUp(node);
+        return node.equals(trace.leader().name()) || trace.heard(node) >= (sameLog ? FOLLOWING : LAGGING);
+    }
+
+    /** Has the leader of three nodes vote for one of two candidates of a term, and returns the other's request. */
+    RaftMessage splitVote() {
+        Leader old = settle();
+        String voter = old.name();
+        List<String> candidates = cluster.except(voter);
+        int start = holdVotes();
+        for (long term = old.term() + 1; ; term = Math.max(term, cluster.query(t -> t.term(voter))) + 1) {
+            RaftMessage first = request(candidates.get(0), voter, term, start);
+            RaftMessage second = request(candidates.get(1), voter, term, start);
+            if (first.term() == second.term() && grants(deliver(first), first)) {
+                return second;
+            }
+            require(!cluster.outOfTime(), voter + " granted none of the vote requests");
+        }
     }
 
     /** Makes a node time out first, and drops the vote requests of all other nodes. */
@@ -37,7 +89,7 @@ final class LabElections {
         });
         cluster.await(
                 node + " to be elected",
-                () -> cluster.query(LabTrace::leader).name().equals(node));
+                () -> cluster.leader().name().equals(node));
         cluster.heal();
     }
 

@@ -1,6 +1,7 @@
 package io.schism.maelstromcli.internal.lab;
 
 import io.schism.checkers.UsageException;
+import io.schism.checkers.Verdict;
 import io.schism.core.spi.run.Replayer;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
@@ -66,8 +67,11 @@ public final class LabReplayer implements Replayer {
                             options.runs(),
                             options.commandLine()));
             playing = Optional.of(lab);
-            CaseOutcome outcome = plan.map(steps -> lab.run(new StepPlayer(steps, lab.timeLimit()), () -> false))
+            CaseOutcome played = plan.map(steps -> lab.run(new StepPlayer(steps, lab.timeLimit()), () -> false))
                     .orElseGet(() -> lab.run(labCase));
+            CaseOutcome outcome = played.deferredFailure()
+                    .filter(deferred -> played.verdict() != Verdict.INVALID)
+                    .orElse(played);
             Finding finding =
                     switch (outcome.verdict()) {
                         case INVALID -> Finding.FAILED;

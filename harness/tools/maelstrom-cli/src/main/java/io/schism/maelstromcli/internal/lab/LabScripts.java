@@ -6,8 +6,10 @@ import static io.schism.checkers.raft.RaftMessage.MessageType.PRE_VOTE;
 import static io.schism.checkers.raft.RaftMessage.MessageType.PRE_VOTE_RESPONSE;
 import static io.schism.checkers.raft.RaftMessage.MessageType.VOTE;
 import static io.schism.checkers.raft.RaftMessage.MessageType.VOTE_RESPONSE;
+import static io.schism.maelstromcli.internal.lab.LabCluster.NotSetUpException.require;
 import static io.schism.maelstromcli.internal.lab.LabMessages.between;
 import static io.schism.maelstromcli.internal.lab.LabMessages.campaigns;
+import static io.schism.maelstromcli.internal.lab.LabMessages.grants;
 import static io.schism.maelstromcli.internal.lab.LabMessages.involves;
 import static io.schism.maelstromcli.internal.lab.LabMessages.isPreVote;
 import static io.schism.maelstromcli.internal.lab.LabMessages.isRequest;
@@ -16,6 +18,7 @@ import static io.schism.maelstromcli.internal.lab.LabNetwork.Fate.deliverIf;
 
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.raft.RaftMessage;
+import io.schism.checkers.spi.raft.RaftRule;
 import io.schism.maelstromcli.internal.lab.LabCluster.CaseOverException;
 import io.schism.maelstromcli.internal.lab.LabCluster.NotSetUpException;
 import io.schism.maelstromcli.internal.lab.LabCluster.Seen;
@@ -30,10 +33,10 @@ import java.util.function.Predicate;
 
 /**
  * The scripts of the {@linkplain LabCase cases}. The nodes' timers run freely, so a script waits for what it needs,
- * and throws {@link NotSetUpException} if they get in its way. It asserts nothing about the nodes.
+ * and throws {@link NotSetUpException} if they get in its way. The {@link LabTrace} checks the rules.
  */
 final class LabScripts {
-    /** The key that every case writes first. */
+    /** The key that every case after the first stage writes first. */
     private static final long KEY = 0;
 
     /** More entries than a new leader and a few retries add to the other logs. */
@@ -62,17 +65,12 @@ final class LabScripts {
     }
 
     void election() {
-        Leader old = settle();
-        cluster.partition(List.of(old.name()));
-        client.write(KEY, old.term());
-        var unused = cluster.write(old.name(), cluster.newKey());
-        cluster.heal();
-        client.read(KEY);
-        settle();
+        elections.replace(elections.settle());
+        elections.settle();
     }
 
     void minorityElection() {
-        List<String> minority = cluster.except(settle().name()).subList(0, 2);
+        List<String> minority = cluster.except(elections.settle().name()).subList(0, 2);
         cluster.partition(minority);
         cluster.awaitSent(
                 "a vote between " + String.join(" and ", minority),
@@ -86,38 +84,28 @@ final class LabScripts {
     }
 
     void splitVote(boolean restart) {
-        Leader old = settle();
-        String voter = old.name();
-        List<String> candidates = cluster.except(voter);
-        int start = elections.holdVotes();
-        for (long term = old.term() + 1; ; term = Math.max(term, cluster.query(t -> t.term(voter))) + 1) {
-            RaftMessage first = elections.request(candidates.get(0), voter, term, start);
-            RaftMessage second = elections.request(candidates.get(1), voter, term, start);
-            if (first.term() == second.term() && grants(elections.deliver(first), first)) {
-                if (restart) {
-                    cluster.restart(voter);
-                }
-                RaftMessage response = elections.deliver(second);
-                require(
-                        response.type() != VOTE_RESPONSE || response.term() <= second.term(),
-                        voter + " timed out before the second vote request");
-                redeliver(Copy.DUPLICATE, voter, second::equals);
-                cluster.pause(REACTION);
-                return;
-            }
-            require(!cluster.outOfTime(), voter + " granted none of the vote requests");
+        RaftMessage second = elections.splitVote();
+        String voter = second.to();
+        if (restart) {
+            cluster.restart(voter);
         }
+        RaftMessage response = elections.deliver(second);
+        require(
+                response.type() != VOTE_RESPONSE || response.term() <= second.term(),
+                voter + " timed out before the second vote request");
+        redeliver(Copy.DUPLICATE, voter, second::equals);
+        cluster.pause(REACTION);
     }
 
     void voteAfterAppend() {
-        // The voter misses an entry. It will reject the winner's first append, so the loser's log stays good enough.
-        Leader old = settle();
+        // If leaders begin their terms with an entry, the voter misses one. It will then reject the winner's first
+        // append, so the loser's log stays good enough.
+        Leader old = elections.settle();
         String voter = old.name();
-        cluster.partition(List.of(voter));
-        String next = client.write(KEY, old.term()).name();
+        String next = elections.replace(old).name();
         String other = cluster.except(voter, next).get(0);
         int start = elections.holdVotes();
-        RaftMessage deposing = elections.request(other, next, leader().term() + 1, start);
+        RaftMessage deposing = elections.request(other, next, cluster.leader().term() + 1, start);
         cluster.release(deposing);
         for (long term = deposing.term() + 1; ; term++) {
             RaftMessage one = elections.request(next, voter, term, start);
@@ -172,17 +160,27 @@ final class LabScripts {
         elections.ask(stale, cluster.except(stale, leader.name()).get(0), elections.holdVotes());
     }
 
-    void conflictingLogs() {
+    /** Returns the key of a write that the deposed leader received, and that was overwritten. */
+    long conflictingLogs() {
         Leader old = settle();
         String stale = old.name();
         cluster.partition(List.of(stale));
+        long overwritten = cluster.newKey();
         client.submit(stale, LONGER_LOG);
         Leader second = client.write(KEY, old.term());
         // Only a new leader starts from the end of its log, which is past the conflict.
-        cluster.filter("isolate " + stale + ", and drop appends", m -> deliverIf(!involves(m, stale) && !leads(m)));
-        cluster.await("another election", () -> leader().term() > second.term());
+        cluster.filter(
+                "isolate " + stale + " and " + second.name(),
+                m -> deliverIf(!involves(m, stale) && !involves(m, second.name())));
+        cluster.await("another election", () -> cluster.leader().term() > second.term());
         client.settle(cluster.newKey());
         elections.elect(stale);
+        client.settle(cluster.newKey());
+        return overwritten;
+    }
+
+    void readAfterFailover() {
+        client.read(conflictingLogs());
         client.read(KEY);
     }
 
@@ -191,11 +189,16 @@ final class LabScripts {
         String follower = cluster.except(old.name()).get(0);
         cluster.partition(List.of(old.name(), follower));
         int start = cluster.mark();
-        var unused = cluster.write(old.name(), KEY);
-        awaitReaction(old, awaitAck(old, follower, old.end(), start));
-        cluster.awaitProgress(
-                "a leader in the majority", (progress, group) -> Optional.empty(), () -> leader().term() > old.term());
-        client.read(KEY);
+        CompletableFuture<Operation> write = cluster.write(old.name(), KEY);
+        Seen ack = awaitAck(old, follower, old.end(), start);
+        awaitReaction(old, ack);
+        if (write.isDone() && write.join().type() == Operation.Type.OK) {
+            cluster.fail(LabViolation.of(
+                    RaftRule.COMMIT_BY_QUORUM.id(),
+                    RaftRule.COMMIT_BY_QUORUM.describe(),
+                    "%s responded with write_ok to a write that only %s acknowledged".formatted(old.name(), follower),
+                    List.of(ack.event())));
+        }
     }
 
     void figure8() {
@@ -226,8 +229,8 @@ final class LabScripts {
             case APPEND_RESPONSE -> deliverIf(m.rejected() || m.index() <= last);
             default -> Fate.DELIVER;
         });
-        cluster.await(name + " to be elected again", () -> leader().term() > old.term());
-        Leader again = leader();
+        cluster.await(name + " to be elected again", () -> cluster.leader().term() > old.term());
+        Leader again = cluster.leader();
         require(again.name().equals(name), again.name() + " was elected in place of " + name);
         Seen ack = awaitAck(again, cluster.except(name).get(0), old.end(), start);
         if (ack.message().index() > last && oldEntries < BACKLOG) {
@@ -257,7 +260,7 @@ final class LabScripts {
     }
 
     void stableLeader() {
-        String name = settle().name();
+        String name = elections.settle().name();
         String follower = cluster.except(name).get(0);
         Predicate<RaftMessage> campaign = m -> campaigns(m) && between(m, follower, name);
         cluster.partition(List.of(follower));
@@ -266,7 +269,7 @@ final class LabScripts {
         Seen first = cluster.awaitSent(follower + " to campaign", cluster.mark(), campaign);
         Seen second = cluster.awaitSent(follower + " to campaign again", first.next(), campaign);
         long span = STABLE_TIMEOUTS * (second.time() - begun);
-        settle();
+        elections.settle();
         cluster.awaitProgress(
                 "a leader that lasts",
                 (progress, group) -> Optional.empty(),
@@ -274,7 +277,7 @@ final class LabScripts {
     }
 
     void lateVote() {
-        settle();
+        elections.settle();
         cluster.filter("delay votes, and drop appends", m -> deliverIf(isPreVote(m) || m.type() == VOTE));
         RaftMessage vote = cluster.awaitSent("a vote", cluster.mark(), m -> m.type() == VOTE_RESPONSE && !m.rejected())
                 .message();
@@ -331,13 +334,7 @@ final class LabScripts {
     void duplicateResponses() {
         Leader old = settle();
         String follower = cluster.except(old.name()).get(0);
-
-        List<String> pair = cluster.except(old.name(), follower).subList(0, 2);
-        cluster.filter(
-                "connect only %s with %s, and %s".formatted(old.name(), follower, String.join(" with ", pair)),
-                m -> deliverIf(isPreVote(m)
-                        || (involves(m, old.name()) && involves(m, follower))
-                        || pair.containsAll(List.of(m.from(), m.to()))));
+        cluster.partition(List.of(old.name(), follower));
         int start = cluster.mark();
         client.submit(old.name(), 1);
         redeliver(
@@ -345,6 +342,13 @@ final class LabScripts {
                 old.name(),
                 awaitAck(old, follower, old.end(), start).message()::equals);
         awaitCommitIndex(old, follower);
+    }
+
+    void duplicateVote() {
+        List<String> pair = cluster.except(elections.settle().name()).subList(0, 2);
+        cluster.filter(
+                "connect only " + String.join(" with ", pair),
+                m -> deliverIf(isPreVote(m) || pair.containsAll(List.of(m.from(), m.to()))));
         RaftMessage vote = cluster.awaitSent(
                         "a vote between " + String.join(" and ", pair),
                         cluster.mark(),
@@ -379,10 +383,6 @@ final class LabScripts {
         return client.settle(KEY);
     }
 
-    private Leader leader() {
-        return cluster.query(LabTrace::leader);
-    }
-
     private Seen awaitAck(Leader leader, String follower, long beyond, int mark) {
         Seen seen = cluster.awaitSent(
                 follower + " to acknowledge entry " + (beyond + 1),
@@ -414,15 +414,5 @@ final class LabScripts {
 
     private static boolean deposes(RaftMessage message, Leader leader) {
         return message.from().equals(leader.name()) && message.term() > leader.term();
-    }
-
-    private static boolean grants(RaftMessage response, RaftMessage request) {
-        return response.type() == VOTE_RESPONSE && !response.rejected() && response.term() == request.term();
-    }
-
-    private static void require(boolean condition, String otherwise) {
-        if (!condition) {
-            throw new NotSetUpException(otherwise);
-        }
     }
 }

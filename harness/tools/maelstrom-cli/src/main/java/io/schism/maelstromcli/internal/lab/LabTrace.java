@@ -1,6 +1,8 @@
 package io.schism.maelstromcli.internal.lab;
 
 import static io.schism.maelstromcli.internal.lab.LabMessages.isPreVote;
+import static io.schism.maelstromcli.internal.lab.LabMessages.isRequest;
+import static io.schism.maelstromcli.internal.lab.LabMessages.leads;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.raft.RaftEvent;
@@ -9,6 +11,7 @@ import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.RaftChecker;
+import io.schism.checkers.spi.raft.SequenceDiagram.Step;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import java.util.ArrayList;
@@ -18,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** The Raft events of one case, what they show about each node, and the rules that they break. Not thread-safe. */
 final class LabTrace implements Consumer<RaftEvent> {
@@ -25,10 +29,15 @@ final class LabTrace implements Consumer<RaftEvent> {
     private final ConsistencyCheckRule consistencyCheck = new ConsistencyCheckRule();
     private final TruncationRule truncation = new TruncationRule();
     private final List<RaftEvent.Sent> sent = new ArrayList<>();
+    private final List<RaftEvent.Delivered> delivered = new ArrayList<>();
     private final List<RoleChange> roles = new ArrayList<>();
     private final Map<String, RoleChange> latestRoles = new HashMap<>();
     private final Map<String, Long> terms = new HashMap<>();
     private final Map<String, RaftMessage> acknowledged = new HashMap<>();
+
+    /** How many of the leader's appends each node has received since it last campaigned or led. */
+    private final Map<String, Integer> heard = new HashMap<>();
+
     private Leader leader = new Leader("", 0, 0);
     private long lastCampaign;
     private long lastAppend;
@@ -49,10 +58,18 @@ final class LabTrace implements Consumer<RaftEvent> {
         } else if (event instanceof RaftEvent.Sent message) {
             sent.add(message);
             learn(message.message(), event.time());
+        } else if (event instanceof RaftEvent.Delivered arrival) {
+            delivered.add(arrival);
+            if (leads(arrival.message()) && arrival.message().term() == leader.term()) {
+                heard.merge(arrival.message().to(), 1, Integer::sum);
+            }
         }
     }
 
     private void learn(RaftMessage message, long time) {
+        if (isRequest(message)) {
+            heard.remove(message.from());
+        }
         if (isPreVote(message)) {
             return;
         }
@@ -60,10 +77,13 @@ final class LabTrace implements Consumer<RaftEvent> {
         if (message.type() == MessageType.VOTE) {
             lastCampaign = time;
             assume(Role.CANDIDATE, message, time);
-        } else if (LabMessages.leads(message)) {
+        } else if (leads(message)) {
             lastAppend = time;
             assume(Role.LEADER, message, time);
-            long end = message.index() + message.entries().size();
+            if (message.term() > leader.term()) {
+                heard.clear();
+            }
+            long end = LabMessages.end(message);
             if (message.term() > leader.term() || (message.term() == leader.term() && end > leader.end())) {
                 leader = new Leader(message.from(), message.term(), end);
             }
@@ -137,29 +157,51 @@ final class LabTrace implements Consumer<RaftEvent> {
                 || (ack != null && ack.term() == leader.term() && ack.index() >= leader.end());
     }
 
+    /** Returns how many of the leader's appends a node has received since it last campaigned or led. */
+    int heard(String node) {
+        return heard.getOrDefault(node, 0);
+    }
+
+    /** Returns the latest request that fits a response sent at this time, preferring one that it accepts exactly. */
+    Optional<RaftEvent.Delivered> requestOf(RaftMessage response, long time) {
+        return delivered.stream()
+                .filter(request -> request.time() <= time && LabMessages.mayAnswer(response, request.message()))
+                .max(Comparator.comparing((RaftEvent.Delivered request) ->
+                                !response.rejected() && LabMessages.end(request.message()) == response.index())
+                        .thenComparingLong(RaftEvent::time));
+    }
+
+    /** Returns a copy of a violation that also shows the request of each response. */
+    LabViolation withRequests(LabViolation violation) {
+        return violation.showing(Stream.concat(
+                sent.stream()
+                        .filter(event -> shows(violation, event))
+                        .flatMap(event -> requestOf(event.message(), event.time()).stream()),
+                delivered.stream()
+                        .filter(event -> shows(violation, event))
+                        .flatMap(event -> requestOf(event.message(), event.sentTime()).stream())));
+    }
+
+    private static boolean shows(LabViolation violation, RaftEvent event) {
+        return violation.steps().stream().anyMatch(step -> step.time() == event.time() && step.equals(Step.of(event)));
+    }
+
     /** Returns why the rest of the messages could not be understood. */
     Optional<String> gap() {
         return gap;
     }
 
-    boolean brokeRule() {
-        return !checker.report().findings().isEmpty()
-                || truncation.violation().isPresent()
-                || consistencyCheck.violation().isPresent();
+    /** Returns the first violation of each safety rule. */
+    Stream<LabViolation> violations() {
+        return Stream.concat(
+                Stream.of(consistencyCheck.violation(), truncation.violation()).flatMap(Optional::stream),
+                checker.report().findings().stream().map(LabViolation::of));
     }
 
-    /** Returns the results of the rules. That of an incomplete trace is not valid. */
-    List<CheckResult> results() {
+    /** Returns what the rules have checked, unless they have found a violation. */
+    Optional<CheckResult> coverage() {
         ProtocolReport report = checker.report();
-        List<CheckResult> results = new ArrayList<>();
-        consistencyCheck.violation().ifPresent(results::add);
-        truncation.violation().ifPresent(results::add);
-        results.add(report.result(ProtocolMode.AUTO).withUnchecked(report.notChecked()));
-        // The earliest violation is the likeliest cause of the others.
-        results.sort(Comparator.comparingLong(result -> result.allEvidence()
-                .flatMapToLong(evidence -> evidence.time().stream())
-                .min()
-                .orElse(Long.MAX_VALUE)));
-        return results;
+        return Optional.of(report.result(ProtocolMode.AUTO).withUnchecked(report.notChecked()))
+                .filter(result -> report.findings().isEmpty());
     }
 }

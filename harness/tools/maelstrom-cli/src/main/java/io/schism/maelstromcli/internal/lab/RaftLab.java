@@ -61,7 +61,7 @@ public final class RaftLab {
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
     private static final int CRASH_LOG_LINES = 50;
     private static final String NO_PERSISTENCE = "The nodes stored nothing in $SCHISM_DATA. If they need not survive a"
-            + " restart, add --skip vote-after-restart,log-after-restart.";
+            + " restart, add --skip persistence.";
 
     private final Plugins plugins;
     private final Setup setup;
@@ -157,13 +157,13 @@ public final class RaftLab {
         Environment environment = environment(system, nodes, directory);
         try {
             cluster = new LabCluster(
-                    (RaftNetwork) system, nodes, environment.processes(), () -> stopped || cancelled.getAsBoolean());
+                    labCase, (RaftNetwork) system, nodes, environment.processes(), () -> stopped || cancelled.getAsBoolean());
             ((RaftNetwork) system).steer(cluster::nanos, cluster);
             environment.prepare(Set.of());
             Lifecycle.of(system).prepare(environment, directory.path());
             played = startAndPlay(script, system, environment, cluster);
             cluster.loseDropped();
-            if (labCase.needsPersistence() && !cluster.storesData()) {
+            if (labCase.isIn(LabStage.PERSISTENCE) && !cluster.storesData()) {
                 hints.add(NO_PERSISTENCE);
             }
         } catch (UsageException e) {
@@ -280,8 +280,12 @@ public final class RaftLab {
             List<Checker> systemCheckers,
             List<String> hints) {
         Checker linearizable = CheckerCatalog.named(MODEL, CheckerOptions.ofDefaults());
-        List<CheckResult> parts = new ArrayList<>(recorded.results());
-        parts.add(linearizable.check(recorded.history(), Budget.ofDefaults()));
+        List<CheckResult> parts = new ArrayList<>();
+        recorded.violations().forEach(violation -> parts.add(violation.result()));
+        recorded.coverage().ifPresent(parts::add);
+        if (!recorded.history().operations().isEmpty()) {
+            parts.add(linearizable.check(recorded.history(), Budget.ofDefaults()));
+        }
         // The cases leave requests unanswered on purpose, so only malformed messages count.
         systemCheckers.stream()
                 .map(checker -> checker.check(recorded.history(), Budget.ofDefaults()))
@@ -294,7 +298,10 @@ public final class RaftLab {
                         part.verdict() == CheckResult.compose(SCRIPT, parts).verdict())
                 .findFirst()
                 .orElseThrow();
-        CheckResult result = CheckResult.compose("raft-lab", parts).withReason(decisive.reason());
+        // The stored run is invalid by any rule, whichever stage it counts in.
+        recorded.deferred().forEach(violation -> parts.add(violation.result()));
+        CheckResult composed = CheckResult.compose("raft-lab", parts);
+        CheckResult result = composed.verdict() == decisive.verdict() ? composed.withReason(decisive.reason()) : composed;
         directory.writeInfo(info);
         try (RoleLog roles = RoleLog.create(directory.rolesFile())) {
             recorded.roles()
@@ -324,11 +331,13 @@ public final class RaftLab {
                 .conclude(directory, Baseline.EMPTY, line -> {});
         return new CaseOutcome(
                 labCase,
-                result.verdict(),
-                result.reason(),
+                decisive.verdict(),
+                decisive.reason(),
                 decisive.allEvidence()
                         .findFirst()
                         .map(evidence -> evidence.anomaly().id()),
+                recorded.violations().stream().findFirst(),
+                recorded.deferred().stream().findFirst(),
                 recorded.untranslated(),
                 explanations,
                 recorded.effort(),

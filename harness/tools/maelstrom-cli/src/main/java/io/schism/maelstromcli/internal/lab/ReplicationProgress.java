@@ -30,6 +30,11 @@ final class ReplicationProgress implements Consumer<RaftEvent> {
     private long end;
     private long firstOwn = Long.MAX_VALUE;
 
+    /** The latest append of an earlier leader, and how many there have been. */
+    private Optional<Sent> staleAppend = Optional.empty();
+
+    private long staleAppends;
+
     /**
      * A stall that may still end.
      *
@@ -72,10 +77,13 @@ final class ReplicationProgress implements Consumer<RaftEvent> {
 
     @Override
     public void accept(RaftEvent event) {
-        if (event instanceof Sent sent
-                && leads(sent.message())
-                && sent.message().term() >= term) {
-            lead(sent);
+        if (event instanceof Sent sent && leads(sent.message())) {
+            if (sent.message().term() >= term) {
+                lead(sent);
+            } else {
+                staleAppend = Optional.of(sent);
+                staleAppends++;
+            }
         } else if (event instanceof Delivered delivered
                 && delivered.message().to().equals(leader)) {
             RaftMessage message = delivered.message();
@@ -100,7 +108,7 @@ final class ReplicationProgress implements Consumer<RaftEvent> {
             exchanges.clear();
         }
         commit = Math.max(commit, message.commit());
-        end = Math.max(end, message.index() + message.entries().size());
+        end = Math.max(end, LabMessages.end(message));
         if (message.logTerm() == term) {
             firstOwn = Math.min(firstOwn, message.index());
         }
@@ -141,6 +149,20 @@ final class ReplicationProgress implements Consumer<RaftEvent> {
                 .formatted(leader, term, end == 1 ? "1 entry" : end + " entries", commit, outcome);
         return Optional.of(new Obstacle(
                 new Stall(ProgressRule.CLIENT_SERVED, what, holder.events()), List.of(term, oneWay), rounds, oneWay));
+    }
+
+    /** Returns an earlier leader that keeps sending appends although it receives those of the latest one. */
+    Optional<Obstacle> ofStaleLeader(Collection<String> group) {
+        return staleAppend.flatMap(stale -> followers(group)
+                .map(exchange -> exchange.append)
+                .filter(append -> append.message().to().equals(stale.message().from()))
+                .findFirst()
+                .map(append -> new Stall(
+                        ProgressRule.LEADER_STEPS_DOWN,
+                        "%s kept leading term %s, although %s led term %s"
+                                .formatted(stale.message().from(), stale.message().term(), leader, term),
+                        List.of(append, stale)))
+                .map(stall -> new Obstacle(stall, List.of(term, stale.message().term()), staleAppends, false)));
     }
 
     /** Returns what keeps a follower from acknowledging the leader's log. */

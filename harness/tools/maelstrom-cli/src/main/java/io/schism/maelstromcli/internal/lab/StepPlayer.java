@@ -85,7 +85,7 @@ final class StepPlayer {
     }
 
     private void apply(LabCluster cluster, SearchStep step) {
-        String leader = cluster.query(LabTrace::leader).name();
+        String leader = cluster.leader().name();
         List<String> targets = step.targets().stream()
                 .map(target -> names.getOrDefault(target, leader))
                 .distinct()
@@ -164,7 +164,7 @@ final class StepPlayer {
     }
 
     private void elect(LabCluster cluster, List<String> candidates) {
-        long term = cluster.query(LabTrace::leader).term();
+        long term = cluster.leader().term();
         filter(
                 cluster,
                 "elect " + String.join(" or ", candidates),

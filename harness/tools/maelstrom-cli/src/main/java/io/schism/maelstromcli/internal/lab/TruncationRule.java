@@ -5,7 +5,6 @@ import static io.schism.checkers.raft.RaftMessage.MessageType.APPEND_RESPONSE;
 import static io.schism.checkers.raft.RaftMessage.MessageType.VOTE;
 import static io.schism.maelstromcli.internal.lab.LabMessages.campaigns;
 
-import io.schism.checkers.CheckResult;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftEvent.Delivered;
 import io.schism.checkers.raft.RaftEvent.Sent;
@@ -26,7 +25,7 @@ import java.util.function.Consumer;
  */
 final class TruncationRule implements Consumer<RaftEvent> {
     private final Map<String, Follower> followers = new HashMap<>();
-    private Optional<CheckResult> violation = Optional.empty();
+    private Optional<LabViolation> violation = Optional.empty();
 
     /** One process of a node. */
     private static final class Follower {
@@ -50,7 +49,7 @@ final class TruncationRule implements Consumer<RaftEvent> {
         } else if (event instanceof Delivered delivered && delivered.message().type() == APPEND) {
             RaftMessage append = delivered.message();
             Follower follower = follower(append.to());
-            follower.appends.put(append.index() + append.entries().size(), delivered);
+            follower.appends.put(LabMessages.end(append), delivered);
             if (append.term() > follower.leaderTerm) {
                 follower.leaderTerm = append.term();
                 follower.ack = Optional.empty();
@@ -79,12 +78,13 @@ final class TruncationRule implements Consumer<RaftEvent> {
         }
     }
 
-    private static CheckResult result(Sent ack, Optional<Delivered> cause, Sent campaign) {
+    private static LabViolation result(Sent ack, Optional<Delivered> cause, Sent campaign) {
         List<RaftEvent> events = new ArrayList<>(List.of(ack, campaign));
         cause.ifPresent(append -> events.add(1, append));
         RaftMessage kept = ack.message();
         return LabViolation.of(
-                RaftRule.ACK_KEPT,
+                RaftRule.ACK_KEPT.id(),
+                RaftRule.ACK_KEPT.describe(),
                 "%s acknowledged entry %s in term %s, but its log ended at entry %s %s"
                         .formatted(
                                 kept.from(),
@@ -99,7 +99,7 @@ final class TruncationRule implements Consumer<RaftEvent> {
         return followers.computeIfAbsent(node, first -> new Follower());
     }
 
-    Optional<CheckResult> violation() {
+    Optional<LabViolation> violation() {
         return violation;
     }
 }

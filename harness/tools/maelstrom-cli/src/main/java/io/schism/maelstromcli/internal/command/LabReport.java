@@ -1,0 +1,173 @@
+package io.schism.maelstromcli.internal.command;
+
+import static java.util.stream.Collectors.joining;
+
+import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.Formats;
+import io.schism.maelstromcli.internal.lab.CaseOutcome;
+import io.schism.maelstromcli.internal.lab.LabCase;
+import io.schism.maelstromcli.internal.lab.LabStage;
+import io.schism.maelstromcli.internal.lab.StageGrade;
+import io.schism.maelstromcli.internal.lab.StageGrade.Result;
+import io.schism.results.spi.report.JunitXml;
+import io.schism.results.spi.report.JunitXml.CaseStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The grades of one node, for the console, as JSON and as JUnit XML. {@code chosen} are the cases asked for. */
+record LabReport(List<LabCase> chosen, List<CaseOutcome> outcomes) {
+    private static final String SUITE = "schism.raft";
+
+    Verdict verdict() {
+        return cause().map(CaseOutcome::verdict).orElse(notRun().isEmpty() ? Verdict.VALID : Verdict.UNKNOWN);
+    }
+
+    private List<StageGrade> grades() {
+        return Stream.of(LabStage.values())
+                .map(stage -> StageGrade.of(stage, outcomes))
+                .toList();
+    }
+
+    private Optional<CaseOutcome> search() {
+        return outcomes.stream()
+                .filter(outcome -> outcome.labCase() == LabCase.SEARCH)
+                .findFirst();
+    }
+
+    private List<LabCase> notRun() {
+        return chosen.stream()
+                .filter(labCase -> outcomes.stream().noneMatch(outcome -> outcome.labCase() == labCase))
+                .toList();
+    }
+
+    /** Returns the cause of the first stage that failed, or else of the first that is unknown. The search is last. */
+    private Optional<CaseOutcome> cause() {
+        return Stream.concat(grades().stream().flatMap(grade -> grade.cause().stream()), search().stream())
+                .filter(outcome -> outcome.verdict() != Verdict.VALID)
+                .min(Comparator.comparing(outcome -> outcome.verdict() != Verdict.INVALID));
+    }
+
+    /** Returns the first stage that failed, or else one that did not run although all before it passed. */
+    private Optional<LabStage> next() {
+        return grades().stream()
+                .filter(grade -> grade.result() == Result.FAIL)
+                .findFirst()
+                .or(() -> grades().stream()
+                        .dropWhile(grade -> grade.result() == Result.PASS)
+                        .findFirst()
+                        .filter(grade -> grade.result() == Result.NOT_RUN && grade.stage() != LabStage.ELECTIONS))
+                .map(StageGrade::stage);
+    }
+
+    /** Returns the lines for one stage. */
+    static List<String> describe(StageGrade grade) {
+        String passed =
+                switch (grade.result()) {
+                    case PASS -> " (" + Formats.count(grade.outcomes().size(), "case") + ")";
+                    case PARTIAL ->
+                        grade.outcomes().stream()
+                                .map(outcome -> outcome.labCase().id())
+                                .collect(joining(", ", " (passed ", ")"));
+                    default -> "";
+                };
+        return lines(
+                grade.result().id(),
+                grade.stage().title() + passed,
+                grade.cause().map(CaseOutcome::details).orElse(List.of()));
+    }
+
+    private static List<String> lines(String result, String title, List<String> details) {
+        return Stream.concat(
+                        Stream.of("%-8s %s".formatted(result.toUpperCase(Locale.ROOT).replace('-', ' '), title)),
+                        details.stream().map(line -> " ".repeat(9) + line))
+                .toList();
+    }
+
+    /** Returns the lines after those of the stages. */
+    List<String> conclusion() {
+        List<String> lines = new ArrayList<>();
+        search().ifPresent(search -> lines.addAll(lines(
+                search.status(), "Search", search.verdict() == Verdict.VALID ? search.notes() : search.details())));
+        long passed =
+                grades().stream().filter(grade -> grade.result() == Result.PASS).count();
+        lines.add("");
+        lines.add("Passed " + passed + " of " + LabStage.values().length + " stages.");
+        next().ifPresent(stage -> lines.add("Next: " + stage.id() + ". " + stage.task()));
+        return lines;
+    }
+
+    Map<String, Object> toJson() {
+        Map<String, Object> all = new LinkedHashMap<>();
+        all.put("verdict", verdict().id());
+        all.put("stages", grades().stream().map(LabReport::toJson).toList());
+        cause().ifPresent(cause -> all.put("cause", toJson(cause)));
+        next().ifPresent(stage -> all.put("next", stage.task()));
+        all.put("cases", outcomes.stream().map(LabReport::toJson).toList());
+        all.put("notRun", notRun().stream().map(LabCase::id).toList());
+        return all;
+    }
+
+    private static Map<String, Object> toJson(StageGrade grade) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("name", grade.stage().id());
+        fields.put("result", grade.result().id());
+        grade.cause().flatMap(CaseOutcome::anomaly).ifPresent(id -> fields.put("rule", id));
+        return fields;
+    }
+
+    private static Map<String, Object> toJson(CaseOutcome outcome) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("name", outcome.labCase().id());
+        outcome.labCase().stage().ifPresent(stage -> fields.put("stage", stage.id()));
+        fields.put("result", outcome.status());
+        fields.put("section", outcome.labCase().section());
+        fields.put("reason", outcome.reason());
+        outcome.anomaly().ifPresent(id -> fields.put("rule", id));
+        outcome.violation().ifPresent(violation -> fields.put("statement", violation.statement()));
+        fields.put("notes", outcome.notes());
+        fields.put("report", outcome.link());
+        fields.put("millis", outcome.time().toMillis());
+        return fields;
+    }
+
+    /** Returns one test for each stage that was chosen or failed, and one for the search. */
+    String toJunit() {
+        List<JunitXml.Case> tests = new ArrayList<>();
+        for (StageGrade grade : grades()) {
+            if (grade.cause().isPresent() || grade.stage().cases().stream().anyMatch(chosen::contains)) {
+                boolean complete = grade.notRun().stream().noneMatch(chosen::contains);
+                tests.add(test(grade.stage().id(), grade.outcomes(), grade.cause(), complete));
+            }
+        }
+        if (chosen.contains(LabCase.SEARCH)) {
+            Optional<CaseOutcome> cause = search().filter(search -> search.verdict() != Verdict.VALID);
+            tests.add(test(LabCase.SEARCH.id(), search().stream().toList(), cause, search().isPresent()));
+        }
+        return JunitXml.of(SUITE, tests);
+    }
+
+    /** What is unknown or did not run is an error, because graders count a skipped test as passed. */
+    private static JunitXml.Case test(
+            String name, List<CaseOutcome> cases, Optional<CaseOutcome> cause, boolean complete) {
+        CaseStatus status = cause.map(
+                        outcome -> outcome.verdict() == Verdict.INVALID ? CaseStatus.FAILURE : CaseStatus.ERROR)
+                .orElse(complete ? CaseStatus.PASSED : CaseStatus.ERROR);
+        return new JunitXml.Case(
+                SUITE,
+                name,
+                cases.stream().map(CaseOutcome::started).findFirst().orElseGet(Instant::now),
+                cases.stream().map(CaseOutcome::time).reduce(Duration.ZERO, Duration::plus),
+                status,
+                cause.map(CaseOutcome::reason).orElse(complete ? "" : "not run"),
+                String.join("\n", cause.map(CaseOutcome::details).orElse(List.of())),
+                List.of());
+    }
+}

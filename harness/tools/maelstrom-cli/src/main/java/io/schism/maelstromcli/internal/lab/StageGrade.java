@@ -1,0 +1,101 @@
+package io.schism.maelstromcli.internal.lab;
+
+import io.schism.checkers.SystemFailure;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.raft.RaftRule;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The grade of one stage. The nodes' timers decide which cases meet a bug besides the one that aims at it, so neither
+ * the grade nor its cause depends on how many cases fail.
+ *
+ * @param outcomes those of its cases that ran, and the violations that an earlier stage has deferred to it
+ */
+public record StageGrade(LabStage stage, List<CaseOutcome> outcomes) {
+    /** The rules that one decision of one node breaks. Breaking one can lead to later ones, and to all others. */
+    private static final List<String> CAUSES = List.of(
+            RaftRule.ONE_VOTE_PER_TERM.id(),
+            RaftRule.ELECTED_BY_QUORUM.id(),
+            RaftRule.STORED_LOG_MATCHES.id(),
+            RaftRule.ACK_KEPT.id(),
+            RaftRule.ELECTION_RESTRICTION.id(),
+            RaftRule.COMMIT_BY_QUORUM.id(),
+            RaftRule.COMMIT_IN_OWN_TERM.id());
+
+    /** What a stage can come to. */
+    public enum Result {
+        PASS,
+        FAIL,
+        UNKNOWN,
+        /** Only some of the cases ran, and they passed. */
+        PARTIAL,
+        NOT_RUN;
+
+        /** Returns the name in results, such as {@code not-run}. */
+        public String id() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    /** Grades a stage by the outcomes of all cases so far. */
+    public static StageGrade of(LabStage stage, List<CaseOutcome> all) {
+        Stream<CaseOutcome> own =
+                all.stream().filter(outcome -> outcome.labCase().isIn(stage));
+        Stream<CaseOutcome> deferred =
+                stage == LabStage.REPLICATION && of(LabStage.ELECTIONS, all).result() != Result.FAIL
+                        ? all.stream().flatMap(outcome -> outcome.deferredFailure().stream())
+                        : Stream.empty();
+        return new StageGrade(stage, Stream.concat(own, deferred).toList());
+    }
+
+    /** Returns whether a stage would only meet the problem of one that it builds on again. */
+    public static boolean isBlocked(LabStage stage, List<CaseOutcome> all) {
+        return stage.prerequisite()
+                .filter(earlier -> of(earlier, all).blocks() || isBlocked(earlier, all))
+                .isPresent();
+    }
+
+    /** Returns whether the stage failed, or the lab could not work with the node at all. */
+    public boolean blocks() {
+        return result() == Result.FAIL
+                || outcomes.stream().anyMatch(CaseOutcome::untranslated)
+                || (!outcomes.isEmpty() && withVerdict(Verdict.VALID).findAny().isEmpty());
+    }
+
+    /** Returns the grade. */
+    public Result result() {
+        return cause().map(cause -> cause.verdict() == Verdict.INVALID ? Result.FAIL : Result.UNKNOWN)
+                .orElse(outcomes.isEmpty() ? Result.NOT_RUN : notRun().isEmpty() ? Result.PASS : Result.PARTIAL);
+    }
+
+    /** Returns the failure that is likeliest to have caused the others, or else the first unknown case. */
+    public Optional<CaseOutcome> cause() {
+        return withVerdict(Verdict.INVALID)
+                .min(Comparator.comparingInt(StageGrade::rank))
+                .or(() -> withVerdict(Verdict.UNKNOWN).findFirst());
+    }
+
+    /** Returns the stage's cases that have no outcome. */
+    public List<LabCase> notRun() {
+        return stage.cases().stream()
+                .filter(labCase -> outcomes.stream().noneMatch(outcome -> outcome.labCase() == labCase))
+                .toList();
+    }
+
+    private Stream<CaseOutcome> withVerdict(Verdict verdict) {
+        return outcomes.stream().filter(outcome -> outcome.verdict() == verdict);
+    }
+
+    /** A stall comes last, because any other violation may explain it. */
+    private static int rank(CaseOutcome failure) {
+        String rule = failure.anomaly().orElse("");
+        if (CAUSES.contains(rule)) {
+            return CAUSES.indexOf(rule);
+        }
+        return CAUSES.size() + (rule.startsWith(SystemFailure.NO_PROGRESS.id()) ? 1 : 0);
+    }
+}
