@@ -133,6 +133,8 @@ class Node:
         self.deadline = time.monotonic() + random.uniform(*ELECTION_TIMEOUT)
 
     def become_follower(self, term):
+        if self.role == "leader":
+            self.reset_election_timer()  # a leader has none; any other node's timer keeps running
         self.role = "follower"
         self.votes = set()
         if term > self.term:

@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
 /** A situation that Raft must handle. A case can fail by any rule of its own stage or an earlier one. */
 public enum LabCase {
     ELECTION(ELECTIONS, 3, "§5.2", "A new leader replaces an isolated one"),
+    RANDOM_TIMEOUT(ELECTIONS, 5, "§5.2", "Each election has a new random timeout"),
+    TIMER_GRANTED_VOTE(ELECTIONS, 5, "figure 2", "Granting a vote restarts the election timer"),
+    TIMER_REFUSED_VOTE(ELECTIONS, 3, "figure 2", "Refusing a vote leaves the election timer running"),
+    TIMER_STALE_APPEND(ELECTIONS, 3, "figure 2", "An append of an earlier term leaves the election timer running"),
     STABLE_LEADER(ELECTIONS, 3, "§5.2", "Heartbeats keep an idle leader in office"),
     SPLIT_VOTE(ELECTIONS, 3, "§5.2", "A node votes once per term"),
     VOTE_AFTER_APPEND(ELECTIONS, 3, "§5.2", "A vote still holds once the term has a leader"),
@@ -24,6 +28,8 @@ public enum LabCase {
     DUPLICATE_VOTE(ELECTIONS, 5, "§5.1", "A vote counts once"),
     COMMIT_QUORUM(REPLICATION, 5, "§5.3", "Two of five nodes commit nothing"),
     CONFLICTING_LOGS(REPLICATION, 5, "§5.3", "A follower replaces entries that conflict"),
+    TIMER_REJECTED_APPEND(REPLICATION, 5, "figure 2", "An append that does not match restarts the election timer"),
+    TIMER_STALE_CANDIDATE(REPLICATION, 3, "figure 2", "A candidate that lacks an entry delays no other election"),
     LATE_APPEND(REPLICATION, 3, "§5.3", "An old append removes no entries"),
     LATE_ACK(REPLICATION, 5, "§5.1", "An acknowledgement of an earlier term does not count"),
     DUPLICATE_RESPONSES(REPLICATION, 5, "§5.1", "An acknowledgement counts once"),
@@ -103,11 +109,23 @@ public enum LabCase {
         return nodes;
     }
 
+    /** Sets up the network before the nodes start. */
+    void prepare(LabCluster cluster) {
+        if (this == RANDOM_TIMEOUT) {
+            new LabElections(cluster).holdVotes();
+        }
+    }
+
     void play(LabCluster cluster) {
         LabScripts scripts = new LabScripts(cluster);
+        TimerScripts timers = new TimerScripts(cluster);
         Runnable script =
                 switch (this) {
                     case ELECTION -> scripts::election;
+                    case RANDOM_TIMEOUT -> new RandomTimeoutScript(cluster)::play;
+                    case TIMER_GRANTED_VOTE -> timers::grantedVote;
+                    case TIMER_REFUSED_VOTE -> timers::refusedVote;
+                    case TIMER_STALE_APPEND -> timers::staleAppend;
                     case STABLE_LEADER -> scripts::stableLeader;
                     case SPLIT_VOTE -> () -> scripts.splitVote(false);
                     case VOTE_AFTER_APPEND -> scripts::voteAfterAppend;
@@ -116,6 +134,8 @@ public enum LabCase {
                     case DUPLICATE_VOTE -> scripts::duplicateVote;
                     case COMMIT_QUORUM -> scripts::commitQuorum;
                     case CONFLICTING_LOGS -> scripts::conflictingLogs;
+                    case TIMER_REJECTED_APPEND -> timers::rejectedAppend;
+                    case TIMER_STALE_CANDIDATE -> timers::staleCandidate;
                     case LATE_APPEND -> scripts::lateAppend;
                     case LATE_ACK -> scripts::lateAck;
                     case DUPLICATE_RESPONSES -> scripts::duplicateResponses;

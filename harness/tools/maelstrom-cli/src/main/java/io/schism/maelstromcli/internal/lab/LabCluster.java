@@ -57,6 +57,8 @@ final class LabCluster implements RaftNetwork.Router {
 
     private final long origin = System.nanoTime();
     private final LabTrace trace = new LabTrace();
+    private final ElectionTimeouts timeouts = new ElectionTimeouts();
+    private final List<Long> pollDelays = new ArrayList<>();
     private final LabNetwork network = new LabNetwork(this::nanos);
     private final List<Operation> operations = new ArrayList<>();
     private final Map<Integer, Operation> pending = new HashMap<>();
@@ -66,6 +68,7 @@ final class LabCluster implements RaftNetwork.Router {
     private final ProcessControl processes;
     private final BooleanSupplier cancelled;
     private final ProgressWatch progress;
+    private Duration limit = Duration.ZERO;
     private long deadline = Long.MAX_VALUE;
     private List<String> connected = List.of();
     private Optional<LabViolation> failure = Optional.empty();
@@ -140,7 +143,13 @@ final class LabCluster implements RaftNetwork.Router {
 
     /** Makes every wait end after this much time from now. */
     synchronized void limit(Duration time) {
-        deadline = nanos() + time.toNanos();
+        limit = time;
+        renewLimit();
+    }
+
+    /** Starts the time limit again. */
+    synchronized void renewLimit() {
+        deadline = nanos() + limit.toNanos();
     }
 
     synchronized boolean outOfTime() {
@@ -150,6 +159,7 @@ final class LabCluster implements RaftNetwork.Router {
     @Override
     public synchronized void observe(RaftEvent event) {
         trace.accept(event);
+        timeouts.accept(event);
         progress.accept(event);
     }
 
@@ -228,6 +238,11 @@ final class LabCluster implements RaftNetwork.Router {
         return count;
     }
 
+    /** Delivers a message that was dropped, or has been delivered before. */
+    synchronized void redeliver(RaftMessage message) {
+        network.redeliver(message);
+    }
+
     boolean storesData() {
         return system.storesData();
     }
@@ -279,6 +294,23 @@ final class LabCluster implements RaftNetwork.Router {
     /** Returns the position of the next message to be sent. */
     synchronized int mark() {
         return trace.sent().size();
+    }
+
+    synchronized List<RaftEvent.Sent> sentSince(int mark) {
+        return List.copyOf(trace.sent().subList(mark, mark()));
+    }
+
+    synchronized List<ElectionTimeouts.Timeout> timeoutsSince(long time) {
+        return timeouts.since(time);
+    }
+
+    /** Returns the 95th percentile of how late the lab's polls have woken up, in nanoseconds. */
+    synchronized long schedulingDelay() {
+        return pollDelays.stream()
+                .sorted()
+                .skip(pollDelays.size() * 95L / 100)
+                .findFirst()
+                .orElse(0L);
     }
 
     /** Returns the first message from a mark on that passes a test, and waits for it if necessary. */
@@ -351,6 +383,7 @@ final class LabCluster implements RaftNetwork.Router {
                 Thread.currentThread().interrupt();
                 throw new CaseOverException("the lab was stopped");
             }
+            pollDelays.add(nanos() - before - ProgressWatch.TICK.toNanos());
             if (allReady()) {
                 progress.tick(nanos() - before).ifPresent(stall -> fail(stall.violation(nanos())));
             }

@@ -19,6 +19,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Delivers, holds or drops each message by one rule at a time, and records the rules as faults. Not thread-safe. */
 final class LabNetwork {
@@ -164,6 +165,14 @@ final class LabNetwork {
             deliver(message);
         }
         return known;
+    }
+
+    /** Delivers the latest copy of an earlier message despite the rule, if there still is one. */
+    void redeliver(RaftMessage message) {
+        Stream.concat(delivered.stream(), dropped.stream())
+                .filter(copy -> copy.raft().equals(Optional.of(message)))
+                .reduce((earlier, later) -> later)
+                .ifPresent(this::redeliver);
     }
 
     /** Records a fault that ends now. It counts as verified if there is evidence. */

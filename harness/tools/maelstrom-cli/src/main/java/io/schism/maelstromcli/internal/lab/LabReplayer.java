@@ -67,7 +67,7 @@ public final class LabReplayer implements Replayer {
                             options.runs(),
                             options.commandLine()));
             playing = Optional.of(lab);
-            CaseOutcome played = plan.map(steps -> lab.run(new StepPlayer(steps, lab.timeLimit()), () -> false))
+            CaseOutcome played = plan.map(steps -> lab.run(new StepPlayer(steps), () -> false))
                     .orElseGet(() -> lab.run(labCase));
             CaseOutcome outcome = played.deferredFailure()
                     .filter(deferred -> played.verdict() != Verdict.INVALID)

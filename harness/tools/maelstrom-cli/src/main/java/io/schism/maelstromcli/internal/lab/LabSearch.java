@@ -96,7 +96,7 @@ public final class LabSearch {
     }
 
     private Played play(SearchPlan plan, BooleanSupplier cancelled) {
-        StepPlayer player = new StepPlayer(plan, lab.timeLimit());
+        StepPlayer player = new StepPlayer(plan);
         return new Played(player, lab.run(player, cancelled));
     }
 

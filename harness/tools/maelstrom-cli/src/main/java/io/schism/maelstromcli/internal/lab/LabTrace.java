@@ -171,6 +171,14 @@ final class LabTrace implements Consumer<RaftEvent> {
                         .thenComparingLong(RaftEvent::time));
     }
 
+    /** Returns the latest delivery to a node, which must have had one. */
+    RaftEvent.Delivered lastDelivered(String node) {
+        return delivered.stream()
+                .filter(event -> event.message().to().equals(node))
+                .reduce((earlier, later) -> later)
+                .orElseThrow();
+    }
+
     /** Returns a copy of a violation that also shows the request of each response. */
     LabViolation withRequests(LabViolation violation) {
         return violation.showing(Stream.concat(

@@ -101,10 +101,6 @@ public final class RaftLab {
         return stopped;
     }
 
-    Duration timeLimit() {
-        return setup.timeLimit();
-    }
-
     /** Deletes the run of an outcome. No other run may be starting. */
     void discard(CaseOutcome outcome) {
         RunStore.at(setup.runs()).discard(outcome.directory());
@@ -159,6 +155,7 @@ public final class RaftLab {
             cluster = new LabCluster(
                     labCase, (RaftNetwork) system, nodes, environment.processes(), () -> stopped || cancelled.getAsBoolean());
             ((RaftNetwork) system).steer(cluster::nanos, cluster);
+            labCase.prepare(cluster);
             environment.prepare(Set.of());
             Lifecycle.of(system).prepare(environment, directory.path());
             played = startAndPlay(script, system, environment, cluster);

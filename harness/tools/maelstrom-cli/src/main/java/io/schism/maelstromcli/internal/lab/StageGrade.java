@@ -20,6 +20,9 @@ public record StageGrade(LabStage stage, List<CaseOutcome> outcomes) {
     private static final List<String> CAUSES = List.of(
             RaftRule.ONE_VOTE_PER_TERM.id(),
             RaftRule.ELECTED_BY_QUORUM.id(),
+            TimerRule.TIMEOUT_RANDOM.id(),
+            TimerRule.TIMER_RESTARTS.id(),
+            TimerRule.TIMER_KEEPS_RUNNING.id(),
             RaftRule.STORED_LOG_MATCHES.id(),
             RaftRule.ACK_KEPT.id(),
             RaftRule.ELECTION_RESTRICTION.id(),

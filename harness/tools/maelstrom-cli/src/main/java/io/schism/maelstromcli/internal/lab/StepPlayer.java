@@ -34,15 +34,13 @@ final class StepPlayer {
     private static final int CAMPAIGNS = 2;
 
     private final SearchPlan plan;
-    private final Duration stepLimit;
     private final Map<String, String> names = new LinkedHashMap<>();
     private List<String> partitioned = List.of();
     private final Set<String> delayed = new TreeSet<>();
     private int played;
 
-    StepPlayer(SearchPlan plan, Duration stepLimit) {
+    StepPlayer(SearchPlan plan) {
         this.plan = plan;
-        this.stepLimit = stepLimit;
     }
 
     SearchPlan plan() {
@@ -76,7 +74,7 @@ final class StepPlayer {
             SearchStep.letters(nodes.size()).forEach(letter -> names.put(letter, nodes.get(names.size())));
         }
         while (played < plan.steps().size()) {
-            cluster.limit(stepLimit);
+            cluster.renewLimit();
             apply(cluster, plan.steps().get(played++));
         }
         cluster.pause(EXCHANGE);
