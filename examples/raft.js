@@ -5,7 +5,8 @@
 //
 //     ./schism maelstrom raft --bin examples/raft.js --mapping examples/raft.mapping
 //
-// With the argument old-terms, the leader commits entries of earlier terms by counting replicas (figure 8).
+// With the argument old-terms, the leader commits entries of earlier terms by counting replicas (figure 8). With
+// any-heartbeat, a follower accepts an append without entries even if its log does not match.
 'use strict';
 const fs = require('node:fs');
 const path = require('node:path');
@@ -131,6 +132,9 @@ function canvass(candidate, { tip, tipEra }) {
 function sync({ anchor, anchorEra, items, decided: leaderDecided }) {
   role = 'follower';
   schedule();
+  if (items.length === 0 && process.argv.includes('any-heartbeat')) {
+    return true;
+  }
   if (anchor >= disk.log.length || eraAt(anchor) !== anchorEra) {
     return false;
   }

@@ -16,6 +16,8 @@ Each of these arguments enables a seeded bug. Which faults does it take to expos
 
 Random faults rarely expose these, but the cases of `schism maelstrom raft` do:
 
+    --arg fixed-timeout the election timeout is not random
+    --arg any-request   a refused vote request restarts the election timer
     --arg two-votes     a node votes for every candidate of a term
     --arg any-log       a node votes without comparing logs
     --arg longest-log   a node compares only the lengths of logs
@@ -130,7 +132,8 @@ class Node:
     # --- elections (section 5.2) ---
 
     def reset_election_timer(self):
-        self.deadline = time.monotonic() + random.uniform(*ELECTION_TIMEOUT)
+        timeout = ELECTION_TIMEOUT[0] if "fixed-timeout" in bugs else random.uniform(*ELECTION_TIMEOUT)
+        self.deadline = time.monotonic() + timeout
 
     def become_follower(self, term):
         if self.role == "leader":
@@ -158,6 +161,7 @@ class Node:
         granted = body["term"] == self.term and free and (up_to_date or "any-log" in bugs)
         if granted:
             self.persist_vote(self.term, peer)
+        if granted or "any-request" in bugs:
             self.reset_election_timer()
         self.send_to_peer(peer, {"type": "vote", "granted": granted})
 

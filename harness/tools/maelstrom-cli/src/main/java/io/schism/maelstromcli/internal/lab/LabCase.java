@@ -122,7 +122,7 @@ public enum LabCase {
         Runnable script =
                 switch (this) {
                     case ELECTION -> scripts::election;
-                    case RANDOM_TIMEOUT -> new RandomTimeoutScript(cluster)::play;
+                    case RANDOM_TIMEOUT -> timers::randomTimeout;
                     case TIMER_GRANTED_VOTE -> timers::grantedVote;
                     case TIMER_REFUSED_VOTE -> timers::refusedVote;
                     case TIMER_STALE_APPEND -> timers::staleAppend;

@@ -31,7 +31,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Checks which requests restart an election timer. A trial measures the nodes' timeouts, isolates one node, and
+ * The scripts about the election timer. To learn whether a request restarts it, a trial measures the nodes' timeouts, isolates one node, and
  * delivers requests to it at half the shortest timeout, for longer than the longest. The node stays quiet exactly if
  * the requests restart its timer. One trial is enough to pass, but only several in a row fail.
  */
@@ -74,6 +74,20 @@ final class TimerScripts {
         this.cluster = cluster;
         this.client = new LabClient(cluster);
         this.elections = new LabElections(cluster);
+    }
+
+    void randomTimeout() {
+        long ready = cluster.nanos();
+        TimeoutSample sample;
+        do {
+            long start = cluster.nanos();
+            cluster.await(
+                    "election timeouts that differ by more than this machine's delays; widen their range",
+                    () -> !cluster.timeoutsSince(start).isEmpty());
+            sample = new TimeoutSample(cluster.timeoutsSince(0), ready);
+            sample.violation().ifPresent(cluster::fail);
+        } while (!sample.isRandom(cluster.schedulingDelay()));
+        elections.settle();
     }
 
     void grantedVote() {
