@@ -1,6 +1,7 @@
 package io.schism.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.schism.linux.Requires;
 import java.io.IOException;
@@ -15,7 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.w3c.dom.Document;
 import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
 import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
@@ -25,6 +28,7 @@ import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 class RaftLabIT {
     private static final String PYTHON = "--bin=../../examples/raft.py";
     private static final String JAVASCRIPT = "--bin=../../examples/raft.js";
+    private static final String NODES = "src/test/resources/maelstrom/";
     private static final String MAPPING = "--mapping=../../examples/raft.mapping";
 
     @TempDir
@@ -39,12 +43,57 @@ class RaftLabIT {
     void passesACorrectNode() {
         CommandRun run = lab(PYTHON, "--episodes=2");
 
-        assertThat(run.out()).contains("18 passed, 0 failed, 0 unknown");
+        assertThat(run.out())
+                .contains("Passed 4 of 4 stages.", "PASS     Search")
+                .doesNotContain("Next:");
         assertThat(run.exit()).isZero();
+    }
+
+    @Test
+    void passesTheFirstStageWithOnlyElectionsAndSaysWhatIsNext() {
+        CommandRun run = lab("--bin=" + NODES + "raft-elections.py", "--case=elections,commit-quorum,reads");
+
+        assertThat(run.out())
+                .containsSubsequence(
+                        "PASS     Stage 1: elections",
+                        "FAIL     Stage 2: replication",
+                        "did not respond to a write",
+                        "NOT RUN  Stage 4: reads",
+                        "Next: replication.");
+        assertThat(run.exit()).isEqualTo(1);
+    }
+
+    @Test
+    void failsTheSkeletonForItsMissingTimer() {
+        CommandRun run = lab("--bin=../../examples/raft-skeleton.py", "--case=election");
+
+        assertThat(run.out()).contains("sent neither a vote request nor a heartbeat", "Next: elections.");
+    }
+
+    @Test
+    void countsABugOfReplicationAgainstThatStageOnly() {
+        CommandRun run = lab(PYTHON, "--case=election", "--", "eager");
+
+        assertThat(run.out()).containsSubsequence("PARTIAL  Stage 1", "FAIL     Stage 2", "commit-by-quorum");
+        assertThat(run.exit()).isEqualTo(1);
+    }
+
+    @Test
+    void passesTheTimerOfANodeWithPreVotes() {
+        CommandRun run = lab(
+                "--bin=" + NODES + "raft-dialects.py",
+                "--case=elections,timer-rejected-append,timer-stale-candidate,conflicting-logs",
+                "--",
+                "pre-vote");
+
+        assertThat(run.exit()).as(run.out()).isZero();
     }
 
     @ParameterizedTest
     @CsvSource({
+        "fixed-timeout, random-timeout, timeout-random",
+        "any-request, timer-refused-vote, timer-keeps-running",
+        "any-request, timer-stale-candidate, timer-keeps-running",
         "eager, commit-quorum, commit-by-quorum",
         "two-votes, split-vote, one-vote-per-term",
         "any-log, election-restriction, election-restriction",
@@ -59,7 +108,7 @@ class RaftLabIT {
 
         CommandRun run = lab(PYTHON, "--case=" + labCase, "--json", "--junit=" + xml, "--", bug);
 
-        JsonNode result = new ObjectMapper().readTree(run.out()).path("cases").path(0);
+        JsonNode result = new ObjectMapper().readTree(run.out()).path("cause");
         assertThat(result.path("result").asText()).as(run.out()).isEqualTo("fail");
         assertThat(result.path("rule").asText()).as(run.out()).isEqualTo(rule);
         assertThat(Path.of(URI.create(result.path("report").asText()))).isNotEmptyFile();
@@ -73,7 +122,7 @@ class RaftLabIT {
     @Test
     void passesANodeThatMakesOtherChoices() {
         CommandRun run = lab(
-                "--bin=src/test/resources/maelstrom/raft-dialects.py",
+                "--bin=" + NODES + "raft-dialects.py",
                 "--case=late-append,late-vote,search",
                 "--episodes=2",
                 "--",
@@ -81,7 +130,8 @@ class RaftLabIT {
                 "single",
                 "nulls");
 
-        assertThat(run.out()).contains("3 passed", " 0 restarts");
+        assertThat(run.out()).contains("PASS     Search", " 0 restarts");
+        assertThat(run.exit()).as(run.out()).isZero();
     }
 
     @ParameterizedTest
@@ -89,15 +139,41 @@ class RaftLabIT {
             body["term"] == self.term and body["granted"] | body["granted"] | late-vote   | elected-by-quorum
             body["term"] != self.term                     | False           | late-ack    | commit-by-quorum
             index >= len(self.log)                        | True            | late-append | ack-kept
-            self.majority - 1                             | self.majority   | election    | never committed it
+            self.majority - 1                             | self.majority   | longer-log  | never committed it
             """)
+    @MethodSource("largerMutants")
     void diagnosesAMutant(String code, String replacement, String labCase, String diagnosis) throws IOException {
         CommandRun run = lab("--bin=" + mutant(code, replacement), "--case=" + labCase);
 
-        assertThat(run.out()).contains(diagnosis, "1 failed");
+        assertThat(run.out()).contains("FAIL", diagnosis);
         assertThat(runs.resolve("latest/report.html"))
                 .content(StandardCharsets.UTF_8)
                 .contains("prev_term");
+    }
+
+    static Stream<Arguments> largerMutants() {
+        return Stream.of(
+                arguments("granted or \"any-request\" in bugs", "False", "timer-granted-vote", "timer-restarts"),
+                arguments(
+                        "self.reset_election_timer()\n        prev = body[\"prev\"]",
+                        "prev = body[\"prev\"]\n        if prev < len(self.log): self.reset_election_timer()",
+                        "timer-rejected-append",
+                        "timer-restarts"),
+                arguments(
+                        "if body[\"term\"] < self.term:",
+                        "self.reset_election_timer()\n        if body[\"term\"] < self.term:",
+                        "timer-stale-append",
+                        "timer-keeps-running"),
+                arguments(
+                        "if body[\"term\"] > self.term:",
+                        "if body[\"term\"] > self.term:\n            if self.role == \"leader\": return",
+                        "election",
+                        "kept leading term"),
+                arguments(
+                        "\"request\": request})",
+                        "\"request\": request})\n            send(self.me, client, self.store.apply(client, request))",
+                        "commit-quorum",
+                        "responded with write_ok"));
     }
 
     @Test
@@ -121,11 +197,13 @@ class RaftLabIT {
         Requires.program("node", "nodejs");
 
         CommandRun unmapped = lab(JAVASCRIPT, "--case=election,figure-8");
-        assertThat(unmapped.out()).containsOnlyOnce("lastLogIndex = FIELD").contains("2 unknown");
+        assertThat(unmapped.out())
+                .containsOnlyOnce("lastLogIndex = FIELD")
+                .contains("UNKNOWN  Stage 1", "NOT RUN  Stage 2");
         assertThat(unmapped.exit()).isEqualTo(2);
 
         CommandRun correct = lab(JAVASCRIPT, MAPPING, "--case=conflicting-logs,figure-8,log-after-restart");
-        assertThat(correct.out()).contains("3 passed");
+        assertThat(correct.exit()).as(correct.out()).isZero();
 
         CommandRun seeded = lab(JAVASCRIPT, MAPPING, "--case=figure-8", "--", "old-terms");
         assertThat(seeded.out()).contains("FAIL", "commit-in-own-term", "§5.4.2");
@@ -155,8 +233,8 @@ class RaftLabIT {
         return Files.writeString(copy, Files.readString(copy).replace(code, replacement));
     }
 
-    private CommandRun lab(String... arguments) {
-        return CommandRun.of(Stream.concat(Stream.of("maelstrom", "raft", "--runs=" + runs), Stream.of(arguments))
+    private CommandRun lab(String... options) {
+        return CommandRun.of(Stream.concat(Stream.of("maelstrom", "raft", "--runs=" + runs), Stream.of(options))
                 .toArray(String[]::new));
     }
 }

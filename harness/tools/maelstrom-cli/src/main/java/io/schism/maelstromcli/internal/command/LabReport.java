@@ -86,7 +86,8 @@ record LabReport(List<LabCase> chosen, List<CaseOutcome> outcomes) {
 
     private static List<String> lines(String result, String title, List<String> details) {
         return Stream.concat(
-                        Stream.of("%-8s %s".formatted(result.toUpperCase(Locale.ROOT).replace('-', ' '), title)),
+                        Stream.of("%-8s %s"
+                                .formatted(result.toUpperCase(Locale.ROOT).replace('-', ' '), title)),
                         details.stream().map(line -> " ".repeat(9) + line))
                 .toList();
     }

@@ -13,19 +13,16 @@ import io.schism.maelstromcli.internal.lab.RaftLab;
 import io.schism.maelstromcli.internal.lab.StageGrade;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.results.spi.report.CommandLine;
-import io.schism.results.spi.report.JunitXml;
 import io.schism.results.spi.store.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -33,8 +30,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -67,7 +62,11 @@ final class RaftLabCommand extends Subcommand {
     @Option(names = "--mapping", paramLabel = "FILE", description = MaelstromCommand.MAPPING_HELP)
     private @Nullable Path mapping;
 
-    @Option(names = "--case", split = ",", paramLabel = "NAME", description = "Run only these stages or cases (default: all).")
+    @Option(
+            names = "--case",
+            split = ",",
+            paramLabel = "NAME",
+            description = "Run only these stages or cases (default: all).")
     private List<String> only = List.of();
 
     @Option(names = "--skip", split = ",", paramLabel = "NAME", description = "Leave out these stages or cases.")
@@ -123,7 +122,8 @@ final class RaftLabCommand extends Subcommand {
             print(List.of(Json.indented(report.toJson())));
         } else {
             print(report.conclusion());
-            List<String> serve = runs.equals(DEFAULT_RUNS) ? List.of("serve") : List.of("serve", "--runs", runs.toString());
+            List<String> serve =
+                    runs.equals(DEFAULT_RUNS) ? List.of("serve") : List.of("serve", "--runs", runs.toString());
             print(List.of("To view any case: " + CommandLine.schism(serve)));
         }
         if (junit != null) {
@@ -173,7 +173,8 @@ final class RaftLabCommand extends Subcommand {
         boolean blocked = false;
         try (Interrupts interrupts = Interrupts.handledBy(lab::stop)) {
             for (LabStage stage : LabStage.values()) {
-                List<LabCase> chosen = stage.cases().stream().filter(cases::contains).toList();
+                List<LabCase> chosen =
+                        stage.cases().stream().filter(cases::contains).toList();
                 if (!StageGrade.isBlocked(stage, outcomes)) {
                     outcomes.addAll(runAll(lab, chosen, pool));
                 }

@@ -52,8 +52,8 @@ final class LabCluster implements RaftNetwork.Router {
     private static final int POLLS_PER_CHECK = 20;
 
     /** The safety rules that do not concern logs. */
-    private static final Set<String> ELECTION_RULES = Set.of(
-            RaftRule.ONE_VOTE_PER_TERM.id(), RaftRule.ELECTED_BY_QUORUM.id(), RaftRule.ONE_LEADER_PER_TERM.id());
+    private static final Set<String> ELECTION_RULES =
+            Set.of(RaftRule.ONE_VOTE_PER_TERM.id(), RaftRule.ELECTED_BY_QUORUM.id(), RaftRule.ONE_LEADER_PER_TERM.id());
 
     private final long origin = System.nanoTime();
     private final LabTrace trace = new LabTrace();
@@ -128,7 +128,12 @@ final class LabCluster implements RaftNetwork.Router {
             Optional<CheckResult> coverage,
             CaseOutcome.Effort effort) {}
 
-    LabCluster(LabCase labCase, RaftNetwork system, List<String> nodes, ProcessControl processes, BooleanSupplier cancelled) {
+    LabCluster(
+            LabCase labCase,
+            RaftNetwork system,
+            List<String> nodes,
+            ProcessControl processes,
+            BooleanSupplier cancelled) {
         this.labCase = labCase;
         this.system = system;
         this.nodes = nodes;
@@ -418,11 +423,15 @@ final class LabCluster implements RaftNetwork.Router {
 
     /** A leader that begins its term with an entry can break a rule of replication without any client. */
     private boolean counts(LabViolation violation) {
-        return !labCase.isIn(LabStage.ELECTIONS) || ELECTION_RULES.contains(violation.anomaly().id());
+        return !labCase.isIn(LabStage.ELECTIONS)
+                || ELECTION_RULES.contains(violation.anomaly().id());
     }
 
     private List<LabViolation> explained(Stream<LabViolation> violations) {
-        return violations.sorted(Comparator.comparingLong(LabViolation::time)).map(trace::withRequests).toList();
+        return violations
+                .sorted(Comparator.comparingLong(LabViolation::time))
+                .map(trace::withRequests)
+                .toList();
     }
 
     /** Returns a node whose process has exited by itself. */

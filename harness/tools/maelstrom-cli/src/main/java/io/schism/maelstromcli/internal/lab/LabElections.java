@@ -87,9 +87,7 @@ final class LabElections {
             }
             return deliverIf(!campaigns(m) && !(leads(m) && (campaigned.get() || m.to().equals(node))));
         });
-        cluster.await(
-                node + " to be elected",
-                () -> cluster.leader().name().equals(node));
+        cluster.await(node + " to be elected", () -> cluster.leader().name().equals(node));
         cluster.heal();
     }
 

@@ -44,8 +44,6 @@ public enum LabStage {
 
     /** Returns the cases that decide the stage's grade. */
     public List<LabCase> cases() {
-        return Stream.of(LabCase.values())
-                .filter(labCase -> labCase.isIn(this))
-                .toList();
+        return Stream.of(LabCase.values()).filter(labCase -> labCase.isIn(this)).toList();
     }
 }

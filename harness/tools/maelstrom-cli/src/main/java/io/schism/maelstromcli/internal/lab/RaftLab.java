@@ -153,7 +153,11 @@ public final class RaftLab {
         Environment environment = environment(system, nodes, directory);
         try {
             cluster = new LabCluster(
-                    labCase, (RaftNetwork) system, nodes, environment.processes(), () -> stopped || cancelled.getAsBoolean());
+                    labCase,
+                    (RaftNetwork) system,
+                    nodes,
+                    environment.processes(),
+                    () -> stopped || cancelled.getAsBoolean());
             ((RaftNetwork) system).steer(cluster::nanos, cluster);
             labCase.prepare(cluster);
             environment.prepare(Set.of());
@@ -298,7 +302,8 @@ public final class RaftLab {
         // The stored run is invalid by any rule, whichever stage it counts in.
         recorded.deferred().forEach(violation -> parts.add(violation.result()));
         CheckResult composed = CheckResult.compose("raft-lab", parts);
-        CheckResult result = composed.verdict() == decisive.verdict() ? composed.withReason(decisive.reason()) : composed;
+        CheckResult result =
+                composed.verdict() == decisive.verdict() ? composed.withReason(decisive.reason()) : composed;
         directory.writeInfo(info);
         try (RoleLog roles = RoleLog.create(directory.rolesFile())) {
             recorded.roles()

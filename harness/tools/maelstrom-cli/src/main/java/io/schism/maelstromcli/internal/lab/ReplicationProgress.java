@@ -160,7 +160,8 @@ final class ReplicationProgress implements Consumer<RaftEvent> {
                 .map(append -> new Stall(
                         ProgressRule.LEADER_STEPS_DOWN,
                         "%s kept leading term %s, although %s led term %s"
-                                .formatted(stale.message().from(), stale.message().term(), leader, term),
+                                .formatted(
+                                        stale.message().from(), stale.message().term(), leader, term),
                         List.of(append, stale)))
                 .map(stall -> new Obstacle(stall, List.of(term, stale.message().term()), staleAppends, false)));
     }

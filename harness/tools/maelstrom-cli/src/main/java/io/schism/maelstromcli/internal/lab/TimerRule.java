@@ -7,7 +7,8 @@ import java.util.Locale;
 /** What figure 2 and section 5.2 of the Raft paper require of the election timer. */
 enum TimerRule {
     TIMEOUT_RANDOM("A node restarts its election timer with a new random timeout at the start of each election"),
-    TIMER_RESTARTS("A node restarts its election timer when it grants a vote, and on each append of the current leader"),
+    TIMER_RESTARTS(
+            "A node restarts its election timer when it grants a vote, and on each append of the current leader"),
     TIMER_KEEPS_RUNNING("A refused vote request, or an append of an earlier term, does not restart the election timer");
 
     private final String statement;

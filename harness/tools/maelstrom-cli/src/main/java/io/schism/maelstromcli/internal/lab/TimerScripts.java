@@ -101,8 +101,7 @@ final class TimerScripts {
                     m -> deliverIf(isPreVote(m) && !involves(m, old.name()) && !involves(m, voter)));
             int start = cluster.mark();
             // The voter uses up one term, because it may ignore candidates until it has timed out.
-            Predicate<RaftMessage> request =
-                    m -> m.type() == VOTE && m.to().equals(voter) && m.term() > old.term() + 1;
+            Predicate<RaftMessage> request = m -> m.type() == VOTE && m.to().equals(voter) && m.term() > old.term() + 1;
             follow(heartbeat, range, () -> rounds(start, request).size() >= range.requests());
             awaitTimeout(voter, range);
             return expectRestart(range, rounds(start, request), "granted a vote");
@@ -135,8 +134,11 @@ final class TimerScripts {
             RaftMessage heartbeat = nextAppend(old.name(), node);
             cluster.partition(List.of(node));
             client.submit(old.name(), 1);
-            follow(heartbeat, range, () -> cluster.query(trace -> trace.leader().end() > old.end()
-                    && cluster.except(node).stream().allMatch(trace::caughtUp)));
+            follow(
+                    heartbeat,
+                    range,
+                    () -> cluster.query(trace -> trace.leader().end() > old.end()
+                            && cluster.except(node).stream().allMatch(trace::caughtUp)));
             cluster.filter(
                     "isolate %s and %s".formatted(old.name(), node),
                     m -> deliverIf(!involves(m, old.name()) && !involves(m, node)));
@@ -152,7 +154,8 @@ final class TimerScripts {
 
     void staleCandidate() {
         check(range -> {
-            String behind = cluster.except(client.settle(cluster.newKey()).name()).get(0);
+            String behind =
+                    cluster.except(client.settle(cluster.newKey()).name()).get(0);
             cluster.partition(List.of(behind));
             Leader leader = client.write(cluster.newKey(), 0);
             require(!leader.name().equals(behind), behind + " became the leader too early");
@@ -161,7 +164,8 @@ final class TimerScripts {
             Predicate<RaftMessage> request = m -> campaigns(m) && between(m, behind, voter);
             for (int count = 0; count < range.requests(); count++) {
                 int before = count;
-                cluster.await(behind + " to campaign", () -> rounds(start, request).size() > before);
+                cluster.await(
+                        behind + " to campaign", () -> rounds(start, request).size() > before);
             }
             require(cluster.leader().term() == leader.term(), leader.name() + " was deposed too early");
             nextAppend(leader.name(), voter);
@@ -235,10 +239,12 @@ final class TimerScripts {
                 node + " accepted one of the " + what);
         // Some nodes refuse silently.
         Optional<Sent> last = reaction.responses().stream().reduce((earlier, later) -> later);
-        Delivered request = last.map(this::requestOf).orElseGet(() -> cluster.query(trace -> trace.lastDelivered(node)));
+        Delivered request =
+                last.map(this::requestOf).orElseGet(() -> cluster.query(trace -> trace.lastDelivered(node)));
         if (reaction.campaign().isPresent()) {
             require(
-                    request.time() >= start && range.excludes(reaction.campaign().get().time() - request.time()),
+                    request.time() >= start
+                            && range.excludes(reaction.campaign().get().time() - request.time()),
                     "the machine was too slow to deliver the " + what + " in time");
             return Optional.empty();
         }
@@ -296,7 +302,8 @@ final class TimerScripts {
     }
 
     private RaftMessage nextAppend(String leader, String follower) {
-        return cluster.awaitSent(leader + " to send an append", cluster.mark(), m -> leads(m) && between(m, leader, follower))
+        return cluster.awaitSent(
+                        leader + " to send an append", cluster.mark(), m -> leads(m) && between(m, leader, follower))
                 .message();
     }
 
