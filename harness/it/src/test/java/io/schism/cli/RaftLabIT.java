@@ -199,7 +199,7 @@ class RaftLabIT {
         CommandRun unmapped = lab(JAVASCRIPT, "--case=election,figure-8");
         assertThat(unmapped.out())
                 .containsOnlyOnce("lastLogIndex = FIELD")
-                .contains("UNKNOWN  Stage 1", "NOT RUN  Stage 2");
+                .contains("UNKNOWN  Stage 1", "UNKNOWN  Stage 2");
         assertThat(unmapped.exit()).isEqualTo(2);
 
         CommandRun correct = lab(JAVASCRIPT, MAPPING, "--case=conflicting-logs,figure-8,log-after-restart");

@@ -14,8 +14,9 @@ import java.util.stream.Stream;
  * the grade nor its cause depends on how many cases fail.
  *
  * @param outcomes those of its cases that ran, and the violations that an earlier stage has deferred to it
+ * @param undecided whether the stage is left out because the elections are unknown
  */
-public record StageGrade(LabStage stage, List<CaseOutcome> outcomes) {
+public record StageGrade(LabStage stage, List<CaseOutcome> outcomes, boolean undecided) {
     /** The rules that one decision of one node breaks. Breaking one can lead to later ones, and to all others. */
     private static final List<String> CAUSES = List.of(
             RaftRule.ONE_VOTE_PER_TERM.id(),
@@ -48,11 +49,14 @@ public record StageGrade(LabStage stage, List<CaseOutcome> outcomes) {
     public static StageGrade of(LabStage stage, List<CaseOutcome> all) {
         Stream<CaseOutcome> own =
                 all.stream().filter(outcome -> outcome.labCase().isIn(stage));
-        Stream<CaseOutcome> deferred =
-                stage == LabStage.REPLICATION && of(LabStage.ELECTIONS, all).result() != Result.FAIL
-                        ? all.stream().flatMap(outcome -> outcome.deferredFailure().stream())
-                        : Stream.empty();
-        return new StageGrade(stage, Stream.concat(own, deferred).toList());
+        if (stage == LabStage.ELECTIONS) {
+            return new StageGrade(stage, own.toList(), false);
+        }
+        Result elections = of(LabStage.ELECTIONS, all).result();
+        Stream<CaseOutcome> deferred = stage == LabStage.REPLICATION && elections != Result.FAIL
+                ? all.stream().flatMap(outcome -> outcome.deferredFailure().stream())
+                : Stream.empty();
+        return new StageGrade(stage, Stream.concat(own, deferred).toList(), elections == Result.UNKNOWN);
     }
 
     /** Returns whether a stage would only meet the problem of one that it builds on again. */
@@ -62,17 +66,23 @@ public record StageGrade(LabStage stage, List<CaseOutcome> outcomes) {
                 .isPresent();
     }
 
-    /** Returns whether the stage failed, or the lab could not work with the node at all. */
+    /**
+     * Returns whether the stage failed, or the node's messages were not understood. Unknown elections block too,
+     * because every later case would meet their bug and be blamed for it.
+     */
     public boolean blocks() {
         return result() == Result.FAIL
-                || outcomes.stream().anyMatch(CaseOutcome::untranslated)
-                || (!outcomes.isEmpty() && withVerdict(Verdict.VALID).findAny().isEmpty());
+                || (result() == Result.UNKNOWN && stage == LabStage.ELECTIONS)
+                || outcomes.stream().anyMatch(CaseOutcome::untranslated);
     }
 
     /** Returns the grade. */
     public Result result() {
+        if (outcomes.isEmpty()) {
+            return undecided ? Result.UNKNOWN : Result.NOT_RUN;
+        }
         return cause().map(cause -> cause.verdict() == Verdict.INVALID ? Result.FAIL : Result.UNKNOWN)
-                .orElse(outcomes.isEmpty() ? Result.NOT_RUN : notRun().isEmpty() ? Result.PASS : Result.PARTIAL);
+                .orElse(notRun().isEmpty() ? Result.PASS : Result.PARTIAL);
     }
 
     /** Returns the failure that is likeliest to have caused the others, or else the first unknown case. */

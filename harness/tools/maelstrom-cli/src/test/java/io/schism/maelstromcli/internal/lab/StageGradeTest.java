@@ -40,6 +40,15 @@ class StageGradeTest {
                 .isEqualTo(Result.UNKNOWN);
     }
 
+    @Test
+    void leavesLaterStagesUnknownWhileTheElectionsAre() {
+        List<CaseOutcome> unknown =
+                List.of(ThreadEnvironment.lab(Bug.NONE, runs, Duration.ZERO).run(LabCase.ELECTION));
+
+        assertThat(StageGrade.isBlocked(LabStage.READS, unknown)).isTrue();
+        assertThat(StageGrade.of(LabStage.READS, unknown).result()).isEqualTo(Result.UNKNOWN);
+    }
+
     private CaseOutcome run(Bug bug, LabCase labCase) {
         return ThreadEnvironment.lab(bug, runs).run(labCase);
     }
