@@ -163,7 +163,7 @@ final class LabTrace implements Consumer<RaftEvent> {
     }
 
     /** Returns the latest request that fits a response sent at this time, preferring one that it accepts exactly. */
-    Optional<RaftEvent.Delivered> requestOf(RaftMessage response, long time) {
+    private Optional<RaftEvent.Delivered> requestOf(RaftMessage response, long time) {
         return delivered.stream()
                 .filter(request -> request.time() <= time && LabMessages.mayAnswer(response, request.message()))
                 .max(Comparator.comparing((RaftEvent.Delivered request) ->
@@ -171,12 +171,10 @@ final class LabTrace implements Consumer<RaftEvent> {
                         .thenComparingLong(RaftEvent::time));
     }
 
-    /** Returns the latest delivery to a node, which must have had one. */
-    RaftEvent.Delivered lastDelivered(String node) {
+    List<RaftEvent.Delivered> deliveredTo(String node, long from, long until) {
         return delivered.stream()
-                .filter(event -> event.message().to().equals(node))
-                .reduce((earlier, later) -> later)
-                .orElseThrow();
+                .filter(event -> event.message().to().equals(node) && event.time() >= from && event.time() <= until)
+                .toList();
     }
 
     /** Returns a copy of a violation that also shows the request of each response. */

@@ -37,7 +37,7 @@ final class TimeoutSample {
 
     private record Pair(Timeout one, Timeout other) {
         boolean differsByMoreThan(long nanos) {
-            double tolerance = Math.max(TOLERANCE.toNanos(), RELATIVE_TOLERANCE * one.nanos());
+            long tolerance = Math.max(TOLERANCE.toNanos(), Math.round(RELATIVE_TOLERANCE * one.nanos()));
             return Math.abs(one.nanos() - other.nanos()) > Math.max(tolerance, nanos);
         }
 

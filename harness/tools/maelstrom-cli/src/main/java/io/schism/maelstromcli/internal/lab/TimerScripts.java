@@ -39,6 +39,9 @@ final class TimerScripts {
     private static final int TRIALS = 3;
     private static final int SAMPLES = 8;
 
+    /** The requests that a node must handle in a trial. Its timer may have been about to fire at the first. */
+    private static final int MIN_HANDLED = 2;
+
     /** Timeouts that seem to differ by more than this factor were distorted by a busy machine. */
     private static final int MAX_SPREAD = 12;
 
@@ -67,8 +70,24 @@ final class TimerScripts {
         }
     }
 
-    /** What a node did: its responses, and the campaign that ended the trial early. */
-    private record Reaction(List<Sent> responses, Optional<Sent> campaign) {}
+    /**
+     * What a node did.
+     *
+     * @param request the last request that it handled. If that restarted its timer, it did so after the delivery.
+     * @param responses those before its campaign
+     */
+    private record Reaction(Delivered request, List<Sent> responses, Optional<Sent> campaign) {
+        /** Returns an upper bound of the time from the request to the campaign, however busy the machine is. */
+        long waited() {
+            return campaign.orElseThrow().time() - request.time();
+        }
+
+        List<RaftEvent> events() {
+            Stream<Sent> lastResponse = responses.stream().skip(Math.max(0, responses.size() - 1));
+            return Stream.<RaftEvent>concat(Stream.of(request), Stream.concat(lastResponse, campaign.stream()))
+                    .toList();
+        }
+    }
 
     TimerScripts(LabCluster cluster) {
         this.cluster = cluster;
@@ -219,15 +238,11 @@ final class TimerScripts {
                                         ? m.term() <= requests.get(0).term()
                                         : !m.rejected()),
                 node + " ignored or refused a request that should restart its timer");
-        Sent last = responses.get(responses.size() - 1);
-        return reaction.campaign().map(campaign -> {
-            long waited = campaign.time() - requestOf(last).time();
-            require(range.excludes(waited), "the machine was too slow to keep " + node + " from timing out");
-            return TimerRule.TIMER_RESTARTS.violation(
-                    "%s campaigned %s after it had %s, although %s"
-                            .formatted(node, Formats.duration(waited), action, range.describe()),
-                    List.of(last, campaign));
-        });
+        return reaction.campaign()
+                .map(campaign -> TimerRule.TIMER_RESTARTS.violation(
+                        "%s campaigned %s after it had %s, although %s"
+                                .formatted(node, Formats.duration(reaction.waited()), action, range.describe()),
+                        reaction.events()));
     }
 
     private Optional<LabViolation> expectTimeout(Range range, List<RaftMessage> requests, String what) {
@@ -237,43 +252,56 @@ final class TimerScripts {
         require(
                 reaction.responses().stream().allMatch(sent -> sent.message().rejected()),
                 node + " accepted one of the " + what);
-        // Some nodes refuse silently.
-        Optional<Sent> last = reaction.responses().stream().reduce((earlier, later) -> later);
-        Delivered request =
-                last.map(this::requestOf).orElseGet(() -> cluster.query(trace -> trace.lastDelivered(node)));
         if (reaction.campaign().isPresent()) {
-            require(
-                    request.time() >= start
-                            && range.excludes(reaction.campaign().get().time() - request.time()),
-                    "the machine was too slow to deliver the " + what + " in time");
             return Optional.empty();
         }
-        String quiet = Formats.duration(cluster.nanos() - start);
+        String quiet = Formats.duration(reaction.request().time() - start);
         return Optional.of(TimerRule.TIMER_KEEPS_RUNNING.violation(
                 "%s did not campaign in %s of %s, although %s".formatted(node, quiet, what, range.describe()),
-                Stream.<RaftEvent>concat(Stream.of(request), last.stream()).toList()));
+                reaction.events()));
     }
 
-    /** Delivers only these requests, which have one receiver, until that campaigns. */
+    /**
+     * Delivers only these requests, which have one receiver, until that campaigns.
+     *
+     * @throws LabCluster.NotSetUpException if a delay may have caused the campaign, or hidden it
+     */
     private Reaction feed(Range range, List<RaftMessage> requests) {
         String node = requests.get(0).to();
         cluster.filter("deliver only a series of requests to " + node, m -> Fate.DROP);
         long start = cluster.nanos();
         int mark = cluster.mark();
-        for (RaftMessage request : requests) {
-            if (timeout(node, start).isEmpty()) {
-                cluster.redeliver(request);
-                cluster.pause(range.pace(), () -> timeout(node, start).isPresent());
-            }
+        for (int next = 0; next < requests.size() && timeout(node, start).isEmpty(); next++) {
+            cluster.redeliver(requests.get(next));
+            cluster.pause(range.pace());
         }
         Optional<Sent> campaign = timeout(node, start);
         long end = campaign.map(Sent::time).orElse(Long.MAX_VALUE);
-        return new Reaction(
-                cluster.sentSince(mark).stream()
-                        .filter(sent -> sent.time() <= end && !LabMessages.isRequest(sent.message()))
-                        .filter(sent -> requests.stream().anyMatch(request -> mayAnswer(sent.message(), request)))
-                        .toList(),
-                campaign);
+        List<Delivered> delivered = cluster.query(trace -> trace.deliveredTo(node, start, end));
+        List<Sent> all = cluster.sentSince(mark).stream()
+                .filter(sent -> requests.stream().anyMatch(request -> mayAnswer(sent.message(), request)))
+                .toList();
+        List<Sent> responses = all.stream().filter(sent -> sent.time() <= end).toList();
+        // Some nodes refuse silently. For the others, only a response shows that a request was handled.
+        int handled = all.isEmpty() ? delivered.size() : handled(delivered, responses);
+        String busy = "the machine was too busy to time the requests to " + node;
+        require(handled >= MIN_HANDLED && handled <= delivered.size(), busy);
+        Reaction reaction = new Reaction(delivered.get(handled - 1), responses, campaign);
+        require(
+                campaign.isPresent()
+                        ? range.excludes(reaction.waited())
+                        : reaction.request().time() - start > range.longest(),
+                busy);
+        return reaction;
+    }
+
+    /** A node may ignore the first requests, while it trusts its leader. The term that it adopts then shows which. */
+    private static int handled(List<Delivered> delivered, List<Sent> responses) {
+        List<Long> terms =
+                delivered.stream().map(request -> request.message().term()).toList();
+        return responses.stream()
+                .mapToInt(response -> terms.indexOf(response.message().term()) + 1)
+                .reduce(responses.size(), Math::max);
     }
 
     /** Keeps an isolated node in its term, with copies of an append, until a condition holds. */
@@ -320,10 +348,5 @@ final class TimerScripts {
             }
         }
         return rounds;
-    }
-
-    private Delivered requestOf(Sent response) {
-        return cluster.query(trace -> trace.requestOf(response.message(), response.time()))
-                .orElseThrow();
     }
 }
