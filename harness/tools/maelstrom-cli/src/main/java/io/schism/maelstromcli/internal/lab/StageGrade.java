@@ -18,17 +18,20 @@ import java.util.stream.Stream;
  */
 public record StageGrade(LabStage stage, List<CaseOutcome> outcomes, boolean undecided) {
     /** The rules that one decision of one node breaks. Breaking one can lead to later ones, and to all others. */
-    private static final List<String> CAUSES = List.of(
-            RaftRule.ONE_VOTE_PER_TERM.id(),
-            RaftRule.ELECTED_BY_QUORUM.id(),
-            TimerRule.TIMEOUT_RANDOM.id(),
-            TimerRule.TIMER_RESTARTS.id(),
-            TimerRule.TIMER_KEEPS_RUNNING.id(),
-            RaftRule.STORED_LOG_MATCHES.id(),
-            RaftRule.ACK_KEPT.id(),
-            RaftRule.ELECTION_RESTRICTION.id(),
-            RaftRule.COMMIT_BY_QUORUM.id(),
-            RaftRule.COMMIT_IN_OWN_TERM.id());
+    private static final List<Cause> CAUSES = List.of(
+            new Cause(RaftRule.ONE_VOTE_PER_TERM.id(), LabCase.SPLIT_VOTE),
+            new Cause(RaftRule.ELECTED_BY_QUORUM.id(), LabCase.MINORITY_ELECTION),
+            new Cause(TimerRule.TIMEOUT_RANDOM.id(), LabCase.RANDOM_TIMEOUT),
+            new Cause(TimerRule.TIMER_RESTARTS.id(), LabCase.TIMER_GRANTED_VOTE),
+            new Cause(TimerRule.TIMER_KEEPS_RUNNING.id(), LabCase.TIMER_REFUSED_VOTE),
+            new Cause(RaftRule.STORED_LOG_MATCHES.id(), LabCase.CONFLICTING_LOGS),
+            new Cause(RaftRule.ACK_KEPT.id(), LabCase.LATE_APPEND),
+            new Cause(RaftRule.ELECTION_RESTRICTION.id(), LabCase.ELECTION_RESTRICTION),
+            new Cause(RaftRule.COMMIT_BY_QUORUM.id(), LabCase.COMMIT_QUORUM),
+            new Cause(RaftRule.COMMIT_IN_OWN_TERM.id(), LabCase.FIGURE_8));
+
+    /** A rule, and the case that shows it best. */
+    private record Cause(String rule, LabCase labCase) {}
 
     /** What a stage can come to. */
     public enum Result {
@@ -88,7 +91,9 @@ public record StageGrade(LabStage stage, List<CaseOutcome> outcomes, boolean und
     /** Returns the failure that is likeliest to have caused the others, or else the first unknown case. */
     public Optional<CaseOutcome> cause() {
         return withVerdict(Verdict.INVALID)
-                .min(Comparator.comparingInt(StageGrade::rank))
+                .min(Comparator.comparingInt(StageGrade::rank)
+                        .thenComparing(failure ->
+                                !CAUSES.contains(new Cause(failure.anomaly().orElse(""), failure.labCase()))))
                 .or(() -> withVerdict(Verdict.UNKNOWN).findFirst());
     }
 
@@ -106,8 +111,10 @@ public record StageGrade(LabStage stage, List<CaseOutcome> outcomes, boolean und
     /** A stall comes last, because any other violation may explain it. */
     private static int rank(CaseOutcome failure) {
         String rule = failure.anomaly().orElse("");
-        if (CAUSES.contains(rule)) {
-            return CAUSES.indexOf(rule);
+        for (int rank = 0; rank < CAUSES.size(); rank++) {
+            if (CAUSES.get(rank).rule().equals(rule)) {
+                return rank;
+            }
         }
         return CAUSES.size() + (rule.startsWith(SystemFailure.NO_PROGRESS.id()) ? 1 : 0);
     }
