@@ -30,7 +30,7 @@ public enum LabStage {
 
     /** Returns what a node must do to pass, and where the guide explains it. */
     public String task() {
-        return task + " See docs/how-to/test-your-own-raft.md#stage-" + (ordinal() + 1) + "-" + id();
+        return "%s See \"%s\" in docs/how-to/test-your-own-raft.md.".formatted(task, title());
     }
 
     /** Returns the stage that this one builds on. Reads need no persistence. */
