@@ -173,6 +173,11 @@ final class LabScripts {
                 "isolate " + stale + " and " + second.name(),
                 m -> deliverIf(!involves(m, stale) && !involves(m, second.name())));
         cluster.await("another election", () -> cluster.leader().term() > second.term());
+        // The second leader would repair the log from before the conflict, so it steps down first.
+        cluster.partition(List.of(stale));
+        cluster.await(
+                second.name() + " to step down",
+                () -> cluster.query(trace -> trace.term(second.name()) > second.term()));
         client.settle(cluster.newKey());
         elections.elect(stale);
         client.settle(cluster.newKey());
