@@ -136,10 +136,10 @@ class RaftLabIT {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            body["term"] == self.term and body["granted"] | body["granted"] | late-vote   | elected-by-quorum
-            body["term"] != self.term                     | False           | late-ack    | commit-by-quorum
-            index >= len(self.log)                        | True            | late-append | ack-kept
-            self.majority - 1                             | self.majority   | longer-log  | never committed it
+            body["term"] == self.term and body["granted"] | body["granted"] | late-vote            | elected-by-quorum
+            body["term"] != self.term                     | False           | late-ack             | commit-by-quorum
+            index >= len(self.log)                        | True            | late-append          | ack-kept
+            self.majority - 1                             | self.majority   | election-restriction | never committed it
             """)
     @MethodSource("largerMutants")
     void diagnosesAMutant(String code, String replacement, String labCase, String diagnosis) throws IOException {
