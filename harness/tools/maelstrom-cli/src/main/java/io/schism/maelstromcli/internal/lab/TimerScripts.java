@@ -101,7 +101,7 @@ final class TimerScripts {
         do {
             long start = cluster.nanos();
             cluster.await(
-                    "election timeouts that differ by more than this machine's delays; widen their range",
+                    "election timeouts that differ by more than this machine's delays; widen their range, or use --jobs 1",
                     () -> !cluster.timeoutsSince(start).isEmpty());
             sample = new TimeoutSample(cluster.timeoutsSince(0), ready);
             sample.violation().ifPresent(cluster::fail);
