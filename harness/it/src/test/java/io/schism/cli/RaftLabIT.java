@@ -71,8 +71,10 @@ class RaftLabIT {
     }
 
     @Test
-    void countsABugOfReplicationAgainstThatStageOnly() {
-        CommandRun run = lab(PYTHON, "--case=election", "--", "eager");
+    void countsABugOfReplicationAgainstThatStageOnly() throws IOException {
+        Path node = mutant("\"commit\": self.commit", "\"commit\": len(self.log) - 1");
+
+        CommandRun run = lab("--bin=" + node, "--case=election");
 
         assertThat(run.out()).containsSubsequence("PARTIAL  Stage 1", "FAIL     Stage 2", "commit-by-quorum");
         assertThat(run.exit()).isEqualTo(1);
