@@ -84,7 +84,9 @@ public record ChangeSummary(
     /** Two builds of one branch have the same version, so the name starts with the user's path. */
     private static String name(String program, String description) {
         return Abridged.line(
-                program.isEmpty() || CommandLine.isPlain(program) ? description : program + ", " + description);
+                program.isEmpty() || CommandLine.isPlain(program)
+                        ? description
+                        : PathAliases.OF_THIS_PROCESS.apply(program) + ", " + description);
     }
 
     private static String countOld(ReferenceComparison comparison) {

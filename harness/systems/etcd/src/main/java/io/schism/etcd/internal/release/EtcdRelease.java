@@ -131,7 +131,7 @@ public record EtcdRelease(String program, EtcdVersion version, Optional<String> 
     /** Returns the error message and hint for a missing restore tool. */
     public String missingRestoreToolMessage() {
         String tool = version.atLeast(3, 6) ? "etcdutl" : "etcdctl";
-        return "restoring a snapshot needs " + tool + " next to " + program + "; "
+        return "restoring a snapshot needs " + tool + " in the directory of the etcd binary; "
                 + (version.atLeast(3, 6)
                         ? "copy it there from the same release, or use --binary " + version.major() + "."
                                 + version.minor() + " from "
