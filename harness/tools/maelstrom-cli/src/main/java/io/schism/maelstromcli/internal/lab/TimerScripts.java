@@ -60,6 +60,11 @@ final class TimerScripts {
             return (int) (3 * longest / shortest) + 2;
         }
 
+        /** Returns after how many nanoseconds a trial that waits for other nodes gives way to a new attempt. */
+        long patience() {
+            return 2 * requests() * longest;
+        }
+
         /** Returns whether a timer cannot have run for its whole timeout in this time. */
         boolean excludes(long nanos) {
             return nanos < shortest * 3 / 4;
@@ -309,6 +314,7 @@ final class TimerScripts {
         long start = cluster.nanos();
         while (!until.getAsBoolean()) {
             require(timeout(append.to(), start).isEmpty(), append.to() + " timed out although it got heartbeats");
+            require(cluster.nanos() - start < range.patience(), "the other nodes made no progress");
             cluster.redeliver(append);
             cluster.pause(range.pace().dividedBy(2), until);
         }
