@@ -4,7 +4,6 @@ import static io.schism.checkers.raft.RaftMessage.MessageType.PRE_VOTE;
 import static io.schism.checkers.raft.RaftMessage.MessageType.PRE_VOTE_RESPONSE;
 import static io.schism.checkers.raft.RaftMessage.MessageType.VOTE;
 import static io.schism.checkers.raft.RaftMessage.MessageType.VOTE_RESPONSE;
-import static io.schism.maelstromcli.internal.lab.LabCluster.NotSetUpException.require;
 import static io.schism.maelstromcli.internal.lab.LabMessages.between;
 import static io.schism.maelstromcli.internal.lab.LabMessages.campaigns;
 import static io.schism.maelstromcli.internal.lab.LabMessages.grants;
@@ -22,6 +21,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class LabElections {
     /** The refusals after which a candidate counts as stopped by pre-votes. */
     private static final int PRE_VOTE_REFUSALS = 4;
+
+    /** The tries at a split vote in one attempt. A candidate that has fallen behind the voter may never catch up. */
+    static final int SPLIT_ROUNDS = 5;
 
     /** The appends after which a node that stays quiet counts as a follower. It need not respond to heartbeats. */
     private static final int FOLLOWING = 3;
@@ -67,14 +69,16 @@ final class LabElections {
         String voter = old.name();
         List<String> candidates = cluster.except(voter);
         int start = holdVotes();
-        for (long term = old.term() + 1; ; term = Math.max(term, cluster.query(t -> t.term(voter))) + 1) {
+        long term = old.term() + 1;
+        for (int round = 0; round < SPLIT_ROUNDS; round++) {
             RaftMessage first = request(candidates.get(0), voter, term, start);
             RaftMessage second = request(candidates.get(1), voter, term, start);
             if (first.term() == second.term() && grants(deliver(first), first)) {
                 return second;
             }
-            require(!cluster.outOfTime(), voter + " granted none of the vote requests");
+            term = Math.max(term, cluster.query(trace -> trace.term(voter))) + 1;
         }
+        throw new LabCluster.NotSetUpException(voter + " granted none of the vote requests");
     }
 
     /** Makes a node time out first, and drops the vote requests of all other nodes. */

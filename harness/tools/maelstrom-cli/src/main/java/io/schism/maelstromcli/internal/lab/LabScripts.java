@@ -107,7 +107,7 @@ final class LabScripts {
         int start = elections.holdVotes();
         RaftMessage deposing = elections.request(other, next, cluster.leader().term() + 1, start);
         cluster.release(deposing);
-        for (long term = deposing.term() + 1; ; term++) {
+        for (long term = deposing.term() + 1; term <= deposing.term() + LabElections.SPLIT_ROUNDS; term++) {
             RaftMessage one = elections.request(next, voter, term, start);
             RaftMessage another = elections.request(other, voter, term, start);
             boolean oneCanWin = cluster.query(trace -> trace.term(next)) == term;
@@ -126,8 +126,8 @@ final class LabScripts {
                         voter + " timed out before the second vote request");
                 return;
             }
-            require(!cluster.outOfTime(), voter + " granted none of the vote requests");
         }
+        throw new LabCluster.NotSetUpException(voter + " granted none of the vote requests");
     }
 
     void electionRestriction(boolean restart) {
