@@ -199,12 +199,14 @@ final class ChangeAnalysis {
         return Math.max(0, progress.totals().episodes() - opening) / (double) MIN_AFTER_OPENING;
     }
 
-    /** Says that the search has too few episodes, unless it was stopped. */
+    /** Says that the search has too few episodes, unless it was stopped or has ended at a difference. */
     Optional<String> shortfall() {
         return Optional.of("the search completed "
                         + Formats.count(progress.totals().episodes(), "episode") + ", and a change needs " + minEpisodes
                         + " to pass; allow more time, or use a less busy machine")
-                .filter(reason -> needsEpisodes() && !progress.stopped());
+                .filter(reason -> needsEpisodes()
+                        && !progress.stopped()
+                        && unexpectedDifference().isEmpty());
     }
 
     /** Returns why the change cannot pass, although it has no new failure and enough episodes. */

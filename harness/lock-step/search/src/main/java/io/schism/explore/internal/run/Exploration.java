@@ -390,8 +390,8 @@ public final class Exploration {
         Optional<String> shortfall = failures.change().flatMap(ChangeAnalysis::shortfall);
         Optional<String> error = problem.or(() -> missingReference)
                 .or(() -> failures.unconfirmed().stream().findFirst());
-        Optional<String> gap = failures.inconclusive()
-                .doubt()
+        Optional<String> inconclusiveEpisodes = failures.inconclusive().doubt();
+        Optional<String> gap = inconclusiveEpisodes
                 .or(() -> failures.change().flatMap(ChangeAnalysis::doubt))
                 .or(failures::untestedRequests)
                 .or(() -> sought.map(
@@ -399,7 +399,10 @@ public final class Exploration {
                 .or(() -> progress.stopped()
                         ? Optional.of("the search was stopped before its time limit")
                         : Optional.empty());
-        Optional<String> doubt = error.or(() -> undecided).or(() -> shortfall).or(() -> gap);
+        Optional<String> doubt = error.or(() -> undecided)
+                .or(() -> inconclusiveEpisodes)
+                .or(() -> shortfall)
+                .or(() -> gap);
         // Other searches of a campaign can make up for these two, but for nothing else.
         List<String> obstacles = new ArrayList<>();
         if (error.isEmpty() && gap.isEmpty()) {
