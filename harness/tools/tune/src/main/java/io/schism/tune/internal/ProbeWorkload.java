@@ -151,7 +151,8 @@ final class ProbeWorkload implements PacedWorkload {
         if (!SUITABLE.contains(name())) {
             return original.defaultProcessesPerNode(); // the check of a model is exponential in the pending calls
         }
-        return name().equals(REGISTER) ? pendingWrites + 3 : 2 * (pendingWrites + 2);
+        // The original's generator needs two processes per node for each key, so the number must be even.
+        return 2 * (name().equals(REGISTER) ? (pendingWrites + 4) / 2 : pendingWrites + 2);
     }
 
     @Override
