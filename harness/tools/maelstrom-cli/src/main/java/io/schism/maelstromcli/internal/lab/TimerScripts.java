@@ -62,7 +62,7 @@ final class TimerScripts {
 
         /** Returns after how many nanoseconds a trial that waits for other nodes gives way to a new attempt. */
         long patience() {
-            return 2 * requests() * longest;
+            return 2L * requests() * longest;
         }
 
         /** Returns whether a timer cannot have run for its whole timeout in this time. */
