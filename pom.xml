@@ -41,6 +41,8 @@
     <schism.test.access>--enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow</schism.test.access>
     <!-- Most test JVMs compute too little for the optimizing compiler to pay off. -->
     <schism.test.jit>-XX:TieredStopAtLevel=1</schism.test.jit>
+    <!-- Without that compiler the default is 48 MB. Once it is full, linking a lambda throws InternalError. -->
+    <schism.test.code>-XX:ReservedCodeCacheSize=512m</schism.test.code>
     <!-- Selects the serial collector. Unlike UseSerialGC, it does not conflict with one in JAVA_TOOL_OPTIONS. -->
     <schism.test.gc>-XX:+IgnoreUnrecognizedVMOptions -XX:+NeverActAsServerClassMachine</schism.test.gc>
     <!-- Avoids full collections while the JVM grows and, on Linux, most page faults. -->
@@ -534,7 +536,7 @@
           <version>${surefire.version}</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>@{schism.test.agent} ${schism.test.access} ${schism.test.jit} ${schism.test.gc} ${schism.test.memory} ${schism.test.verifier} ${schism.test.jvm}</argLine>
+            <argLine>@{schism.test.agent} ${schism.test.access} ${schism.test.jit} ${schism.test.code} ${schism.test.gc} ${schism.test.memory} ${schism.test.verifier} ${schism.test.jvm}</argLine>
             <properties>
               <configurationParameters>
                 junit.jupiter.execution.parallel.enabled=true
@@ -558,7 +560,7 @@
           <version>${surefire.version}</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>${schism.test.access} ${schism.test.jit} ${schism.test.gc} ${schism.test.jvm}</argLine>
+            <argLine>${schism.test.access} ${schism.test.jit} ${schism.test.code} ${schism.test.gc} ${schism.test.jvm}</argLine>
             <excludedGroups>${schism.excluded.soak}</excludedGroups>
             <classesDirectory>${project.build.outputDirectory}</classesDirectory>
             <!-- Integration tests mostly wait, so two forked JVMs fit on two cores. -->

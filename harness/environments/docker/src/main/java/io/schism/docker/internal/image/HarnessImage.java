@@ -34,7 +34,8 @@ final class HarnessImage {
     private static final String LAUNCHER = """
             #!/bin/sh
             export LANG=C.UTF-8%s
-            exec %s/bin/java %s %s -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djdk.console=java.base -cp '%s' %s "$@"
+            exec %s/bin/java %s %s -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=512m \
+            -Djdk.console=java.base -cp '%s' %s "$@"
             """;
 
     private HarnessImage() {}
