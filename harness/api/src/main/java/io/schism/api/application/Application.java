@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +52,8 @@ public final class Application<S> implements Serializable {
     private static final long serialVersionUID = 1L;
     private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_-]*");
 
+    private static final String BYTES = " bytes";
+
     private final RaftLibrary<S> library;
     private final StateMachineFactory<S> factory;
     private final Map<String, String> settings = new LinkedHashMap<>();
@@ -64,6 +65,7 @@ public final class Application<S> implements Serializable {
     private String nodeIdFormat = "n%d";
     private StateFunction<S, ?> view = stateMachine -> stateMachine;
     private ResponseFunction<?> decoder = (request, response) -> response;
+    private @Nullable RequestDescriber describer;
     private ResponseFunction<Boolean> rejected = (request, response) -> false;
 
     /** Creates a state machine, which its library then initializes. */
@@ -107,6 +109,17 @@ public final class Application<S> implements Serializable {
         T apply(String request, byte[] response) throws Exception;
     }
 
+    /** Turns a binary request into a value for people to read. */
+    @FunctionalInterface
+    public interface RequestDescriber extends Serializable {
+        /**
+         * Returns a text, or an object whose fields are shown.
+         *
+         * @param request the name of the command or query
+         */
+        Object describe(String request, byte[] payload) throws Exception;
+    }
+
     /**
      * Creates an application without commands. Tests use a library's entry point, such as {@code Ratis.application}.
      */
@@ -126,6 +139,7 @@ public final class Application<S> implements Serializable {
         copy.nodeIdFormat = nodeIdFormat;
         copy.view = view;
         copy.decoder = decoder;
+        copy.describer = describer;
         copy.rejected = rejected;
         change.accept(copy);
         return copy;
@@ -171,8 +185,9 @@ public final class Application<S> implements Serializable {
      * Excludes fields that may differ between replicas, from both the state and {@linkplain #decodeResponses decoded
      * responses}.
      *
-     * @param fields each a path from the root without keys and indexes, such as {@code accounts.lastRead}; or {@code
-     *     Class.field}, with the simple name of the declaring class; or a plain field name, for any class
+     * @param fields each a path from the root without keys and indexes, such as {@code accounts.lastRead}; or a path
+     *     from any instance of the declaring class, such as {@code Account.lastRead} or {@code Account.cache.hits}; or
+     *     a plain field name, for any class
      */
     public Application<S> ignore(String... fields) {
         return with(copy -> copy.ignored.addAll(List.of(fields)));
@@ -189,6 +204,14 @@ public final class Application<S> implements Serializable {
     /** Compares responses field by field after decoding them, instead of byte by byte. */
     public Application<S> decodeResponses(ResponseFunction<?> decode) {
         return with(copy -> copy.decoder = decode);
+    }
+
+    /**
+     * Sets how traces and schedules show requests. By default, they show text as it is, a protobuf message by its
+     * fields, and other bytes by their number and the generator's draws.
+     */
+    public Application<S> describeRequests(RequestDescriber describe) {
+        return with(copy -> copy.describer = describe);
     }
 
     /** Recognizes responses that carry an error status. They are compared as usual, but do not count as successes. */
@@ -216,7 +239,7 @@ public final class Application<S> implements Serializable {
         }
     }
 
-    private static void requireValidName(String candidate) {
+    static void requireValidName(String candidate) {
         if (!NAME.matcher(candidate).matches()) {
             throw new UsageException(
                     "name (" + candidate + ") is invalid; start with a letter, and use letters, digits, - and _");
@@ -332,13 +355,36 @@ public final class Application<S> implements Serializable {
         RequestGenerator<S> generator =
                 Objects.requireNonNull(commands.getOrDefault(request, queries.get(request)), request);
         try {
-            Payload payload =
-                    call("the generator of " + request, () -> encode(request, generator.generate(any, state)));
-            String choices = any.drawn().stream().map(StateFields::abbreviate).collect(Collectors.joining(", "));
-            return Optional.of(new ApplicationRequest(request, choices, payload));
+            return Optional.of(call(
+                    "the generator of " + request,
+                    () -> request(request, generator.generate(any, state), any.drawn())));
         } catch (Choices.Skipped skipped) {
             return Optional.empty();
         }
+    }
+
+    /** Encodes and describes a message, given the values that were drawn for it. */
+    ApplicationRequest request(String name, @Nullable Object message, List<String> drawn) {
+        Payload payload = encode(name, message);
+        RequestDescriber describe = describer;
+        String description;
+        if (describe != null) {
+            description = StateFields.label(call("describeRequests", () -> describe.describe(name, payload.bytes())));
+        } else if (message instanceof CharSequence || payload.isPrintable()) {
+            description = "";
+        } else if (FieldReader.isProtobufMessage(message)) {
+            description = String.valueOf(message).strip().replaceAll("\\s+", " ");
+        } else {
+            description =
+                    payload.bytes().length + BYTES + (drawn.isEmpty() ? "" : " drawn from " + String.join(", ", drawn));
+        }
+        return new ApplicationRequest(name, StateFields.abbreviate(description), payload);
+    }
+
+    /** Returns whether a trace cannot show what a request holds. */
+    boolean isOpaque(ApplicationRequest request) {
+        return describer == null
+                && request.description().startsWith(request.payload().bytes().length + BYTES);
     }
 
     private Payload encode(String request, @Nullable Object message) {
@@ -359,16 +405,25 @@ public final class Application<S> implements Serializable {
                         + "; return a byte[], a ByteBuffer or a String, or skip the request with any.assume"));
     }
 
-    /** Copies the replicated state. The state machine must not apply a command meanwhile. */
-    public StateFields capture(S stateMachine) {
-        return StateFields.of(call("the state function", () -> view.apply(stateMachine)), ignored, library::owns);
+    /**
+     * Copies the replicated state. The state machine must not apply a command meanwhile.
+     *
+     * @param data the directory that was passed to {@link #create}
+     * @throws UsageException if the state is too large
+     */
+    public StateFields capture(S stateMachine, Path data) {
+        return reader(data).read(call("the state function", () -> view.apply(stateMachine)));
     }
 
     /** Returns the paths of the fields that refer to files or databases, whose content {@link #capture} leaves out. */
-    Set<String> externalState(S stateMachine) {
-        FieldReader reader = new FieldReader(ignored, library::owns);
+    Set<String> externalState(S stateMachine, Path data) {
+        FieldReader reader = reader(data);
         var unused = reader.read(call("the state function", () -> view.apply(stateMachine)));
         return reader.external();
+    }
+
+    private FieldReader reader(Path data) {
+        return new FieldReader(ignored, Optional.of(new FieldReader.Host(library, data)));
     }
 
     /** Returns the description of the first invariant that does not hold. */
@@ -426,7 +481,7 @@ public final class Application<S> implements Serializable {
         Object decoded = call(
                 "decodeResponses",
                 () -> decoder.apply(request, response.payload().bytes()));
-        return StateFields.of(decoded, ignored, type -> false);
+        return StateFields.of(decoded, ignored);
     }
 
     private static <T> T call(String function, Callable<T> userCode) {

@@ -4,12 +4,13 @@ package io.schism.api.application;
  * A generated command or query. Immutable.
  *
  * @param name the name of its generator
- * @param choices the values that the generator drew, for display only; one line, such as {@code alice, 3}
+ * @param description one line that stands for the payload in reports; empty to show the payload itself
  * @param payload what the state machine receives
  */
-public record ApplicationRequest(String name, String choices, Payload payload) {
-    /** Returns the request as a call, such as {@code deposit(alice, 3)}. */
+public record ApplicationRequest(String name, String description, Payload payload) {
+    /** Returns the request as a call, such as {@code deposit("deposit alice 3")}. */
     public String describe() {
-        return name + "(" + choices + ")";
+        boolean quoted = description.isEmpty() && !payload.equals(Payload.EMPTY);
+        return name + "(" + (quoted ? '"' + StateFields.abbreviate(payload.describe()) + '"' : description) + ")";
     }
 }

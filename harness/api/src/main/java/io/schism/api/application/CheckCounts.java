@@ -1,28 +1,34 @@
 package io.schism.api.application;
 
 import io.schism.api.spi.request.RequestOutcomes;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * Counts what a check without a cluster has compared. Thread-safe, because a blocked check is read by another thread.
- */
+/** Counts what one case or a whole check without a cluster has compared. Not thread-safe. */
 final class CheckCounts {
-    final AtomicLong cases = new AtomicLong();
-    final AtomicLong responses = new AtomicLong();
-    final AtomicLong states = new AtomicLong();
-    final AtomicLong stateChanges = new AtomicLong();
-    final AtomicLong restarts = new AtomicLong();
-    final AtomicLong installs = new AtomicLong();
+    /** The successful commands that a case needs to count as deep. */
+    static final int DEEP = 3;
 
-    /** The fields whose files or databases were not compared. */
-    final Set<String> externalState = new ConcurrentSkipListSet<>();
+    long cases;
+    long deepCases;
+    long mostCommands;
+    long responses;
+    long states;
+    long stateChanges;
+    long restarts;
+    long installs;
 
-    private final Map<String, Long> successes = new ConcurrentHashMap<>();
-    private final Map<String, String> lastRejections = new ConcurrentHashMap<>();
+    /** Whether a request was neither text nor described. */
+    boolean opaqueRequests;
+
+    private final Map<String, Long> attempts = new HashMap<>();
+    private final Map<String, Long> successes = new HashMap<>();
+    private final Map<String, String> lastRejections = new HashMap<>();
+
+    /** Counts a call of a generator, which may skip its request. */
+    void attempted(String request) {
+        attempts.merge(request, 1L, Long::sum);
+    }
 
     void succeeded(ApplicationRequest request) {
         successes.merge(request.name(), 1L, Long::sum);
@@ -30,6 +36,26 @@ final class CheckCounts {
 
     void rejected(ApplicationRequest request, String outcome) {
         lastRejections.put(request.name(), request.describe() + " " + outcome);
+    }
+
+    /** Adds the counts of a case, with the number of its successful commands. */
+    void addCase(CheckCounts other, int commands) {
+        cases++;
+        deepCases += commands >= DEEP ? 1 : 0;
+        mostCommands = Math.max(mostCommands, commands);
+        responses += other.responses;
+        states += other.states;
+        stateChanges += other.stateChanges;
+        restarts += other.restarts;
+        installs += other.installs;
+        opaqueRequests |= other.opaqueRequests;
+        other.attempts.forEach((request, count) -> attempts.merge(request, count, Long::sum));
+        other.successes.forEach((request, count) -> successes.merge(request, count, Long::sum));
+        lastRejections.putAll(other.lastRejections);
+    }
+
+    long attemptsOf(String request) {
+        return attempts.getOrDefault(request, 0L);
     }
 
     RequestOutcomes outcomes() {

@@ -3,9 +3,11 @@ package io.schism.api.application;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -13,14 +15,15 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * The source of a generator's random values. Schism records them, shows them in counterexamples, and repeats them while
- * it shrinks, so a generator must use no other randomness. Valid during one call of a generator; not thread-safe.
+ * The source of a generator's random values. Schism records them, and repeats them while it
+ * shrinks, so a generator must use no other randomness. Valid during one call of a generator; not thread-safe.
  */
 public final class Choices {
     /** Few names, so that commands often concern the same object. */
     private static final List<String> NAMES = List.of("alice", "bob", "carol", "dave", "erin", "frank");
 
     private final RandomGenerator random;
+    private final OptionalLong focus;
     private final List<String> preferred;
     private final List<String> drawn = new ArrayList<>();
 
@@ -36,11 +39,17 @@ public final class Choices {
     /**
      * Creates the choices of one call.
      *
+     * @param focus shared by the calls of one case, half of whose draws then yield the same few values
      * @param preferred the values of an earlier call with this seed, which are drawn again if they are still available
      */
-    Choices(long seed, List<String> preferred) {
+    Choices(long seed, OptionalLong focus, List<String> preferred) {
+        this.focus = focus;
         this.random = new SplittableRandom(seed);
         this.preferred = preferred;
+    }
+
+    Choices(long seed) {
+        this(seed, OptionalLong.empty(), List.of());
     }
 
     /**
@@ -50,8 +59,7 @@ public final class Choices {
      */
     public static <T> Optional<T> draw(long seed, Function<Choices, T> generator) {
         try {
-            return Optional.of(
-                    Objects.requireNonNull(generator.apply(new Choices(seed, List.of())), "it returned null"));
+            return Optional.of(Objects.requireNonNull(generator.apply(new Choices(seed)), "it returned null"));
         } catch (Skipped skipped) {
             return Optional.empty();
         }
@@ -73,7 +81,8 @@ public final class Choices {
      */
     public int between(int min, int max) {
         assume(min <= max);
-        RandomGenerator draw = new SplittableRandom(random.nextLong());
+        long seed = random.nextLong();
+        RandomGenerator draw = new SplittableRandom(isFocused(seed) ? focus.getAsLong() : seed);
         int value =
                 switch (draw.nextInt(10)) {
                     case 0 -> min;
@@ -101,12 +110,24 @@ public final class Choices {
             labels.add(label);
         }
         Collections.sort(labels);
-        String label = labels.get(Math.floorMod(random.nextLong(), labels.size()));
+        long seed = random.nextLong();
+        String label = isFocused(seed)
+                ? Collections.min(labels, Comparator.comparingLong(this::rank))
+                : labels.get(Math.floorMod(seed, labels.size()));
         if (drawn.size() < preferred.size() && byLabel.containsKey(preferred.get(drawn.size()))) {
             label = preferred.get(drawn.size());
         }
         drawn.add(label);
         return Objects.requireNonNull(byLabel.get(label), "the collection contains null");
+    }
+
+    private boolean isFocused(long seed) {
+        return focus.isPresent() && seed < 0;
+    }
+
+    /** Orders values the same way in every call of a case, whichever others a collection holds. */
+    private long rank(String label) {
+        return new SplittableRandom(focus.getAsLong() ^ label.hashCode()).nextLong();
     }
 
     /** Returns a seed for a library that generates test data, such as Instancio or Datafaker. */

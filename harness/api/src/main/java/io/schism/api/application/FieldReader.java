@@ -1,6 +1,7 @@
 package io.schism.api.application;
 
 import io.schism.checkers.UsageException;
+import io.schism.checkers.spi.Formats;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.OutputStream;
@@ -22,7 +23,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.temporal.TemporalAccessor;
 import java.time.temporal.TemporalAmount;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Calendar;
@@ -30,7 +31,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Currency;
 import java.util.Date;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -57,9 +57,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -72,7 +70,13 @@ final class FieldReader {
     private static final StateFields NOT_COMPARED = leaf("not compared");
     private static final StateFields PRESENT = leaf("present");
     private static final int MAX_DEPTH = 300;
-    private static final int MAX_VALUES = 2_000_000;
+    private static final int MAX_VALUES = 250_000;
+
+    /** A text counts as one more value for each this many characters. */
+    private static final int CHARS_PER_VALUE = 64;
+
+    /** How many nested fields the message for a state that is too large can name. */
+    private static final int MEASURED_DEPTH = 4;
 
     private static final Pattern INFRASTRUCTURE = Pattern.compile(
             "(org\\.slf4j|ch\\.qos|org\\.apache\\.(logging|log4j|commons\\.logging)|com\\.codahale\\.metrics"
@@ -110,11 +114,25 @@ final class FieldReader {
     };
 
     private final Set<String> ignored;
-    private final Predicate<Class<?>> ofLibrary;
+    private final Optional<Host> host;
+    private final Map<Class<?>, Boolean> ofLibrary = new HashMap<>();
     private final Set<Object> ancestors = Collections.newSetFromMap(new IdentityHashMap<>());
-    private final Deque<String> path = new ArrayDeque<>();
+    private final List<String> chain = new ArrayList<>();
     private final Set<String> external = new TreeSet<>();
+    private final Map<List<String>, Integer> sizes = new HashMap<>();
     private int values;
+
+    /**
+     * Where a state machine runs.
+     *
+     * @param data the node's data directory, which is replaced in texts because it differs between replicas
+     */
+    record Host(RaftLibrary<?> library, Path data) {}
+
+    /** Ends the reading of a state that exceeds a limit. */
+    private static final class TooLarge extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
 
     /**
      * How to read a class.
@@ -185,9 +203,17 @@ final class FieldReader {
         }
     }
 
-    FieldReader(Set<String> ignored, Predicate<Class<?>> ofLibrary) {
+    FieldReader(Set<String> ignored, Optional<Host> host) {
         this.ignored = ignored;
-        this.ofLibrary = ofLibrary;
+        this.host = host;
+    }
+
+    static boolean isProtobufMessage(@Nullable Object value) {
+        return value != null
+                && LAYOUTS.get(value.getClass())
+                        .protobuf()
+                        .filter(content -> content.getName().equals("getAllFields"))
+                        .isPresent();
     }
 
     /** Returns the paths of the fields read so far that refer to files or databases. */
@@ -195,18 +221,53 @@ final class FieldReader {
         return external;
     }
 
+    /**
+     * Reads a value. Call it once.
+     *
+     * @throws UsageException if the value is too large, naming the field that holds most of it
+     */
     StateFields read(@Nullable Object value) {
+        try {
+            return copy(value);
+        } catch (TooLarge e) {
+            List<String> largest = largestField(List.of());
+            throw new UsageException("the state is too large to compare (over " + Formats.count(MAX_VALUES)
+                    + " values or " + MAX_DEPTH + " levels); "
+                    + (largest.isEmpty() ? "" : "ignore its largest field, " + FieldNames.narrowest(largest) + ", or ")
+                    + "select the replicated state with state(...)");
+        }
+    }
+
+    /** Descends to the largest field for as long as that holds most of the values. */
+    private List<String> largestField(List<String> parent) {
+        return sizes.entrySet().stream()
+                .filter(field -> field.getKey().size() == parent.size() + 1
+                        && field.getKey().subList(0, parent.size()).equals(parent))
+                .max(Map.Entry.comparingByValue())
+                .filter(field -> parent.isEmpty() || field.getValue() > values * 0.9)
+                .map(field -> largestField(field.getKey()))
+                .orElse(parent);
+    }
+
+    private void count(String text) {
+        values += text.length() / CHARS_PER_VALUE;
+    }
+
+    private String withoutDirectory(String text) {
+        return host.isEmpty() ? text : text.replace(host.get().data().toString(), "<data>");
+    }
+
+    private StateFields copy(@Nullable Object value) {
         if (value == null) {
             return StateFields.EMPTY;
         }
         if (++values > MAX_VALUES || ancestors.size() > MAX_DEPTH) {
-            throw new UsageException("the state is too large to compare, at "
-                    + path.stream().limit(4).collect(Collectors.joining("."))
-                    + "; ignore one of these fields, or select the replicated state with state(...)");
+            throw new TooLarge();
         }
         Optional<String> plain = plain(value);
         if (plain.isPresent()) {
-            return leaf(plain.get());
+            count(plain.get());
+            return leaf(withoutDirectory(plain.get()));
         }
         if (!ancestors.add(value)) {
             return leaf("a reference to an enclosing object");
@@ -249,7 +310,7 @@ final class FieldReader {
     private StateFields composite(Object value) throws ReflectiveOperationException {
         if (value instanceof Map<?, ?> map) {
             Map<String, StateFields> entries = new HashMap<>();
-            map.forEach((key, mapped) -> putElement(entries, key, read(mapped)));
+            map.forEach((key, mapped) -> putElement(entries, key, copy(mapped)));
             return collection(entries);
         } else if (value instanceof Set || value instanceof PriorityQueue || value instanceof PriorityBlockingQueue) {
             Map<String, StateFields> members = new HashMap<>();
@@ -260,7 +321,7 @@ final class FieldReader {
         } else if (value.getClass().isArray()) {
             Map<String, StateFields> elements = new HashMap<>();
             for (int i = 0; i < Array.getLength(value); i++) {
-                elements.put("[" + i + "]", read(Array.get(value, i)));
+                elements.put("[" + i + "]", copy(Array.get(value, i)));
             }
             return collection(elements);
         } else if (value instanceof AtomicReferenceArray<?> array) {
@@ -269,9 +330,9 @@ final class FieldReader {
         } else if (value instanceof Map.Entry<?, ?> entry) {
             return composite(Arrays.asList(entry.getKey(), entry.getValue()));
         } else if (value instanceof AtomicReference<?> reference) {
-            return read(reference.get());
+            return copy(reference.get());
         } else if (value instanceof Optional<?> optional) {
-            return read(optional.orElse(null));
+            return copy(optional.orElse(null));
         }
         return object(value);
     }
@@ -304,28 +365,33 @@ final class FieldReader {
         if (layout.protobuf().isPresent()) {
             Object content = layout.protobuf().get().invoke(value);
             if (!(content instanceof Map<?, ?> byDescriptor)) {
-                return read(content);
+                return copy(content);
             }
             byDescriptor.forEach((descriptor, part) ->
                     putField(fields, type + "." + lastSegment(descriptor.toString()), unorderedIfMap(part)));
-        } else if (type.equals("EnumValueDescriptor")) {
+        } else if (type.equals("EnumValueDescriptor")
+                || (host.isPresent() && host.get().library().isIdentifier(value.getClass()))) {
             return leaf(value.toString());
-        } else if (layout.infrastructure() || ofLibrary.test(value.getClass())) {
+        } else if (layout.infrastructure() || isOfLibrary(value.getClass())) {
             if (value instanceof File
                     || value instanceof Path
                     || value instanceof FileChannel
                     || value instanceof RandomAccessFile
                     || value.getClass().getName().startsWith("org.rocksdb.")) {
-                external.add(String.join(".", path));
+                external.add(FieldNames.path(chain));
             }
             return NOT_COMPARED;
         }
         for (Map.Entry<String, Field> field : layout.fields().entrySet()) {
-            if (!ofLibrary.test(field.getValue().getDeclaringClass())) {
+            if (!isOfLibrary(field.getValue().getDeclaringClass())) {
                 putField(fields, field.getKey(), field.getValue().get(value));
             }
         }
         return new StateFields(type, fields);
+    }
+
+    private boolean isOfLibrary(Class<?> type) {
+        return host.isPresent() && ofLibrary.computeIfAbsent(type, host.get().library()::owns);
     }
 
     /** Protobuf returns a map field as a list of entries, in the order of their insertion. */
@@ -338,25 +404,29 @@ final class FieldReader {
     }
 
     private void putField(Map<String, StateFields> fields, String name, @Nullable Object value) {
-        path.addLast(lastSegment(name));
-        if (!isIgnored(name)) {
-            StateFields content = read(value);
-            // Whether a replica has created its executor or opened its file is not replicated state either.
-            fields.put(name, content.equals(NOT_COMPARED) ? StateFields.EMPTY : content);
+        chain.add(name);
+        int before = values;
+        try {
+            if (ignored.isEmpty() || !FieldNames.anyMatches(ignored, chain)) {
+                StateFields content = copy(value);
+                // Whether a replica has created its executor or opened its file is not replicated state either.
+                fields.put(name, content.equals(NOT_COMPARED) ? StateFields.EMPTY : content);
+            }
+        } finally {
+            if (chain.size() <= MEASURED_DEPTH && values - before > 1) {
+                sizes.merge(List.copyOf(chain), values - before, Integer::sum);
+            }
+            chain.remove(chain.size() - 1);
         }
-        path.removeLast();
-    }
-
-    private boolean isIgnored(String field) {
-        return !ignored.isEmpty()
-                && (ignored.contains(field)
-                        || ignored.contains(path.getLast())
-                        || ignored.contains(String.join(".", path)));
     }
 
     /** Adds an element. Keys that differ only in what is not compared are numbered in the order of their values. */
     private void putElement(Map<String, StateFields> elements, @Nullable Object key, StateFields value) {
-        String label = "[" + (key instanceof CharSequence ? key : read(key).inline()) + "]";
+        String label = "["
+                + (key instanceof CharSequence
+                        ? withoutDirectory(key.toString())
+                        : copy(key).inline()) + "]";
+        count(label);
         StateFields present = elements.putIfAbsent(label, value);
         StateFields carried = value;
         while (present != null) {

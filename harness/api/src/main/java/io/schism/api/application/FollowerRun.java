@@ -20,10 +20,12 @@ import java.util.stream.Stream;
 /** Takes one replica through a case's log, with the batches, snapshots and restarts of its path. Not thread-safe. */
 final class FollowerRun implements AutoCloseable {
     static final int NODE = 2;
-    private static final int SENDER = 3;
+    private static final int RECEIVER = 3;
 
     private final Instances instances;
+    private final Watchdog watchdog;
     private final ReferenceLog log;
+    private final CasePlayer.Depth depth;
     private final PathChecker checker;
     private final Path home;
     private final Path data;
@@ -40,27 +42,45 @@ final class FollowerRun implements AutoCloseable {
     /** The index of the latest snapshot, up to which the library may have purged the log. */
     private long purged;
 
-    FollowerRun(Instances instances, ReferenceLog log, PathChecker checker, Path home) throws IOException {
+    /** The files of the latest snapshot, as they were when it was taken or received. */
+    private Optional<SnapshotCopy> stored = Optional.empty();
+
+    /** Whether the state machine has loaded that snapshot since its files were last checked. */
+    private boolean loaded;
+
+    FollowerRun(
+            Instances instances,
+            Watchdog watchdog,
+            ReferenceLog log,
+            PathChecker checker,
+            CasePlayer.Depth depth,
+            Path home)
+            throws IOException {
         this.instances = instances;
+        this.watchdog = watchdog;
         this.log = log;
         this.checker = checker;
+        this.depth = depth;
         this.home = home;
-        data = home.resolve("data");
-        replica = checker.path() == ReplicaPath.TWIN ? instances.createTwin(NODE, data) : instances.create(NODE, data);
+        data = home.resolve("follower");
+        replica = checker.path() == ReplicaPath.TWIN
+                ? instances.createTwin(NODE, data, watchdog)
+                : instances.create(NODE, data, watchdog);
     }
 
     void play() throws IOException {
         for (Played played : log.steps()) {
-            if (checker.path().takes(played.step())) {
-                play(played);
-            }
+            play(played);
         }
         connected = true;
         catchUp();
+        compareState();
+        checkLoadedSnapshot();
     }
 
     private void play(Played played) throws IOException {
-        switch (played.step().kind()) {
+        switch (played.kind()) {
+            case LEADER_QUERY -> {}
             case END_OF_BATCH -> catchUp();
             case QUERY -> query(played);
             case SNAPSHOT -> beginSnapshot();
@@ -75,7 +95,7 @@ final class FollowerRun implements AutoCloseable {
         }
     }
 
-    private void query(Played played) throws IOException {
+    private void query(Played played) {
         if (connected) {
             catchUp();
             played.description().ifPresent(checker::step);
@@ -85,7 +105,7 @@ final class FollowerRun implements AutoCloseable {
     }
 
     /** Applies the new entries as one batch. A snapshot that is being saved in the background overlaps with it. */
-    private void catchUp() throws IOException {
+    private void catchUp() {
         if (connected && applied < committed) {
             List<CommittedEntry> batch = entries(applied, committed);
             enterTerm();
@@ -99,7 +119,9 @@ final class FollowerRun implements AutoCloseable {
                             checker.compare(index, log.at(index).command().orElseThrow(), response));
             applied = committed;
             finishSnapshot();
-            compareState();
+            if (depth == CasePlayer.Depth.DIAGNOSE) {
+                compareState();
+            }
         }
         finishSnapshot();
     }
@@ -120,26 +142,62 @@ final class FollowerRun implements AutoCloseable {
     private void beginSnapshot() throws IOException {
         catchUp();
         if (applied > purged) {
+            checkLoadedSnapshot();
             checker.step("the follower takes a snapshot");
             replica.run("taking a snapshot", StandaloneReplica::beginSnapshot);
             snapshotting = true;
         }
     }
 
-    private void finishSnapshot() throws IOException {
+    private void finishSnapshot() {
         if (snapshotting) {
             snapshotting = false;
-            finishSnapshot(replica).ifPresent(snapshot -> purged = Math.max(purged, snapshot.index()));
+            stored = replica.call("taking a snapshot", StandaloneReplica::finishSnapshot);
+            stored.ifPresent(snapshot -> purged = Math.max(purged, snapshot.index()));
         }
     }
 
-    private Optional<SnapshotCopy> finishSnapshot(Instance<?> source) throws IOException {
-        Path copy = Files.createTempDirectory(home, "snapshot");
-        return source.call("taking a snapshot", target -> target.finishSnapshot(copy));
+    /**
+     * Checks that a replica can serve the snapshot that it has loaded, as it must if it becomes the leader. Files that
+     * have changed may be intact, such as those of a database that was opened in place, so another replica tries them.
+     */
+    private void checkLoadedSnapshot() throws IOException {
+        if (!loaded || stored.isEmpty()) {
+            return;
+        }
+        loaded = false;
+        checker.step("the follower sends the snapshot that it has loaded");
+        Optional<SnapshotCopy> served = replica.call("sending a snapshot", StandaloneReplica::finishSnapshot);
+        if (served.isEmpty()) {
+            checker.fail(
+                    Category.CONTRACT,
+                    "snapshot-not-served",
+                    "Contract violation (snapshot-not-served): a replica that has loaded the snapshot at index "
+                            + stored.get().index()
+                            + " has none to send; keep the snapshot and its files after a load.");
+            return;
+        }
+        Optional<String> changed = stored.get().files().entrySet().stream()
+                .filter(file -> !file.getValue().equals(served.get().files().get(file.getKey())))
+                .map(Map.Entry::getKey)
+                .findFirst();
+        if (changed.isPresent()) {
+            checker.step("an empty follower installs it");
+            checker.after("it installed a snapshot whose file " + changed.get() + " a load had changed");
+            try (Instance<?> receiver =
+                    instances.create(RECEIVER, Files.createTempDirectory(home, "empty"), watchdog)) {
+                receiver.enterTerm(term, NODE);
+                receiver.run("installing a snapshot", target -> target.install(served.get()));
+                log.stateAt(served.get().index())
+                        .ifPresent(expected -> checker.compare(served.get().index(), expected, receiver.state()));
+            }
+            checker.after("a snapshot was loaded");
+        }
     }
 
     private void restart() throws IOException {
         catchUp();
+        checkLoadedSnapshot();
         checker.step("the follower shuts down and restarts");
         replica.close();
         recover();
@@ -148,6 +206,7 @@ final class FollowerRun implements AutoCloseable {
     /** Restarts from the files as they were before the shutdown, which only serves to release resources. */
     private void kill() throws IOException {
         catchUp();
+        checkLoadedSnapshot();
         Path image = Files.createTempDirectory(home, "killed");
         if (!copiedAtRest(image)) {
             restart();
@@ -187,22 +246,24 @@ final class FollowerRun implements AutoCloseable {
      */
     private void recover() throws IOException {
         checker.after("a restart");
-        replica = instances.restart(NODE, data);
+        replica = instances.restart(NODE, data, watchdog);
         long recovered = recoveredIndex(purged, applied);
-        StateFields loaded = replica.state();
+        loaded = recovered > 0;
+        Optional<StateFields> restored =
+                loaded && depth == CasePlayer.Depth.DIAGNOSE ? Optional.of(replica.state()) : Optional.empty();
         term = 0;
         enterTerm();
         if (recovered < applied) {
             var unused = replica.apply(entries(recovered, applied), false);
         }
-        checker.counts().restarts.incrementAndGet();
-        if (recovered > 0 && !replica.state().equals(log.stateAt(applied))) {
-            checkIndex(recovered, loaded);
+        checker.counts().restarts++;
+        if (restored.isPresent() && !matches(applied, replica.state())) {
+            checkIndex(recovered, restored.get());
         }
         compareState();
     }
 
-    private void disconnect() throws IOException {
+    private void disconnect() {
         if (connected) {
             catchUp();
             checker.step("the follower falls behind");
@@ -215,8 +276,10 @@ final class FollowerRun implements AutoCloseable {
         if (applied == committed || (connected && applied > 0)) {
             return;
         }
-        checker.step("a peer takes a snapshot");
-        Optional<SnapshotCopy> sent = snapshotOfPeer().filter(snapshot -> snapshot.index() > applied);
+        checkLoadedSnapshot();
+        checker.step("the leader takes a snapshot");
+        Optional<SnapshotCopy> sent = log.snapshotRequestedAt(committed)
+                .filter(snapshot -> snapshot.index() > applied && snapshot.index() <= committed);
         connected = true;
         if (sent.isEmpty()) {
             return;
@@ -225,30 +288,15 @@ final class FollowerRun implements AutoCloseable {
         checker.after("a snapshot was installed");
         enterTerm();
         replica.run("installing a snapshot", target -> target.install(sent.get()));
+        stored = sent;
+        loaded = true;
         purged = sent.get().index();
         applied = recoveredIndex(purged, committed);
-        checker.counts().installs.incrementAndGet();
-        checkIndex(applied, replica.state());
+        checker.counts().installs++;
+        if (depth == CasePlayer.Depth.DIAGNOSE) {
+            checkIndex(applied, replica.state());
+        }
         compareState();
-    }
-
-    /** Returns the snapshot of a replica that is up to date, and that goes on applying the log while it saves. */
-    private Optional<SnapshotCopy> snapshotOfPeer() throws IOException {
-        try (Instance<?> peer = instances.create(SENDER, Files.createTempDirectory(home, "peer"))) {
-            peer.enterTerm(log.at(log.lastIndex()).entry().term(), LeaderRun.NODE);
-            applyAll(peer, entries(0, committed));
-            List<CommittedEntry> later = entries(committed, log.lastIndex());
-            peer.run("taking a snapshot", StandaloneReplica::beginSnapshot);
-            applyAll(peer, later);
-            return finishSnapshot(peer).filter(snapshot -> snapshot.index() <= committed);
-        }
-    }
-
-    private static void applyAll(Instance<?> peer, List<CommittedEntry> batch) {
-        if (!batch.isEmpty()) {
-            batch.forEach(peer::append);
-            var unused = peer.apply(batch, false);
-        }
     }
 
     private long recoveredIndex(long atLeast, long atMost) {
@@ -274,24 +322,28 @@ final class FollowerRun implements AutoCloseable {
      * Names the cause if a loaded snapshot is exactly the state of a later index. The state of an earlier index says
      * less, because a snapshot that omits a field often equals one.
      */
-    private void checkIndex(long reported, StateFields loaded) {
-        log.indexOf(loaded, reported)
-                .filter(actual -> actual > reported
-                        && LongStream.range(0, reported)
-                                .noneMatch(earlier -> log.stateAt(earlier).equals(loaded)))
+    private void checkIndex(long reported, StateFields restored) {
+        log.states().keySet().stream()
+                .filter(index -> matches(index, restored))
+                .findFirst()
+                .filter(actual -> actual > reported)
                 .ifPresent(actual -> checker.fail(
                         Category.SNAPSHOT_INDEX,
                         "",
                         "Wrong snapshot index: the snapshot reports index " + reported
                                 + ", but holds the state of index " + actual + ", so entries are applied twice ("
-                                + log.stateAt(reported)
-                                        .differences(loaded)
+                                + checker.differences(log.stateAt(reported).orElseThrow(), restored)
                                         .get(0)
                                         .describe() + ")."));
     }
 
+    private boolean matches(long index, StateFields state) {
+        return checker.differences(log.stateAt(index).orElseThrow(), state).isEmpty();
+    }
+
+    /** Compares the state, if the expected one was read at this index. */
     private void compareState() {
-        checker.compare(applied, log.stateAt(applied), replica.state());
+        log.stateAt(applied).ifPresent(expected -> checker.compare(applied, expected, replica.state()));
     }
 
     private List<CommittedEntry> entries(long after, long last) {

@@ -19,6 +19,7 @@ final class Instance<S> implements AutoCloseable {
     private final Application<S> application;
     private final Watchdog watchdog;
     private final StandaloneReplica<S> replica;
+    private final Path directory;
     private boolean closed;
 
     /** Reports that a state machine threw an exception, or broke a rule of its library. */
@@ -54,7 +55,7 @@ final class Instance<S> implements AutoCloseable {
     Instance(Application<S> application, int node, Path directory, Watchdog watchdog) throws IOException {
         this.application = application;
         this.watchdog = watchdog;
-        Files.createDirectories(directory);
+        this.directory = Files.createDirectories(directory);
         this.replica = guarded("starting", () -> application.library().open(application, node, directory));
     }
 
@@ -100,7 +101,7 @@ final class Instance<S> implements AutoCloseable {
 
     StateFields state() {
         try {
-            return guarded("reading the state", () -> application.capture(replica.stateMachine()));
+            return guarded("reading the state", () -> application.capture(replica.stateMachine(), directory));
         } catch (Failed e) {
             throw new Unsupported(
                     "cannot read the state (" + Application.describe(e.thrown())
@@ -110,7 +111,7 @@ final class Instance<S> implements AutoCloseable {
     }
 
     Set<String> externalState() {
-        return guarded("reading the state", () -> application.externalState(replica.stateMachine()));
+        return guarded("reading the state", () -> application.externalState(replica.stateMachine(), directory));
     }
 
     Optional<String> brokenInvariant() {

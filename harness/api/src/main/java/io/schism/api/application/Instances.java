@@ -6,17 +6,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Starts the instances of one check, each in the class loader that it needs. Not thread-safe. */
+/** Starts the instances of one check, each in the class loader that it needs. Thread-safe. */
 final class Instances {
     private final Application<?> application;
-    private final Watchdog watchdog;
     private final Duration clockOffset;
     private @Nullable Application<?> twin;
-    private boolean isolated;
+    private volatile boolean isolated;
 
-    Instances(Application<?> application, Watchdog watchdog, Duration clockOffset) {
+    Instances(Application<?> application, Duration clockOffset) {
         this.application = application;
-        this.watchdog = watchdog;
         this.clockOffset = clockOffset;
     }
 
@@ -34,35 +32,40 @@ final class Instances {
     }
 
     /** Starts an instance in a new directory. If that fails, nothing can be said about replication. */
-    Instance<?> create(int node, Path directory) throws IOException {
+    Instance<?> create(int node, Path directory, Watchdog watchdog) throws IOException {
         try {
-            return restart(node, directory);
+            return restart(node, directory, watchdog);
         } catch (Instance.Failed e) {
             throw cannotStart(e, "check the factory");
         }
     }
 
-    Instance<?> restart(int node, Path directory) throws IOException {
+    Instance<?> restart(int node, Path directory, Watchdog watchdog) throws IOException {
         Application<?> loaded = isolated ? copy(Duration.ZERO) : application;
         return new Instance<>(loaded, node, directory, watchdog);
     }
 
     /** Like {@link #create}, with the clock offset. */
-    Instance<?> createTwin(int node, Path directory) throws IOException {
+    Instance<?> createTwin(int node, Path directory, Watchdog watchdog) throws IOException {
         if (clockOffset.isZero()) {
-            return create(node, directory);
+            return create(node, directory, watchdog);
         }
-        if (twin == null || isolated) {
-            twin = copy(clockOffset);
-        }
+        Application<?> loaded = isolated ? copy(clockOffset) : twin();
         try {
-            return new Instance<>(twin, node, directory, watchdog);
+            return new Instance<>(loaded, node, directory, watchdog);
         } catch (Instance.Failed e) {
             throw cannotStart(
                     e,
                     "this instance has its own class loader, so move all static setup into the factory,"
                             + " or use check().clockOffset(Duration.ZERO)");
         }
+    }
+
+    private synchronized Application<?> twin() {
+        if (twin == null) {
+            twin = copy(clockOffset);
+        }
+        return twin;
     }
 
     private static RuntimeException cannotStart(Instance.Failed failure, String hint) {

@@ -1,60 +1,126 @@
 package io.schism.api.application;
 
+import io.schism.api.application.CaseStep.Kind;
 import io.schism.api.application.ReferenceLog.Exchange;
 import io.schism.api.cluster.NotAppliedException;
+import io.schism.checkers.UsageException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
-/** Turns the steps of a case into a log on a leader, and applies each entry to the reference too. Not thread-safe. */
+/**
+ * Turns the steps of a case into a log on a leader. With a reference, which only applies that log, it compares the two
+ * after every entry. Without one, the leader stands in for it, and its state is read only where a follower needs it.
+ * Not thread-safe.
+ */
 final class LeaderRun {
     static final int NODE = 1;
 
     private final Application<?> application;
     private final Instance<?> leader;
-    private final Instance<?> reference;
+    private final Optional<Instance<?>> reference;
     private final PathChecker checker;
-    private final ReferenceLog log;
+    private final ReferenceLog log = new ReferenceLog();
+    private final List<CaseStep> successful = new ArrayList<>();
     private long term;
     private Optional<String> description = Optional.empty();
 
-    LeaderRun(Application<?> application, Instance<?> leader, Instance<?> reference, PathChecker checker) {
+    /** The index at which a snapshot was requested that has not been copied yet. */
+    private OptionalLong snapshotting = OptionalLong.empty();
+
+    LeaderRun(Application<?> application, Instance<?> leader, Optional<Instance<?>> reference, PathChecker checker) {
         this.application = application;
         this.leader = leader;
         this.reference = reference;
         this.checker = checker;
-        this.log = new ReferenceLog(reference.state());
+        reference.ifPresent(instance -> log.add(instance.state()));
         beginTerm();
     }
 
-    ReferenceLog log() {
-        return log;
+    /** Returns the commands that have succeeded, with their choices. */
+    List<CaseStep> successful() {
+        return successful;
+    }
+
+    /**
+     * Commits a set-up command.
+     *
+     * @throws UsageException unless it succeeds
+     */
+    void setUp(ApplicationRequest command) {
+        Optional<String> rejection = propose(command);
+        if (rejection.isPresent()) {
+            throw new UsageException(
+                    "the set-up command " + command.describe() + " " + rejection.get() + "; fix it in the test");
+        }
+        log.add(new ReferenceLog.Played(Kind.COMMAND, log.lastIndex(), description, Optional.empty()));
     }
 
     /** Takes a step, and returns it with the generator's choices; empty if the generator skipped it. */
-    Optional<CaseStep> play(CaseStep step) {
+    Optional<CaseStep> play(CaseStep step, Choices any) {
         description = Optional.empty();
-        Choices any = new Choices(step.seed(), step.choices());
         Optional<Exchange> query = Optional.empty();
-        if (!step.request().isEmpty()) {
-            Optional<ApplicationRequest> request = leader.generate(step.request(), any);
-            if (request.isEmpty()) {
-                return Optional.empty();
+        switch (step.kind()) {
+            case COMMAND, QUERY, LEADER_QUERY -> {
+                checker.counts().attempted(step.request());
+                Optional<ApplicationRequest> request = leader.generate(step.request(), any);
+                if (request.isEmpty()) {
+                    return Optional.empty();
+                }
+                checker.counts().opaqueRequests |= application.isOpaque(request.get());
+                query = send(step.withChoices(any.drawn()), request.get());
             }
-            switch (step.kind()) {
-                case COMMAND -> propose(request.get());
-                case QUERY -> query = Optional.of(query(request.get()));
-                default -> queryLeaderOnly(request.get());
+            case NEW_TERM -> {
+                describeEntry("the first entry of term " + (term + 1));
+                beginTerm();
             }
-        } else if (step.kind() == CaseStep.Kind.NEW_TERM) {
-            describeEntry("the first entry of term " + (term + 1));
-            beginTerm();
-        } else if (step.kind() == CaseStep.Kind.LIBRARY_ENTRY) {
-            describeEntry("an entry of the library itself");
-            commitLibraryEntry();
+            case LIBRARY_ENTRY -> {
+                describeEntry("an entry of the library itself");
+                commitLibraryEntry();
+            }
+            case INSTALL -> beginSnapshot();
+            case RESTART, KILL -> recordState();
+            default -> {}
         }
-        log.add(new ReferenceLog.Played(step, log.lastIndex(), description, query));
+        log.add(new ReferenceLog.Played(step.kind(), log.lastIndex(), description, query));
         return Optional.of(step.withChoices(any.drawn()));
+    }
+
+    /** Returns the log, with the final state. */
+    ReferenceLog finish() {
+        finishSnapshot();
+        recordState();
+        return log;
+    }
+
+    private Optional<Exchange> send(CaseStep step, ApplicationRequest request) {
+        if (step.kind() == Kind.COMMAND) {
+            Optional<String> rejection = propose(request);
+            count(request, rejection);
+            if (rejection.isEmpty()) {
+                successful.add(step);
+            }
+            finishSnapshot();
+            return Optional.empty();
+        }
+        describe("query " + request.describe() + (step.kind() == Kind.QUERY ? "" : ", only on the leader"));
+        ApplicationResponse actual = leader.query(request);
+        compareState();
+        if (step.kind() == Kind.LEADER_QUERY) {
+            return Optional.empty();
+        }
+        Exchange expected = new Exchange(
+                request, reference.map(instance -> instance.query(request)).orElse(actual));
+        count(request, compare(expected, actual));
+        return Optional.of(expected);
+    }
+
+    private void count(ApplicationRequest request, Optional<String> rejection) {
+        rejection.ifPresentOrElse(
+                outcome -> checker.counts().rejected(request, outcome),
+                () -> checker.counts().succeeded(request));
     }
 
     private void beginTerm() {
@@ -63,10 +129,11 @@ final class LeaderRun {
     }
 
     private void commitLibraryEntry() {
-        commit(new CommittedEntry(term, log.lastIndex() + 1, Optional.empty()), Optional.empty());
+        var unused = commit(new CommittedEntry(term, log.lastIndex() + 1, Optional.empty()), Optional.empty());
     }
 
-    private void propose(ApplicationRequest command) {
+    /** Returns how the command was rejected, if it was. */
+    private Optional<String> propose(ApplicationRequest command) {
         CommittedEntry entry;
         try {
             entry = leader.call(
@@ -77,69 +144,78 @@ final class LeaderRun {
             if (!(e.thrown() instanceof NotAppliedException rejection)) {
                 throw e;
             }
-            checker.counts()
-                    .rejected(
-                            command,
-                            "was rejected (" + StateFields.abbreviate(String.valueOf(rejection.getMessage())) + ")");
             compareState();
-            return;
+            return Optional.of("was rejected (" + StateFields.abbreviate(String.valueOf(rejection.getMessage())) + ")");
         }
         describeEntry(command.describe());
-        commit(entry, Optional.of(command));
+        return commit(entry, Optional.of(command));
     }
 
-    private void commit(CommittedEntry entry, Optional<ApplicationRequest> command) {
+    private Optional<String> commit(CommittedEntry entry, Optional<ApplicationRequest> command) {
         long index = entry.index();
-        leader.append(entry);
-        Map<Long, ApplicationResponse> actual = leader.apply(List.of(entry), true);
-        reference.append(entry);
-        Map<Long, ApplicationResponse> expected = reference.apply(List.of(entry), true);
-
+        ApplicationResponse actual = apply(leader, entry).getOrDefault(index, ApplicationResponse.of(new byte[0]));
         // Some state machines respond only on the leader.
-        ApplicationResponse returned = actual.getOrDefault(index, new ApplicationResponse(false, Payload.EMPTY));
-        Optional<Exchange> exchange =
-                command.map(request -> new Exchange(request, expected.getOrDefault(index, returned)));
-        log.add(new ReferenceLog.Applied(entry, exchange, reference.state()));
-        exchange.ifPresent(served -> compare(served, returned));
+        ApplicationResponse expected =
+                reference.map(instance -> apply(instance, entry).get(index)).orElse(actual);
+        Optional<Exchange> exchange = command.map(request -> new Exchange(request, expected));
+        log.add(new ReferenceLog.Applied(entry, exchange));
+        reference.ifPresent(instance -> log.add(instance.state()));
+        Optional<String> rejection = exchange.flatMap(served -> compare(served, actual));
         compareState();
-        if (command.isPresent() && !log.stateAt(index).equals(log.stateAt(index - 1))) {
-            checker.counts().stateChanges.incrementAndGet();
-        }
         reference
+                .orElse(leader)
                 .brokenInvariant()
                 .ifPresent(invariant -> checker.fail(
                         ReplicaFailure.Category.INVARIANT,
                         invariant,
                         "Invariant violated at index " + index + ": " + invariant + "."));
+        return rejection;
     }
 
-    private Exchange query(ApplicationRequest query) {
-        describe("query " + query.describe());
-        Exchange expected = new Exchange(query, reference.query(query));
-        compare(expected, leader.query(query));
-        return expected;
+    private static Map<Long, ApplicationResponse> apply(Instance<?> instance, CommittedEntry entry) {
+        instance.append(entry);
+        return instance.apply(List.of(entry), true);
     }
 
-    private void queryLeaderOnly(ApplicationRequest query) {
-        describe("query " + query.describe() + ", only on the leader");
-        var unused = leader.query(query);
-        compareState();
+    /** Requests a snapshot. If the state machine saves in the background, that overlaps with the next command. */
+    private void beginSnapshot() {
+        finishSnapshot();
+        recordState();
+        checker.step("the leader takes a snapshot");
+        leader.run("taking a snapshot", StandaloneReplica::beginSnapshot);
+        snapshotting = OptionalLong.of(log.lastIndex());
     }
 
-    private void compare(Exchange expected, ApplicationResponse actual) {
-        checker.compare(log.lastIndex(), expected, actual);
-        if (application.succeeded(expected.request().name(), expected.response())) {
-            checker.counts().succeeded(expected.request());
-        } else {
-            checker.counts()
-                    .rejected(
-                            expected.request(),
-                            "returned " + expected.response().describe());
+    private void finishSnapshot() {
+        if (snapshotting.isPresent()) {
+            long requestedAt = snapshotting.getAsLong();
+            snapshotting = OptionalLong.empty();
+            leader.call("taking a snapshot", StandaloneReplica::finishSnapshot)
+                    .ifPresent(snapshot -> log.add(requestedAt, snapshot));
+            compareState();
+        }
+    }
+
+    /** Returns how the request was rejected, if it was. */
+    private Optional<String> compare(Exchange expected, ApplicationResponse actual) {
+        if (reference.isPresent()) {
+            checker.compare(log.lastIndex(), expected, actual);
+        }
+        return application.succeeded(expected.request().name(), expected.response())
+                ? Optional.empty()
+                : Optional.of("returned " + expected.response().describe());
+    }
+
+    private void recordState() {
+        if (log.stateAt(log.lastIndex()).isEmpty()) {
+            log.add(leader.state());
         }
     }
 
     private void compareState() {
-        checker.compare(log.lastIndex(), log.stateAt(log.lastIndex()), leader.state());
+        if (reference.isPresent()) {
+            checker.compare(log.lastIndex(), log.stateAt(log.lastIndex()).orElseThrow(), leader.state());
+        }
     }
 
     private void describeEntry(String entry) {

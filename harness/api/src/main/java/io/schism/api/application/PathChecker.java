@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Compares the replica of one path with the reference, and keeps the first failure of each kind. Not thread-safe. */
 final class PathChecker {
@@ -15,9 +16,13 @@ final class PathChecker {
     private final CheckCounts counts;
     private final List<String> steps = new ArrayList<>();
     private final Map<String, ReplicaFailure> failures = new LinkedHashMap<>();
+    private final Set<String> excluded;
+    private final List<FieldDifference> differences = new ArrayList<>();
     private String circumstance = "";
 
-    PathChecker(Application<?> application, ReplicaPath path, CheckCounts counts) {
+    /** Creates a checker that does not compare the excluded paths of the state. */
+    PathChecker(Application<?> application, ReplicaPath path, CheckCounts counts, Set<String> excluded) {
+        this.excluded = excluded;
         this.application = application;
         this.path = path;
         this.counts = counts;
@@ -35,6 +40,10 @@ final class PathChecker {
         return failures.values();
     }
 
+    List<FieldDifference> differences() {
+        return differences;
+    }
+
     /** Adds a line to the counterexample of later failures. */
     void step(String description) {
         steps.add(description);
@@ -46,7 +55,7 @@ final class PathChecker {
     }
 
     void compare(long index, ReferenceLog.Exchange expected, ApplicationResponse actual) {
-        counts.responses.incrementAndGet();
+        counts.responses++;
         ApplicationRequest request = expected.request();
         application
                 .difference(request.name(), expected.response(), actual)
@@ -57,12 +66,21 @@ final class PathChecker {
     }
 
     void compare(long index, StateFields expected, StateFields actual) {
-        counts.states.incrementAndGet();
-        for (FieldDifference difference : expected.differences(actual)) {
+        counts.states++;
+        List<FieldDifference> found = differences(expected, actual);
+        differences.addAll(found);
+        for (FieldDifference difference : StateFields.byField(found)) {
             String message = "State diverged" + where(index) + difference.describe() + ".";
             add(new ReplicaFailure(
-                    Category.STATE, difference.field(), message, steps, difference.ignoreLine(), Optional.empty()));
+                    Category.STATE, difference.field(), message, steps, Optional.of(difference), Optional.empty()));
         }
+    }
+
+    /** Returns the differences between two states, without counting or reporting them. */
+    List<FieldDifference> differences(StateFields expected, StateFields actual) {
+        return expected.allDifferences(actual).stream()
+                .filter(difference -> !excluded.contains(difference.path()))
+                .toList();
     }
 
     private String where(long index) {
@@ -76,7 +94,8 @@ final class PathChecker {
     void fail(Instance.Failed failed) {
         Throwable thrown = failed.thrown();
         if (thrown instanceof ContractViolation violation) {
-            String message = "Contract violation (" + violation.rule() + "): " + violation.getMessage();
+            String message =
+                    "Contract violation (" + violation.rule() + ")" + circumstance + ": " + violation.getMessage();
             add(new ReplicaFailure(
                     Category.CONTRACT,
                     violation.rule(),

@@ -18,6 +18,14 @@ public interface RaftLibrary<S> extends Serializable {
     /** Returns whether a class belongs to the library's machinery, so that its fields are not replicated state. */
     boolean owns(Class<?> type);
 
+    /**
+     * Returns whether a class is one of the library's identifiers, such as that of a peer. These are compared by their
+     * text, because their fields hold caches.
+     */
+    default boolean isIdentifier(Class<?> type) {
+        return false;
+    }
+
     /** Returns the bytes of one of the library's own message types, or empty for any other value. */
     default Optional<byte[]> encode(Object message) {
         return Optional.empty();

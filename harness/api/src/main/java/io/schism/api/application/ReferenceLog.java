@@ -1,22 +1,26 @@
 package io.schism.api.application;
 
+import io.schism.api.application.StandaloneReplica.SnapshotCopy;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.stream.LongStream;
+import java.util.TreeMap;
 
-/** The log of one case, with the responses and states of the reference, which only applies it. Not thread-safe. */
+/** The log of one case, with the expected responses and states, and the leader's snapshots. Not thread-safe. */
 final class ReferenceLog {
     private final List<Played> steps = new ArrayList<>();
     private final List<Applied> entries = new ArrayList<>();
-    private final StateFields initialState;
+    private final NavigableMap<Long, StateFields> states = new TreeMap<>();
+    private final Map<Long, SnapshotCopy> snapshots = new HashMap<>();
 
-    /** A request with the reference's response. */
+    /** A request with the expected response. */
     record Exchange(ApplicationRequest request, ApplicationResponse response) {}
 
-    /** An entry, its command unless it is the library's own, and the state after it. */
-    record Applied(CommittedEntry entry, Optional<Exchange> command, StateFields state) {}
+    /** An entry, with its command unless it is the library's own. */
+    record Applied(CommittedEntry entry, Optional<Exchange> command) {}
 
     /**
      * A step that the leader has taken.
@@ -24,11 +28,7 @@ final class ReferenceLog {
      * @param index the last log index after the step
      * @param description its line in a counterexample, if it is the same on every path
      */
-    record Played(CaseStep step, long index, Optional<String> description, Optional<Exchange> query) {}
-
-    ReferenceLog(StateFields initialState) {
-        this.initialState = initialState;
-    }
+    record Played(CaseStep.Kind kind, long index, Optional<String> description, Optional<Exchange> query) {}
 
     void add(Applied entry) {
         entries.add(entry);
@@ -36,6 +36,16 @@ final class ReferenceLog {
 
     void add(Played step) {
         steps.add(step);
+    }
+
+    /** Records the state at the last index. */
+    void add(StateFields state) {
+        states.put(lastIndex(), state);
+    }
+
+    /** Records the snapshot that the leader was asked for at an index. It may report another one. */
+    void add(long requestedAt, SnapshotCopy snapshot) {
+        snapshots.put(requestedAt, snapshot);
     }
 
     List<Played> steps() {
@@ -51,15 +61,16 @@ final class ReferenceLog {
         return entries.get((int) index - 1);
     }
 
-    StateFields stateAt(long index) {
-        return index < 1 ? initialState : at(index).state();
+    /** Returns the states that were read, by index. */
+    NavigableMap<Long, StateFields> states() {
+        return states;
     }
 
-    /** Returns the index with this state that is closest to another one. */
-    Optional<Long> indexOf(StateFields state, long near) {
-        return LongStream.rangeClosed(1, lastIndex())
-                .filter(index -> stateAt(index).equals(state))
-                .boxed()
-                .min(Comparator.comparingLong(index -> Math.abs(index - near)));
+    Optional<StateFields> stateAt(long index) {
+        return Optional.ofNullable(states.get(index));
+    }
+
+    Optional<SnapshotCopy> snapshotRequestedAt(long index) {
+        return Optional.ofNullable(snapshots.get(index));
     }
 }

@@ -59,7 +59,7 @@ public final class ReferenceReplica implements AutoCloseable {
 
     /** Runs the generator of a command or query; empty if it skips in the current state. */
     public Optional<ApplicationRequest> generate(String request, long seed) throws Stopped {
-        return call(opened -> opened.generate(request, new Choices(seed, List.of())));
+        return call(opened -> opened.generate(request, new Choices(seed)));
     }
 
     /** Returns the compared fields of the current state. */

@@ -9,7 +9,7 @@ import java.util.Optional;
  * @param subject what tells it apart from others of its anomaly: a rule, an invariant, a request or a field
  * @param message one line that names the anomaly, the replica and the log index
  * @param steps the steps that led to it, one per line
- * @param ignoreLine the line that ignores the differing field, if there is one
+ * @param difference the differing field, if there is one
  * @param thrown the exception of the state machine, if there is one
  */
 public record ReplicaFailure(
@@ -17,7 +17,7 @@ public record ReplicaFailure(
         String subject,
         String message,
         List<String> steps,
-        Optional<String> ignoreLine,
+        Optional<FieldDifference> difference,
         Optional<Throwable> thrown) {
 
     /** The kinds of failure, in the order of a report. Differing fields come last, because they may be harmless. */

@@ -8,28 +8,32 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
  * Checks an {@link Application} without a cluster, using only the JDK.
  *
- * <p>Each case generates a log on a leader, and applies it entry by entry to a fresh instance, the reference. The
- * responses and states of four replicas must equal those of the reference: the leader; a twin with other roles, batches
- * and clock; a follower that takes snapshots and restarts; and a used follower that installs snapshots. Failing cases
- * are shrunk.
+ * <p>Each case generates a short log on a leader, and takes one more replica through it: a twin with other roles,
+ * batches and clock; a follower that takes snapshots and restarts; or a used follower that installs the leader's
+ * snapshot. If their responses or states differ, both are compared with a fresh instance that only applies the log, the
+ * reference. Failing cases are shrunk.
  *
- * <p>By default, it runs 500 cases or for 10 s, whichever ends first, with a random seed. Not thread-safe.
+ * <p>By default, it runs 1,000 cases or for 30 s, whichever ends first, on every core and with a random seed. Not
+ * thread-safe.
  */
 public final class StandaloneCheck {
     private static final int SEED_BOUND = 1_000_000;
 
-    private static final Duration SHRINK_LIMIT = Duration.ofSeconds(30);
-
     private final Application<?> application;
     private long seed = new SplittableRandom().nextInt(SEED_BOUND);
-    private int cases = 500;
-    private Duration timeLimit = Duration.ofSeconds(10);
+    private final List<ApplicationRequest> setUp = new ArrayList<>();
+    private int cases = 1_000;
+    private int threads = Runtime.getRuntime().availableProcessors();
+    private Duration timeLimit = Duration.ofSeconds(30);
+    private Duration shrinkLimit = Duration.ofSeconds(60);
     private Duration callTimeout = Duration.ofSeconds(60);
     private Duration clockOffset = Duration.parse("P400DT1H1M1.001S");
     private boolean isolated;
@@ -46,7 +50,7 @@ public final class StandaloneCheck {
     }
 
     /**
-     * Sets the maximum number of cases.
+     * Sets the maximum number of cases. A valid verdict needs 100 with at least three successful commands.
      *
      * @throws UsageException unless it is positive
      */
@@ -58,9 +62,42 @@ public final class StandaloneCheck {
         return this;
     }
 
-    /** Sets the time after which no further case starts. Shrinking may take another 30 s. */
+    /** Sets the time after which no further case starts. */
     public StandaloneCheck timeLimit(Duration limit) {
         timeLimit = limit;
+        return this;
+    }
+
+    /** Sets the further time for shrinking failures. The default is 60 s. The report says if it ran out. */
+    public StandaloneCheck shrinkLimit(Duration limit) {
+        shrinkLimit = limit;
+        return this;
+    }
+
+    /**
+     * Adds a command that every case commits before its generated ones. It must succeed, and is never shrunk away.
+     *
+     * @param command its name, as {@link Application#rejectedIf} and the like receive it
+     * @param message what a {@linkplain Application.RequestGenerator generator} would return
+     * @throws UsageException if the name or the type of the message is invalid
+     */
+    public StandaloneCheck setUp(String command, Object message) {
+        Application.requireValidName(command);
+        setUp.add(application.request(command, message, List.of()));
+        return this;
+    }
+
+    /**
+     * Sets how many cases run at once, up to 16. The default is one per core. If cases interfere through static fields,
+     * Schism continues on one thread by itself.
+     *
+     * @throws UsageException unless it is positive
+     */
+    public StandaloneCheck threads(int count) {
+        if (count < 1) {
+            throw new UsageException("threads (" + count + ") must be at least 1");
+        }
+        threads = count;
         return this;
     }
 
@@ -91,21 +128,20 @@ public final class StandaloneCheck {
     /**
      * Runs the check and returns its result, whatever the verdict.
      *
-     * @throws UsageException if a lambda of the application throws, or captures a value that is not serializable
+     * @throws UsageException if a lambda of the application throws, or captures a value that is not serializable, if
+     *     a set-up command fails, or if the state is too large
      * @throws UncheckedIOException if temporary files cannot be written
      */
     public StandaloneReport run() {
-        Watchdog watchdog = new Watchdog(callTimeout, "complete every future and callback, or raise callTimeout");
-        Instances instances = new Instances(application, watchdog, clockOffset);
+        Instances instances = new Instances(application, clockOffset);
         instances.setIsolated(isolated);
         Path scratch = createScratch();
-        StandaloneSearch search = new StandaloneSearch(instances, scratch);
+        StandaloneSearch search = new StandaloneSearch(
+                instances, seed, threads, () -> new CasePlayer(instances, List.copyOf(setUp), callTimeout, scratch));
         Optional<Instance.Unsupported> stopped = Optional.empty();
-        try (watchdog) {
-            watchdog.run(() -> {
-                search.search(seed, cases, timeLimit);
-                search.shrink(SHRINK_LIMIT);
-            });
+        try (search) {
+            search.search(cases, timeLimit);
+            search.found().shrink(shrinkLimit);
         } catch (Instance.Unsupported e) {
             stopped = Optional.of(e);
         } finally {

@@ -1,10 +1,16 @@
 package io.schism.api.application;
 
 import io.schism.api.cluster.NotAppliedException;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * One instance of a state machine without a server. It calls the state machine as its Raft library would, and checks
@@ -56,21 +62,42 @@ public interface StandaloneReplica<S> {
     void beginSnapshot() throws Exception;
 
     /**
-     * Waits for the requested snapshot, and copies the files that a leader would send.
+     * Waits for the requested snapshot, and reads the files that a leader would send.
      *
-     * @param copy an empty directory
      * @return empty if the state machine has no snapshot that its library could send
      */
-    Optional<SnapshotCopy> finishSnapshot(Path copy) throws Exception;
+    Optional<SnapshotCopy> finishSnapshot() throws Exception;
 
-    /** Installs a leader's snapshot, whose index is beyond this replica's log. Leaves the copy unchanged. */
+    /** Installs a leader's snapshot, whose index is beyond this replica's log. */
     void install(SnapshotCopy snapshot) throws Exception;
 
     /** Shuts the state machine down. */
     void close() throws Exception;
 
-    /** The files of a snapshot, with the last entry that the library takes it to contain. */
-    record SnapshotCopy(long term, long index, Path directory) {}
+    /**
+     * A snapshot in transit, with the last entry that the library takes it to contain. Immutable.
+     *
+     * @param files what a leader sends, by relative path
+     * @param unsent the relative paths of the snapshot's other files
+     */
+    record SnapshotCopy(long term, long index, Map<String, Payload> files, List<String> unsent) {
+        public SnapshotCopy {
+            files = Collections.unmodifiableMap(new TreeMap<>(files));
+            unsent = List.copyOf(unsent);
+        }
+
+        /** Writes the files into a directory, which need not exist. */
+        public void writeTo(Path directory) throws IOException {
+            Set<Path> created = new HashSet<>();
+            for (Map.Entry<String, Payload> file : files.entrySet()) {
+                Path target = Path.of(directory.toString(), file.getKey());
+                if (created.add(target.resolveSibling(""))) {
+                    Files.createDirectories(target.resolveSibling(""));
+                }
+                Files.write(target, file.getValue().bytes());
+            }
+        }
+    }
 
     /** Reports that a state machine cannot run without a real server, which makes the verdict unknown. */
     final class NeedsServerException extends RuntimeException {

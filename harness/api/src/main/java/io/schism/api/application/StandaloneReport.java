@@ -1,5 +1,7 @@
 package io.schism.api.application;
 
+import io.schism.api.application.CasePlayer.Counterexample;
+import io.schism.api.application.ReplicaFailure.Category;
 import io.schism.api.spi.request.RequestOutcomes;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
@@ -11,6 +13,12 @@ import java.util.stream.Collectors;
 
 /** The result of a {@link StandaloneCheck}. Its {@link #toString} is the text for the user. Immutable. */
 public final class StandaloneReport {
+    /** The cases with three or more successful commands that a valid verdict needs. */
+    static final int MIN_DEEP_CASES = 100;
+
+    /** A request is rare if it succeeds in fewer than one of this many attempts. */
+    private static final int RARE = 10;
+
     private final List<ReplicaFailure> failures;
     private final List<String> unknownReasons;
     private final Optional<Throwable> cause;
@@ -18,11 +26,12 @@ public final class StandaloneReport {
 
     StandaloneReport(Instances instances, long seed, StandaloneSearch search, Optional<Instance.Unsupported> stopped) {
         Application<?> application = instances.application();
-        CheckCounts counts = search.counts();
-        List<List<ReplicaFailure>> groups = search.failureGroups();
+        List<List<ReplicaFailure>> groups = search.found().groups().stream()
+                .map(group -> group.stream().map(Counterexample::failure).toList())
+                .toList();
         failures = groups.stream().flatMap(List::stream).toList();
         unknownReasons = stopped.map(reason -> List.of(String.valueOf(reason.getMessage())))
-                .orElseGet(() -> failures.isEmpty() ? gaps(application, counts) : List.of());
+                .orElseGet(() -> failures.isEmpty() ? gaps(application, search) : List.of());
         cause = failures.stream()
                 .flatMap(failure -> failure.thrown().stream())
                 .findFirst()
@@ -30,10 +39,11 @@ public final class StandaloneReport {
 
         lines.add(verdict().name() + "  " + application.name() + " on "
                 + application.library().name() + " without a cluster, seed " + seed);
-        describeFailures(groups);
+        describeFailures(groups, search.found(), seed);
         lines.addAll(unknownReasons);
-        if (counts.cases.get() > 0) {
-            describeCounts(application, counts);
+        if (search.counts().cases > 0) {
+            describeDepth(application, search.counts());
+            describeExclusions(search);
         }
         if (failures.isEmpty() && search.outOfTime()) {
             addRow("stopped", "at the time limit; for more cases, use .check().timeLimit(...).verify()");
@@ -41,13 +51,20 @@ public final class StandaloneReport {
         if (instances.isolated()) {
             addRow("isolation", "each instance had its own static fields");
         }
+        search.interference()
+                .ifPresent(failure ->
+                        addRow("one thread", "because this happened only while cases ran in parallel: " + failure));
+        if (!failures.isEmpty() && search.counts().opaqueRequests) {
+            addRow("hint", "to show what binary requests hold, add describeRequests(...)");
+        }
         if (!failures.isEmpty()) {
             addRow("reproduce", ".check().seed(" + seed + ").verify()");
         }
     }
 
     /**
-     * Returns invalid if there is a failure, and otherwise unknown if the check stopped or a request never succeeded.
+     * Returns invalid if there is a failure. Otherwise, returns unknown if the check stopped, a request never
+     * succeeded, or fewer than 100 cases had three successful commands.
      */
     public Verdict verdict() {
         if (!failures.isEmpty()) {
@@ -68,26 +85,37 @@ public final class StandaloneReport {
         return cause;
     }
 
-    private static List<String> gaps(Application<?> application, CheckCounts counts) {
+    private static List<String> gaps(Application<?> application, StandaloneSearch search) {
+        CheckCounts counts = search.counts();
         List<String> gaps = new ArrayList<>(counts.outcomes().neverSucceeded(application.requestNames()));
-        if (counts.stateChanges.get() == 0 && application.queryNames().isEmpty()) {
-            gaps.add(
-                    "no command changed a compared field, and there are no queries; add one, or select the state with state(...)");
+        if (counts.stateChanges == 0 && application.queryNames().isEmpty()) {
+            gaps.add("no command changed a compared field, and there are no queries;"
+                    + " add one, or select the state with state(...)");
+        }
+        if (counts.deepCases < MIN_DEEP_CASES) {
+            gaps.add("too few cases: " + counts.deepCases + " had at least " + CheckCounts.DEEP
+                    + " successful commands, and a valid verdict needs " + MIN_DEEP_CASES + "; raise .check()."
+                    + (search.outOfTime() ? "timeLimit(...)" : "cases(...)"));
         }
         return gaps;
     }
 
-    private void describeFailures(List<List<ReplicaFailure>> groups) {
-        // Beside a wrong response, a differing field is more likely its cause than harmless.
-        boolean mayBeHarmless =
-                failures.stream().noneMatch(failure -> failure.category() == ReplicaFailure.Category.RESPONSE);
+    private void describeFailures(List<List<ReplicaFailure>> groups, Counterexamples found, long seed) {
         for (int rank = 0; rank < groups.size(); rank++) {
             List<ReplicaFailure> group = groups.get(rank);
             ReplicaFailure failure = group.get(0);
-            lines.add("");
+            if (rank == Counterexamples.SHRUNK_FAILURES) {
+                addParagraph("These failures are not shrunk. To see their steps, fix or ignore those above.");
+            } else if (rank < Counterexamples.SHRUNK_FAILURES) {
+                lines.add("");
+            }
             lines.add(failure.message());
-            if (rank < StandaloneSearch.SHRUNK_FAILURES) {
+            if (rank < Counterexamples.SHRUNK_FAILURES) {
                 failure.steps().forEach(step -> lines.add("    " + step));
+            }
+            if (found.unfinished(failure)) {
+                lines.add("  Shrinking stopped at its time limit. To shrink further, use .check().seed(" + seed
+                        + ").shrinkLimit(...).verify()");
             }
             if (group.size() > 1) {
                 lines.add(group.stream()
@@ -96,47 +124,83 @@ public final class StandaloneReport {
                         .collect(Collectors.joining(
                                 ", ", "  Other requests with wrong responses on this replica: ", ".")));
             }
-            failure.ignoreLine()
-                    .filter(line -> mayBeHarmless || failure.category() != ReplicaFailure.Category.STATE)
-                    .ifPresent(line -> lines.add("  If this field may differ between replicas, add " + line));
         }
-        if (!mayBeHarmless
-                && failures.stream().anyMatch(failure -> failure.category() == ReplicaFailure.Category.STATE)) {
-            lines.add("");
-            lines.add("The diverged state may explain the wrong responses. Check that it depends only on the log,");
-            lines.add("and that a snapshot saves and replaces all of it.");
-        }
+        describeFields();
         if (!failures.isEmpty()) {
             lines.add("");
         }
     }
 
-    private void describeCounts(Application<?> application, CheckCounts counts) {
+    private void describeFields() {
+        List<String> fields = failures.stream()
+                .flatMap(failure -> failure.difference().stream())
+                .map(FieldDifference::field)
+                .filter(field -> !field.isEmpty())
+                .toList();
+        if (failures.stream().noneMatch(failure -> failure.category() == Category.STATE)) {
+            return;
+        }
+        // Beside a wrong response, a differing field is more likely its cause than harmless.
+        if (failures.stream().anyMatch(failure -> failure.category() == Category.RESPONSE)) {
+            addParagraph("The diverged state may explain the wrong responses. Check that it depends only on the log,");
+            lines.add("and that a snapshot saves and replaces all of it.");
+        } else if (!fields.isEmpty()) {
+            addParagraph("If " + (fields.size() == 1 ? "this field" : "these fields")
+                    + " may differ between replicas, add " + FieldDifference.ignoreCall(fields));
+        }
+    }
+
+    private void describeDepth(Application<?> application, CheckCounts counts) {
+        addRow(
+                "depth",
+                Formats.count(counts.cases, "case") + " with up to "
+                        + Formats.count(counts.mostCommands, "successful command") + "; "
+                        + Formats.count(counts.deepCases) + " had at least " + CheckCounts.DEEP);
         addRow(
                 "compared",
-                Formats.count(counts.responses.get(), "response") + " and "
-                        + Formats.count(counts.states.get(), "state")
-                        + " in " + Formats.count(counts.cases.get(), "case") + ", with "
-                        + Formats.count(counts.restarts.get(), "restart")
-                        + " and " + Formats.count(counts.installs.get(), "installed snapshot"));
+                Formats.count(counts.responses, "response") + " and " + Formats.count(counts.states, "state")
+                        + ", with " + Formats.count(counts.restarts, "restart") + " and "
+                        + Formats.count(counts.installs, "installed snapshot"));
         RequestOutcomes outcomes = counts.outcomes();
         addRow(
                 "succeeded",
                 application.requestNames().stream()
-                        .map(request -> String.format(Locale.ROOT, "%s %,d", request, outcomes.successesOf(request)))
+                        .map(request -> request + " " + Formats.count(outcomes.successesOf(request)))
                         .collect(Collectors.joining(", ")));
-        if (failures.isEmpty() && counts.installs.get() == 0) {
-            addRow("not checked", "installing snapshots: the state machine took none that its library would send");
+        String rare = application.requestNames().stream()
+                .filter(request -> outcomes.successesOf(request) * RARE < counts.attemptsOf(request))
+                .map(request -> request + " " + Formats.count(outcomes.successesOf(request)) + " of "
+                        + Formats.count(counts.attemptsOf(request)))
+                .collect(Collectors.joining(", "));
+        if (failures.isEmpty() && !rare.isEmpty()) {
+            addRow("rarely", rare + "; if they need earlier commands, give those to .check().setUp(...)");
         }
-        if (failures.isEmpty() && !counts.externalState.isEmpty()) {
+    }
+
+    private void describeExclusions(StandaloneSearch search) {
+        if (!search.excludedFields().isEmpty()) {
+            addRow("not checked", "what differs before any command: " + String.join(", ", search.excludedFields()));
+        }
+        if (!failures.isEmpty()) {
+            return;
+        }
+        if (search.counts().installs == 0) {
+            addRow("not checked", "installing snapshots: in these cases, the leader had none to send");
+        }
+        if (!search.externalState().isEmpty()) {
             addRow(
                     "not checked",
-                    "the files or databases of " + StateFields.abbreviate(String.join(", ", counts.externalState))
+                    "the files or databases of " + StateFields.abbreviate(String.join(", ", search.externalState()))
                             + "; return their content from state(...)");
         }
-        if (failures.isEmpty() && counts.stateChanges.get() == 0) {
+        if (search.counts().stateChanges == 0) {
             addRow("not checked", "the state: no command changed a compared field; select it with state(...)");
         }
+    }
+
+    private void addParagraph(String firstLine) {
+        lines.add("");
+        lines.add(firstLine);
     }
 
     private void addRow(String label, String text) {

@@ -2,17 +2,19 @@ package io.schism.api.application;
 
 import io.schism.checkers.history.OperationJson;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,44 +34,74 @@ public record StateFields(String value, Map<String, StateFields> children) {
     static final String COLLECTION = "a collection";
 
     private static final StateFields ABSENT = new StateFields("absent", Map.of());
+    private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
     private static final int MAX_WIDTH = 160;
     private static final int CONTEXT = 30;
+    private static final int MAX_PATHS_PER_FIELD = 50;
 
     public StateFields {
         children = children.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(children));
     }
 
-    static StateFields of(@Nullable Object root, Set<String> ignored, Predicate<Class<?>> ofLibrary) {
-        return new FieldReader(ignored, ofLibrary).read(root);
+    /** Reads a value that is no state machine, such as a decoded response. */
+    static StateFields of(@Nullable Object root, Set<String> ignored) {
+        return new FieldReader(ignored, Optional.empty()).read(root);
     }
 
     /** Returns a text for a value that is the same in every JVM, unlike the default {@code toString}. */
     static String label(@Nullable Object value) {
         return value instanceof CharSequence
                 ? value.toString()
-                : of(value, Set.of(), type -> false).inline();
+                : of(value, Set.of()).inline();
     }
 
     /**
-     * Returns the first difference in each field, taking this state as the expected one. Empty if the states are equal.
+     * Returns the first difference in each field, taking this state as the expected one. A field that several paths
+     * reach is listed once. Empty if the states are equal.
      */
     public List<FieldDifference> differences(StateFields actual) {
-        Map<String, FieldDifference> byField = new LinkedHashMap<>();
-        compare(actual, "", List.of(), byField);
-        return List.copyOf(byField.values());
+        return byField(allDifferences(actual));
     }
 
-    private void compare(StateFields actual, String path, List<String> fields, Map<String, FieldDifference> byField) {
+    /** Returns the differences at every path, up to a limit for each field. */
+    List<FieldDifference> allDifferences(StateFields actual) {
+        Map<String, List<FieldDifference>> byField = new LinkedHashMap<>();
+        compare(actual, "", List.of(), byField);
+        return byField.values().stream().flatMap(List::stream).toList();
+    }
+
+    /** Keeps the first difference in each field, and gives a field that several paths reach one name for all. */
+    static List<FieldDifference> byField(List<FieldDifference> differences) {
+        List<FieldDifference> first = new ArrayList<>();
+        for (FieldDifference difference : differences) {
+            if (first.stream().noneMatch(earlier -> earlier.covers(difference))) {
+                List<FieldDifference> aliases =
+                        differences.stream().filter(difference::resembles).toList();
+                first.add(
+                        aliases.stream().allMatch(difference::covers)
+                                ? difference
+                                : difference.named(FieldNames.common(aliases.stream()
+                                        .map(FieldDifference::chain)
+                                        .toList())));
+            }
+        }
+        return List.copyOf(first);
+    }
+
+    private void compare(
+            StateFields actual, String path, List<String> fields, Map<String, List<FieldDifference>> byField) {
         if (equals(actual)) {
             return;
         }
         if (!value.equals(actual.value) && !(isCollection() && actual.isCollection())) {
-            String field = narrowestName(fields);
-            String one = inline();
-            String other = actual.inline();
-            int mismatch = Arrays.mismatch(one.toCharArray(), other.toCharArray());
-            byField.putIfAbsent(
-                    field, new FieldDifference(path, field, around(one, mismatch), around(other, mismatch)));
+            String field = FieldNames.narrowest(fields);
+            List<FieldDifference> found = byField.computeIfAbsent(field, name -> new ArrayList<>());
+            if (found.size() < MAX_PATHS_PER_FIELD) {
+                String one = inline();
+                String other = actual.inline();
+                int mismatch = Arrays.mismatch(one.toCharArray(), other.toCharArray());
+                found.add(new FieldDifference(path, field, fields, around(one, mismatch), around(other, mismatch)));
+            }
             return;
         }
         Set<String> keys = new TreeSet<>(children.keySet());
@@ -89,23 +121,12 @@ public record StateFields(String value, Map<String, StateFields> children) {
         }
     }
 
-    /**
-     * Returns the name that ignores the last of these nested fields and little else. That is its path, since its class
-     * may hold replicated state elsewhere, unless the path is one of many in a recursive structure.
-     */
-    private static String narrowestName(List<String> fields) {
-        boolean recursive = Set.copyOf(fields).size() < fields.size();
-        return recursive || fields.size() == 1
-                ? fields.get(fields.size() - 1)
-                : fields.stream().map(StateFields::shortName).collect(Collectors.joining("."));
-    }
-
     private boolean isCollection() {
         return equals(EMPTY) || value.equals(COLLECTION);
     }
 
     private static String shortName(String key) {
-        return key.startsWith("[") ? key : key.substring(key.indexOf('.') + 1);
+        return key.startsWith("[") ? key : FieldNames.field(key);
     }
 
     String inline() {
@@ -150,6 +171,6 @@ public record StateFields(String value, Map<String, StateFields> children) {
     /** Returns text from a state machine as one bounded line, without control characters. */
     static String abbreviate(String text) {
         String bounded = text.length() <= MAX_WIDTH ? text : text.substring(0, MAX_WIDTH) + "...";
-        return bounded.replace("\n", "\\n").replaceAll("\\p{Cc}", "?");
+        return CONTROL.matcher(bounded.replace("\n", "\\n")).replaceAll("?");
     }
 }

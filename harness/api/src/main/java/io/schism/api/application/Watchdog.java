@@ -65,6 +65,10 @@ final class Watchdog implements AutoCloseable {
         Optional.ofNullable(thread).ifPresent(Thread::interrupt);
     }
 
+    boolean abandoned() {
+        return abandoned;
+    }
+
     /** Restarts the timeout for the next call. */
     void begin(String next) {
         requireRunning();

@@ -13,13 +13,14 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 
 class StateFieldsTest {
     private record Account(long balance, Object extra) {}
 
     private static StateFields read(Object value, String... ignored) {
-        return StateFields.of(value, Set.of(ignored), type -> false);
+        return StateFields.of(value, Set.of(ignored));
     }
 
     private static List<String> differences(Object expected, Object actual) {
@@ -31,19 +32,38 @@ class StateFieldsTest {
     @Test
     void namesPathAndFieldOfDifference() {
         assertThat(read(Map.of("alice", new Account(5, null))).differences(read(Map.of("alice", new Account(3, null)))))
-                .containsExactly(new FieldDifference("[alice].balance", "Account.balance", "5", "3"));
+                .containsExactly(new FieldDifference(
+                        "[alice].balance", "Account.balance", List.of("Account.balance"), "5", "3"));
     }
 
     @Test
     void ignoresNestedFieldOnlyAtItsPath() {
-        Account expected = new Account(1, new Account(1, null));
-        Account actual = new Account(2, new Account(2, null));
+        record Pair(Account own, Account extra) {}
+        Pair expected = new Pair(new Account(1, null), new Account(3, null));
+        Pair actual = new Pair(new Account(2, null), new Account(4, null));
         assertThat(read(expected).differences(read(actual)))
                 .extracting(FieldDifference::field)
-                .containsExactly("Account.balance", "extra.balance");
+                .containsExactly("extra.balance", "own.balance");
         assertThat(read(expected, "extra.balance").differences(read(actual, "extra.balance")))
                 .extracting(FieldDifference::path)
-                .containsExactly("balance");
+                .containsExactly("own.balance");
+    }
+
+    @Test
+    void namesAFieldThatSeveralPathsReachOnceAndNarrowly() {
+        record Owner(Account current, Account closed) {}
+        record Registry(Owner owner, List<Owner> all) {}
+        IntFunction<Registry> registry = balance -> {
+            Owner owner = new Owner(new Account(balance, null), new Account(balance * 10L, null));
+            return new Registry(owner, List.of(owner));
+        };
+        assertThat(read(registry.apply(1)).differences(read(registry.apply(2))))
+                .extracting(FieldDifference::field)
+                .containsExactly("Owner.closed.balance", "Owner.current.balance");
+        assertThat(read(registry.apply(1), "Owner.closed.balance")
+                        .differences(read(registry.apply(2), "Owner.closed.balance")))
+                .extracting(FieldDifference::field)
+                .containsExactly("Owner.current.balance");
     }
 
     @Test

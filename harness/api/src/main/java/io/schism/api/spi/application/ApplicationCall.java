@@ -25,8 +25,8 @@ public record ApplicationCall(Route route, ApplicationRequest request) {
         if (route < 0 || !(invocation.value() instanceof Map<?, ?> json)) {
             return Optional.empty();
         }
-        var request =
-                new ApplicationRequest(text(json, "name"), text(json, "choices"), Payload.parse(text(json, "payload")));
+        var request = new ApplicationRequest(
+                text(json, "name"), text(json, "description"), Payload.parse(text(json, "payload")));
         return Optional.of(new ApplicationCall(Route.values()[route], request));
     }
 
@@ -43,7 +43,7 @@ public record ApplicationCall(Route route, ApplicationRequest request) {
     public Object json() {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("name", request.name());
-        json.put("choices", request.choices());
+        json.put("description", request.description());
         json.put("payload", request.payload().toString());
         return json;
     }

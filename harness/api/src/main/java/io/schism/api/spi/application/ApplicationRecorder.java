@@ -11,6 +11,7 @@ import io.schism.checkers.history.OperationJson;
 import io.schism.statemachine.Route;
 import io.schism.statemachine.WireFormat;
 import io.schism.workloads.client.StoreException;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,7 @@ public final class ApplicationRecorder<S> {
 
     private final Application<S> application;
     private final S stateMachine;
+    private final Path data;
     private final Consumer<ReplicaEvent> sink;
 
     /** For each command in progress, the index before it. */
@@ -55,9 +57,11 @@ public final class ApplicationRecorder<S> {
     /**
      * Creates the recorder of a new instance. Call {@link #restored} once the instance has recovered.
      *
+     * @param data the node's data directory
      * @param sink an {@link EventJournal} in real time, and the node's context in lock-step
      */
-    public ApplicationRecorder(Application<S> application, S stateMachine, Consumer<ReplicaEvent> sink) {
+    public ApplicationRecorder(Application<S> application, S stateMachine, Path data, Consumer<ReplicaEvent> sink) {
+        this.data = data;
         this.application = application;
         this.stateMachine = stateMachine;
         this.sink = sink;
@@ -138,7 +142,7 @@ public final class ApplicationRecorder<S> {
         ReplicaEvent event;
         int size = MAX_STATE_CHARS;
         try {
-            StateFields state = application.capture(stateMachine);
+            StateFields state = application.capture(stateMachine, data);
             size = OperationJson.text(state.toJson()).length();
             event = size <= MAX_STATE_CHARS
                     ? new ReplicaEvent.StateCaptured(index, state)

@@ -103,7 +103,7 @@ final class AdderLibrary implements RaftLibrary<AdderLibrary.Adder> {
         }
 
         @Override
-        public Optional<SnapshotCopy> finishSnapshot(Path copy) {
+        public Optional<SnapshotCopy> finishSnapshot() {
             throw new UnsupportedOperationException();
         }
 

@@ -46,7 +46,8 @@ class ApplicationCheckerTest {
     private final class ScriptedNode {
         final String name;
         final Adder adder = new Adder();
-        final ApplicationRecorder<Adder> recorder = new ApplicationRecorder<>(ADDER, adder, this::fetch);
+        final ApplicationRecorder<Adder> recorder =
+                new ApplicationRecorder<>(ADDER, adder, Path.of("data"), this::fetch);
 
         ScriptedNode(String name, long index, long sum) {
             this.name = name;

@@ -13,6 +13,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.statemachine.StateMachine;
 
 /** Runs applications on Apache Ratis. Immutable. */
@@ -38,6 +42,14 @@ public final class RatisLibrary<S extends StateMachine> implements RaftLibrary<S
     public boolean owns(Class<?> type) {
         return type.getName().startsWith("org.apache.ratis.")
                 && PACKAGES.stream().anyMatch(type.getName()::startsWith);
+    }
+
+    @Override
+    public boolean isIdentifier(Class<?> type) {
+        return type == RaftPeerId.class
+                || type == RaftPeer.class
+                || type == RaftGroupMemberId.class
+                || RaftId.class.isAssignableFrom(type);
     }
 
     @Override

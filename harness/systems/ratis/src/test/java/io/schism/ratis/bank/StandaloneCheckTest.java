@@ -32,31 +32,30 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class StandaloneCheckTest {
     static StandaloneCheck check(Application<?> application) {
-        return application.check().seed(1).cases(25).timeLimit(Duration.ofHours(1));
+        return application.check().seed(1).cases(160).timeLimit(Duration.ofHours(1));
     }
 
     /** Runs without the twin's class loader, which takes most of the time. */
     static StandaloneReport run(Application<?> application) {
-        return run(application, Boolean.getBoolean("schism.quick") ? 8 : 25);
-    }
-
-    private static StandaloneReport run(Application<?> application, int cases) {
-        return check(application).cases(cases).clockOffset(Duration.ZERO).run();
+        return check(application).clockOffset(Duration.ZERO).run();
     }
 
     @Test
     void passesCorrectBankAndCountsWhatItCompared() {
         assertThat(check(Bank.application(Bug.NONE)).verify().toString())
                 .startsWith("VALID  bank on ratis without a cluster, seed 1")
-                .containsPattern("in 25 cases, with [1-9]\\d+ restarts and [1-9]\\d installed snapshots")
-                .doesNotContain("not checked", "isolation", "time limit");
+                .containsPattern("160 cases with up to \\d\\d successful commands; 1\\d\\d had at least 3")
+                .containsPattern("with [1-9]\\d+ restarts and [1-9]\\d installed snapshots")
+                .doesNotContain("not checked", "isolation", "time limit", "rarely", "one thread");
     }
 
     @Test
-    void saysThatTheTimeLimitEndedTheCheck() {
+    void reportsUnknownWhenTheTimeLimitLeavesTooFewCases() {
         StandaloneCheck check = check(Bank.application(Bug.NONE)).clockOffset(Duration.ZERO);
 
-        assertThat(check.timeLimit(Duration.ZERO).run().toString()).contains("in 1 case,", "at the time limit");
+        assertThat(check.timeLimit(Duration.ZERO).run().toString())
+                .startsWith("UNKNOWN")
+                .contains("too few cases", "raise .check().timeLimit(...)", "1 case with");
     }
 
     @Test
@@ -68,27 +67,24 @@ class StandaloneCheckTest {
 
     @Test
     void reportsTheWrongResponsesOfAReplicaOnceAndThenTheDivergedField() {
-        StandaloneReport report = run(
-                Bank.application(Bug.FIELD_NOT_IN_SNAPSHOT)
-                        .command(
-                                "pay",
-                                (any, bank) ->
-                                        "move " + any.of(bank.accounts()) + " " + any.of(bank.accounts()) + " 1"),
-                25);
+        StandaloneReport report = run(Bank.application(Bug.DEPENDS_ON_ROLE)
+                .command(
+                        "pay",
+                        (any, bank) -> "move " + any.of(bank.accounts()) + " " + any.of(bank.accounts()) + " 1"));
 
         assertThat(report.failures())
                 .extracting(ReplicaFailure::subject)
-                .startsWith("move", "pay")
-                .hasSize(3);
+                .containsExactlyInAnyOrder("move", "pay", "Bank.transfers")
+                .endsWith("Bank.transfers");
         assertThat(report.toString())
                 .containsOnlyOnce("Wrong response")
-                .contains("wrong responses on this replica: pay.")
+                .containsPattern("wrong responses on this replica: (pay|move)\\.")
                 .containsPattern("State diverged.*\\R    index 2: open");
     }
 
     @ParameterizedTest
     @CsvSource({
-        "FIELD_NOT_IN_SNAPSHOT, RESPONSE, after a restart",
+        "FIELD_NOT_IN_SNAPSHOT, STATE, transfers is 0 instead of 1",
         "INSTALL_MERGES, STATE, after a snapshot was installed",
         "STALE_SNAPSHOT_INDEX, SNAPSHOT_INDEX, holds the state of index",
         "DEPENDS_ON_ROLE, RESPONSE, on the leader",
@@ -96,9 +92,7 @@ class StandaloneCheckTest {
         "SELF_TRANSFER, INVARIANT, the balances add up to zero"
     })
     void findsAndShrinksSeededBug(Bug bug, Category category, String message) {
-        // In the first cases, only an installed snapshot exposes the missing field.
-        StandaloneReport report =
-                bug == Bug.FIELD_NOT_IN_SNAPSHOT ? run(Bank.application(bug), 25) : run(Bank.application(bug));
+        StandaloneReport report = run(Bank.application(bug));
 
         assertThat(report.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(report.failures()).anySatisfy(failure -> {
@@ -111,9 +105,10 @@ class StandaloneCheckTest {
     }
 
     @Test
-    void repeatsReportForSameSeed() {
+    void repeatsReportForSameSeedOnAnyNumberOfThreads() {
         Application<Bank> bank = Bank.application(Bug.INSTALL_MERGES);
-        assertThat(run(bank)).hasToString(run(bank).toString());
+        StandaloneCheck check = check(bank).clockOffset(Duration.ZERO);
+        assertThat(check.threads(4).run()).hasToString(check.threads(1).run().toString());
     }
 
     static final class Metered extends Bank {
@@ -133,7 +128,7 @@ class StandaloneCheckTest {
     @Test
     void printsLineThatIgnoresOnlyHarmlessField() {
         Application<Bank> metered = Bank.application(directory -> new Metered(Bug.NONE));
-        assertThat(run(metered).toString()).contains("add .ignore(\"Metered.reads\")", "only on the leader");
+        assertThat(run(metered).toString()).contains("add .ignore(\"Metered.reads\")", "query balance(");
         assertThat(run(metered.ignore("Metered.reads")).verdict()).isEqualTo(Verdict.VALID);
 
         Application<Bank> buggy = Bank.application(directory -> new Metered(Bug.FIELD_NOT_IN_SNAPSHOT));
@@ -186,7 +181,9 @@ class StandaloneCheckTest {
         Application<StaticCounter> counter = Ratis.application(directory -> new StaticCounter())
                 .command("increment", (any, state) -> "increment")
                 .state(state -> StaticCounter.COUNT);
-        assertThat(check(counter).cases(1).verify().toString()).contains("its own static fields");
+        assertThat(check(counter).cases(2).run().toString())
+                .startsWith("UNKNOWN")
+                .contains("its own static fields");
     }
 
     @Test
@@ -221,7 +218,9 @@ class StandaloneCheckTest {
         Application<StaticCounter> counter = Ratis.application(directory -> new StaticCounter())
                 .command("increment", (any, state) -> "increment")
                 .query("ping", (any, state) -> "ping");
-        assertThat(check(counter).cases(1).verify().toString()).contains("its own static fields");
+        assertThat(check(counter).cases(2).run().toString())
+                .startsWith("UNKNOWN")
+                .contains("its own static fields");
     }
 
     @Test
@@ -233,7 +232,7 @@ class StandaloneCheckTest {
         assertThat(run(bank).toString())
                 .startsWith("UNKNOWN")
                 .contains(
-                        "typo never succeeded: typo() returned \"unknown command\"",
+                        "typo never succeeded: typo(\"opne alice\") returned \"unknown command\"",
                         "impossible never succeeded: no request");
     }
 

@@ -1,6 +1,9 @@
 package io.schism.sofajraft.spi;
 
 import com.alipay.sofa.jraft.StateMachine;
+import com.alipay.sofa.jraft.entity.NodeId;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.MessageLite;
 import io.schism.api.application.Application;
 import io.schism.api.application.ApplicationCodec;
@@ -47,6 +50,11 @@ public record JraftLibrary<S extends StateMachine>(
     @Override
     public boolean owns(Class<?> type) {
         return MACHINERY.matcher(type.getName()).lookingAt();
+    }
+
+    @Override
+    public boolean isIdentifier(Class<?> type) {
+        return type == PeerId.class || type == NodeId.class || type == Endpoint.class;
     }
 
     @Override

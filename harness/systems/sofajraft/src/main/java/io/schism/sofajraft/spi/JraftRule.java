@@ -20,6 +20,7 @@ enum JraftRule {
     SNAPSHOT_SAVE_FAILED("SOFAJRaft stops applying entries after EIO, so use that status only for disk errors"),
     SNAPSHOT_FILE_MISSING(
             "followers cannot download it, so write each file, and add its relative name, before running done"),
+    SNAPSHOT_FILE_REMOVED("SOFAJRaft sends it to followers and loads it again at a restart, so leave it in place"),
     SNAPSHOT_FILE_NOT_ADDED(
             "a leader sends only the files passed to writer.addFile, so add each file that loading needs"),
     SNAPSHOT_LOAD_FAILED("SOFAJRaft then stops applying entries, so accept every snapshot that onSnapshotSave writes"),

@@ -43,7 +43,7 @@ public final class JraftServer<S extends StateMachine> implements Replicator {
         library = (JraftLibrary<S>) application.library();
         settings = application.settings();
         stateMachine = application.create(data);
-        recorder = events.map(sink -> new ApplicationRecorder<>(application, stateMachine, sink));
+        recorder = events.map(sink -> new ApplicationRecorder<>(application, stateMachine, data, sink));
         observed = new ObservedStateMachine(stateMachine, recorder);
         raft = RaftServiceFactory.createRaftNode(JraftLibrary.GROUP, id);
         library.nodeSetter().set(stateMachine, raft);

@@ -15,6 +15,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
 import io.schism.api.application.ContractViolation;
+import io.schism.api.application.Payload;
 import io.schism.api.application.StandaloneReplica;
 import io.schism.api.application.StandaloneReplica.SnapshotCopy;
 import io.schism.checkers.spi.linkage.Linkage;
@@ -25,7 +26,9 @@ import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -38,11 +41,6 @@ import java.util.stream.Stream;
  * threads and fsyncs. Not thread-safe, except that the state machine may finish saving on any thread.
  */
 final class JraftSnapshots {
-    /** The parts of a {@link SnapshotCopy}: the files that a leader sends, and the names of those that it does not. */
-    private static final String SENT = "sent";
-
-    private static final String NOT_SENT = "not-sent.txt";
-
     private final StateMachine stateMachine;
     private final Path root;
     private final Configuration members;
@@ -86,33 +84,39 @@ final class JraftSnapshots {
         }
     }
 
-    /** Copies what a follower would download of the latest snapshot. */
-    Optional<SnapshotCopy> export(Path copy) throws IOException {
+    /** Reads what a follower would download of the latest snapshot. */
+    Optional<SnapshotCopy> export() throws IOException {
         Optional<Path> latest = latest();
         if (latest.isEmpty()) {
             return Optional.empty();
         }
         Path source = latest.get();
         SnapshotReader reader = reader(source);
-        Path sent = copy.resolve(SENT);
-        download(reader, sent);
-        try (Stream<Path> files = Files.walk(source)) {
-            Files.write(
-                    copy.resolve(NOT_SENT),
-                    files.filter(Files::isRegularFile)
-                            .map(file -> source.relativize(file).toString())
-                            .filter(name -> !Files.exists(sent.resolve(name)))
-                            .sorted()
-                            .toList());
+        Set<String> names = new TreeSet<>(reader.listFiles());
+        names.add(Snapshot.JRAFT_SNAPSHOT_META_FILE);
+        Map<String, Payload> sent = new HashMap<>();
+        for (String name : names) {
+            Path file = Path.of(source.toString(), name).normalize();
+            if (!Files.exists(file)) {
+                throw JraftRule.SNAPSHOT_FILE_REMOVED.violation("the snapshot lists " + name + ", which is gone");
+            }
+            sent.put(source.relativize(file).toString(), Payload.of(Files.readAllBytes(file)));
         }
-        SnapshotMeta meta = reader.load();
-        return Optional.of(new SnapshotCopy(meta.getLastIncludedTerm(), meta.getLastIncludedIndex(), copy));
+        try (Stream<Path> files = Files.walk(source)) {
+            List<String> unsent = files.filter(Files::isRegularFile)
+                    .map(file -> source.relativize(file).toString())
+                    .filter(name -> !sent.containsKey(name))
+                    .sorted()
+                    .toList();
+            SnapshotMeta meta = reader.load();
+            return Optional.of(new SnapshotCopy(meta.getLastIncludedTerm(), meta.getLastIncludedIndex(), sent, unsent));
+        }
     }
 
     /** Stores and loads a leader's snapshot, and returns its last entry. */
     LogId install(SnapshotCopy snapshot) throws IOException {
         DirectoryTree.remove(temporary());
-        download(reader(snapshot.directory().resolve(SENT)), temporary());
+        snapshot.writeTo(temporary());
         publish(snapshot.index());
         try {
             return load(directory(snapshot.index()));
@@ -120,12 +124,12 @@ final class JraftSnapshots {
             throw e;
         } catch (RuntimeException e) {
             Linkage.rethrow(e);
-            List<String> notSent = Files.readAllLines(snapshot.directory().resolve(NOT_SENT));
-            if (notSent.isEmpty()) {
+            if (snapshot.unsent().isEmpty()) {
                 throw e;
             }
             ContractViolation violation = JraftRule.SNAPSHOT_FILE_NOT_ADDED.violation(
-                    "onSnapshotLoad failed on a follower, which did not receive the file " + notSent.get(0));
+                    "onSnapshotLoad failed on a follower, which did not receive the file "
+                            + snapshot.unsent().get(0));
             violation.initCause(e);
             throw violation;
         }
@@ -139,16 +143,6 @@ final class JraftSnapshots {
         stateMachine.onConfigurationCommitted(members.copy());
         SnapshotMeta meta = reader.load();
         return new LogId(meta.getLastIncludedIndex(), meta.getLastIncludedTerm());
-    }
-
-    private static void download(SnapshotReader source, Path target) throws IOException {
-        Set<String> names = new TreeSet<>(source.listFiles());
-        names.add(Snapshot.JRAFT_SNAPSHOT_META_FILE);
-        for (String name : names) {
-            Path file = Path.of(target.toString(), name);
-            Files.createDirectories(file.getParent());
-            Files.copy(Path.of(source.getPath(), name), file);
-        }
     }
 
     private void publish(long index) throws IOException {

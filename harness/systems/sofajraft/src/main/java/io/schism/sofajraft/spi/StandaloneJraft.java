@@ -211,9 +211,9 @@ final class StandaloneJraft<S extends StateMachine> implements StandaloneReplica
     }
 
     @Override
-    public Optional<SnapshotCopy> finishSnapshot(Path copy) throws Exception {
+    public Optional<SnapshotCopy> finishSnapshot() throws Exception {
         checked(snapshots::awaitSave);
-        return snapshots.export(copy);
+        return snapshots.export();
     }
 
     @Override

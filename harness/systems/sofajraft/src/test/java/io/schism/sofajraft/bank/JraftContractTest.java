@@ -18,10 +18,13 @@ import io.schism.api.application.ReplicaFailure.Category;
 import io.schism.api.application.StandaloneCheck;
 import io.schism.api.application.StandaloneReport;
 import io.schism.checkers.Verdict;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -311,6 +314,54 @@ class JraftContractTest {
         });
     }
 
+    /** Modifies the file of a snapshot after loading it. */
+    private abstract static class Rewriter extends JraftBank {
+        abstract void rewrite(Path file, List<String> lines) throws IOException;
+
+        @Override
+        public boolean onSnapshotLoad(SnapshotReader reader) {
+            boolean loaded = super.onSnapshotLoad(reader);
+            try {
+                rewrite(Path.of(reader.getPath(), FILE), new ArrayList<>(lines()));
+            } catch (IOException e) {
+                return false;
+            }
+            return loaded;
+        }
+    }
+
+    @Test
+    void detectsALoadThatDeletesItsSnapshot() {
+        assertBreaks("snapshot-file-removed", directory -> new Rewriter() {
+            @Override
+            void rewrite(Path file, List<String> lines) throws IOException {
+                Files.delete(file);
+            }
+        });
+    }
+
+    @Test
+    void detectsALoadThatEmptiesItsSnapshot() {
+        StandaloneCheck check = check(directory -> new Rewriter() {
+            @Override
+            void rewrite(Path file, List<String> lines) throws IOException {
+                Files.write(file, List.of());
+            }
+        });
+        assertThat(check.run().toString()).contains("whose file " + JraftBank.FILE + " a load had changed");
+    }
+
+    @Test
+    void acceptsALoadThatRewritesItsSnapshotWithoutLoss() {
+        assertValid(directory -> new Rewriter() {
+            @Override
+            void rewrite(Path file, List<String> lines) throws IOException {
+                Collections.reverse(lines);
+                Files.write(file, lines);
+            }
+        });
+    }
+
     @Test
     void detectsABackgroundSaveOfTheLiveState() {
         assertFinds(Category.SNAPSHOT_INDEX, directory -> new BackgroundSaver(false));
@@ -411,7 +462,7 @@ class JraftContractTest {
         return JraftBank.application(factory)
                 .check()
                 .seed(1)
-                .cases(40)
+                .cases(160)
                 .timeLimit(Duration.ofMinutes(5))
                 .clockOffset(Duration.ZERO);
     }

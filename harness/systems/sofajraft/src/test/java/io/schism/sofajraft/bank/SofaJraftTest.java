@@ -28,7 +28,7 @@ class SofaJraftTest {
 
     @Test
     void verifiesWithATwinInAnotherClassLoader() {
-        bank().check().seed(1).cases(20).timeLimit(Duration.ofMinutes(5)).verify();
+        bank().check().seed(1).cases(160).timeLimit(Duration.ofMinutes(5)).verify();
     }
 
     @Test
@@ -39,7 +39,7 @@ class SofaJraftTest {
                 .query("hash", (any, state) -> "")
                 .check()
                 .seed(1)
-                .cases(20)
+                .cases(160)
                 .timeLimit(Duration.ofMinutes(5))
                 .verify();
     }

@@ -6,11 +6,11 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The text of an application's command or query in a step: its name, its choices, and its payload in quotes. */
+/** The text of an application's command or query in a step: its name, its description, and its payload in quotes. */
 public final class CommandText {
     static final String FORM = "([A-Za-z][\\w-]*)\\((.*)\\) \"([^\"]*)\"";
     static final String OPTIONAL = "(" + FORM + ")?";
-    static final String EXAMPLE = "name(choices) \"payload\"";
+    static final String EXAMPLE = "name(description) \"payload\"";
 
     private static final Pattern PATTERN = Pattern.compile(FORM);
 
@@ -21,9 +21,10 @@ public final class CommandText {
      * preserve.
      */
     public static String format(ApplicationRequest request) {
-        String choices = request.choices().replaceAll("[\\p{Z}\\p{Cc}]+", " ").replace("->", "=>");
+        String description =
+                request.description().replaceAll("[\\p{Z}\\p{Cc}]+", " ").replace("->", "=>");
         String payload = request.payload().toString().replace("->", "-%3e").replace("  ", " %20");
-        return request.name() + "(" + choices + ") \"" + payload + '"';
+        return request.name() + "(" + description + ") \"" + payload + '"';
     }
 
     /**

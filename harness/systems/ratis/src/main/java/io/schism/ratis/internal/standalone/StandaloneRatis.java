@@ -271,8 +271,8 @@ public final class StandaloneRatis<S extends StateMachine> implements Standalone
     }
 
     @Override
-    public Optional<SnapshotCopy> finishSnapshot(Path copy) throws IOException {
-        return snapshots.send(copy);
+    public Optional<SnapshotCopy> finishSnapshot() throws IOException {
+        return snapshots.send();
     }
 
     @Override

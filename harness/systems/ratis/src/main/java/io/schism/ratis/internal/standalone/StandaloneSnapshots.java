@@ -1,6 +1,7 @@
 package io.schism.ratis.internal.standalone;
 
 import io.schism.api.application.ContractViolation;
+import io.schism.api.application.Payload;
 import io.schism.api.application.StandaloneReplica.SnapshotCopy;
 import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.ratis.spi.node.SnapshotRules;
@@ -9,9 +10,13 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.storage.FileInfo;
@@ -63,8 +68,8 @@ final class StandaloneSnapshots {
         }
     }
 
-    /** Copies the latest snapshot, unless the state machine transfers snapshots itself after a notification. */
-    Optional<SnapshotCopy> send(Path copy) throws IOException {
+    /** Reads the latest snapshot, unless the state machine transfers snapshots itself after a notification. */
+    Optional<SnapshotCopy> send() throws IOException {
         SnapshotInfo latest = stateMachine.getLatestSnapshot();
         if (latest == null
                 || latest.getIndex() < 1
@@ -77,28 +82,31 @@ final class StandaloneSnapshots {
                     "getLatestSnapshot() lists no files, so a leader cannot send it; list them, or set "
                             + RaftServerConfigKeys.Log.Appender.INSTALL_SNAPSHOT_ENABLED_KEY + " to false");
         }
-        Path directory = directory().toRealPath();
+        Path directory = directory().toAbsolutePath().normalize();
+        Map<String, Payload> files = new HashMap<>();
         for (FileInfo file : latest.getFiles()) {
-            Path source = file.getPath();
-            if (!Files.isRegularFile(source) || !source.toRealPath().startsWith(directory)) {
+            Path source = file.getPath().toAbsolutePath().normalize();
+            if (!source.startsWith(directory) && Files.exists(source)) {
+                source = directory
+                        .resolve(directory.toRealPath().relativize(source.toRealPath()))
+                        .normalize();
+            }
+            if (!source.startsWith(directory) || !Files.isRegularFile(source)) {
                 throw new ContractViolation(
                         "snapshot-files",
                         "getLatestSnapshot() lists " + source.getFileName()
                                 + ", which is not a file in the snapshot directory; keep every listed file there");
             }
-            Path target = copy.resolve(directory.relativize(source.toRealPath()));
-            Files.createDirectories(target.resolveSibling(""));
-            Files.copy(source, target, StandardCopyOption.REPLACE_EXISTING);
-            MD5Hash digest = MD5FileUtil.computeMd5ForFile(target.toFile());
-            MD5FileUtil.saveMD5File(target.toFile(), digest);
-            if (file.getFileDigest() != null && !file.getFileDigest().equals(digest)) {
+            byte[] content = Files.readAllBytes(source);
+            files.put(directory.relativize(source).toString(), Payload.of(content));
+            if (file.getFileDigest() != null && !file.getFileDigest().toString().equals(md5(content))) {
                 throw new ContractViolation(
                         "snapshot-digest",
                         "the MD5 digest of " + source.getFileName()
                                 + " does not match its content, so followers reject it; compute it after closing the file");
             }
         }
-        return Optional.of(new SnapshotCopy(latest.getTerm(), latest.getIndex(), copy));
+        return Optional.of(new SnapshotCopy(latest.getTerm(), latest.getIndex(), files, List.of()));
     }
 
     void install(SnapshotCopy snapshot) throws IOException {
@@ -106,7 +114,14 @@ final class StandaloneSnapshots {
         throwIfPresent(SnapshotRules.afterPause(stateMachine));
         Path directory = directory();
         DirectoryTree.remove(directory);
-        DirectoryTree.copy(snapshot.directory(), directory);
+        snapshot.writeTo(directory);
+        for (Map.Entry<String, Payload> file : snapshot.files().entrySet()) {
+            // Ratis stores each received file's digest beside it, in the format of md5sum.
+            Path received = directory.resolve(file.getKey());
+            Files.writeString(
+                    MD5FileUtil.getDigestFileForFile(received.toFile()).toPath(),
+                    md5(file.getValue().bytes()) + " *" + received.getFileName() + "\n");
+        }
         stateMachine.reinitialize();
         throwIfPresent(SnapshotRules.afterInstall(stateMachine.getLatestSnapshot(), snapshot.index()));
         server.setAppliedIndex(latestIndex());
@@ -116,6 +131,14 @@ final class StandaloneSnapshots {
                         InstallSnapshotResult.SUCCESS,
                         snapshot.index(),
                         server.group().getPeer(server.member().getPeerId()));
+    }
+
+    private static String md5(byte[] content) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("MD5").digest(content));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     private Path directory() {

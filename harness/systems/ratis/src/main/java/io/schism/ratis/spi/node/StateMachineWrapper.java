@@ -101,7 +101,7 @@ public final class StateMachineWrapper extends ForwardingStateMachine {
             Application<S> application, NodeOptions options, Consumer<ReplicaEvent> sink) throws IOException {
         S instance = create(application, options);
         StateMachine delegate = (StateMachine) instance;
-        ApplicationRecorder<S> recorder = new ApplicationRecorder<>(application, instance, sink);
+        ApplicationRecorder<S> recorder = new ApplicationRecorder<>(application, instance, options.data(), sink);
         return new StateMachineWrapper(
                 PeerIds.of(application), delegate, new RecordingProbe(delegate, recorder, options.data()), options);
     }

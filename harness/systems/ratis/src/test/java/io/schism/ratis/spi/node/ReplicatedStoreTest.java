@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ReplicatedStoreTest {
     @Test
     void isACorrectApplication() {
-        application().check().seed(1).cases(10).timeLimit(Duration.ofHours(1)).verify();
+        application().check().seed(1).cases(120).timeLimit(Duration.ofHours(1)).verify();
     }
 
     @Test
