@@ -57,7 +57,8 @@ public final class ShardFiles {
 
     /** Returns the files of the failing runs, which a shard needs to continue on another machine. */
     public static List<String> ofFailingRuns(CampaignDirectory shard) throws IOException {
-        return ofRuns(shard, run -> file -> run.hasFailure());
+        return ofRuns(
+                shard, shard.runs().stream().filter(CampaignRun::hasFailure).toList(), run -> file -> true);
     }
 
     /**
@@ -70,7 +71,7 @@ public final class ShardFiles {
     public static List<String> toDeliver(CampaignDirectory shard, Predicate<Path> delivered) throws IOException {
         Gate gate = new Gate(BaselineFile.storedIn(shard.path()), LocalDate.now(ZoneOffset.UTC), 0);
         CampaignFindings findings = CampaignFindings.knownTo(shard, gate);
-        List<String> names = ofRuns(shard, run -> {
+        List<String> names = ofRuns(shard, shard.runs(), run -> {
             // A report can change after it was delivered.
             boolean isExample = gate.decide(run).stream().anyMatch(decision -> findings.isFirst(run, decision))
                     || delivered.test(shard.path().resolve(run.directory()).resolve(CampaignRun.REPORT));
@@ -88,10 +89,11 @@ public final class ShardFiles {
     }
 
     /** Returns the selected files of each run. The nodes' data and the shrinker's trials never travel. */
-    private static List<String> ofRuns(CampaignDirectory shard, Function<CampaignRun, Predicate<Path>> selection)
+    private static List<String> ofRuns(
+            CampaignDirectory shard, List<CampaignRun> runs, Function<CampaignRun, Predicate<Path>> selection)
             throws IOException {
         List<String> names = new ArrayList<>();
-        for (CampaignRun run : shard.runs()) {
+        for (CampaignRun run : runs) {
             Optional<Path> directory = run.trustedDirectory();
             Predicate<Path> wanted = selection
                     .apply(run)
