@@ -160,6 +160,9 @@ final class Durability {
             durablePages.remove(page);
             durableSize = Math.max(durableSize, Math.min(size, (page + 1L) * PAGE));
         }
+        if (dirtyPages().findAny().isEmpty()) {
+            unsynced = 0;
+        }
     }
 
     /** Makes the unsynced writes durable up to a sector boundary within them, and returns whether there is one. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.schism.nemesis.control.DiskControl.FileListener.Decision;
+import io.schism.nemesis.control.DiskControl.Loss;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -54,8 +55,9 @@ class InProcessDiskTest {
     @CsvSource({"0, 10", "1, 4096", "2, 8192", "9, 10010"})
     void tearsAnUnsyncedWriteOnlyAtAPageBoundary(int pages, int size) throws IOException {
         log.write(StandardCharsets.US_ASCII.encode("x".repeat(10_000)));
-        disk.losePower(new PowerCut(PowerCut.Kind.PAGES, pages));
+        Loss loss = disk.losePower(new PowerCut(PowerCut.Kind.PAGES, pages));
 
+        assertThat(loss.files().isEmpty()).isEqualTo(size == 10_010);
         assertThat(Files.readString(root.resolve("log"))).isEqualTo("\0".repeat(10) + "x".repeat(size - 10));
         assertThat(disk.bypassedBy()).isEmpty();
     }
