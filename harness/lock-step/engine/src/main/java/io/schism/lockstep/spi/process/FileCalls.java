@@ -213,6 +213,20 @@ public final class FileCalls {
     }
 
     @Replaces(Files.class)
+    public static Path write(Path path, Iterable<? extends CharSequence> lines, OpenOption... options)
+            throws IOException {
+        return write(path, lines, StandardCharsets.UTF_8, options);
+    }
+
+    @Replaces(Files.class)
+    public static Path write(Path path, Iterable<? extends CharSequence> lines, Charset charset, OpenOption... options)
+            throws IOException {
+        StringBuilder text = new StringBuilder();
+        lines.forEach(line -> text.append(line).append(System.lineSeparator()));
+        return writeString(path, text, charset, options);
+    }
+
+    @Replaces(Files.class)
     public static Path writeString(Path path, CharSequence text, OpenOption... options) throws IOException {
         return writeString(path, text, StandardCharsets.UTF_8, options);
     }
