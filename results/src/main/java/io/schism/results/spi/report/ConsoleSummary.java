@@ -85,8 +85,8 @@ public final class ConsoleSummary {
     }
 
     /**
-     * Returns the message for a failed test. For an invalid run, this is the counterexample and the report's path. For
-     * any other run it is the whole summary, because the problem may appear in any section.
+     * Returns the message for a failed test. For an invalid run, this is the counterexample, the notes and the
+     * report's path. For any other run it is the whole summary, because the problem may appear in any section.
      *
      * @param directory the run directory
      */
@@ -97,6 +97,7 @@ public final class ConsoleSummary {
         ConsoleSummary summary = new ConsoleSummary(List.of(), false);
         summary.title(run.info(), Verdict.INVALID.id());
         summary.verdict(run);
+        run.notes().forEach(note -> summary.paragraph("note", note, ""));
         summary.nextSteps(run.info(), directory);
         return summary.layout.text();
     }
