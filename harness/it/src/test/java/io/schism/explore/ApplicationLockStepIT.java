@@ -154,6 +154,22 @@ class ApplicationLockStepIT {
     }
 
     @Test
+    void namesTheSnapshotFileThatWasNotSynced() throws IOException {
+        Path schedule = Files.writeString(directory.resolve("test.schedule"), """
+                system bank
+                cluster voters=1 disks=on workload=application
+                write n1 open(bob) "open bob"
+                compact n1
+                power n1
+                """);
+
+        assertThatThrownBy(
+                        () -> explorer(Bank.application(Bug.UNSYNCED_SNAPSHOT)).replay(schedule))
+                .hasMessageFindingMatch("on n1 discarded unsynced writes to [-\\w]+/sm/snapshot\\.[\\d_]+; sync");
+        assertThat(explorer(CORRECT).replay(schedule)).exists();
+    }
+
+    @Test
     void aStallThatTheControlLacksFails() throws IOException {
         Path schedule = schedule(1, "heal open(bob) \"open bob\"");
 

@@ -75,6 +75,11 @@ public final class ApplicationChecker implements Checker {
         return anomaly.id().startsWith(ApplicationAnomaly.PREFIX);
     }
 
+    /** Returns the application that it checks. */
+    public Application<?> application() {
+        return application;
+    }
+
     @Override
     public String name() {
         return NAME;

@@ -16,6 +16,12 @@ public interface ApplicationProvider extends DatabaseProvider, SystemWorkloads, 
     /** Returns the application. */
     Application<?> application();
 
+    /**
+     * Returns whether a path, relative to a node's data directory, is a file that the library may leave unsynced, such
+     * as its log or an unfinished snapshot.
+     */
+    boolean isLibraryFile(String path);
+
     @Override
     default String name() {
         return application().name();

@@ -2,6 +2,7 @@ package io.schism.core.spi.verdict;
 
 import io.schism.api.spi.application.ApplicationChecker;
 import io.schism.api.spi.application.ApplicationProvider;
+import io.schism.api.spi.application.UnsyncedFiles;
 import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Anomaly;
@@ -223,6 +224,11 @@ public record CheckedRun(
         RunVerdict verdict = verdict(baseline, notes::add);
 
         verdict.label().map(BugLabel::describe).ifPresent(notes::add);
+        if (system.orElse(null) instanceof ApplicationProvider user
+                && !verdict.rejected().isEmpty()) {
+            UnsyncedFiles.hint(user, record.faults(), verdict.rejected().get(0).failure())
+                    .ifPresent(hint -> notes.add(0, hint));
+        }
         notes.addAll(caveatsOfExcusedRules());
         return store(directory, verdict, notes);
     }

@@ -37,6 +37,11 @@ final class RatisApplicationProvider implements ApplicationOnRatis, TestDefaults
     }
 
     @Override
+    public boolean isLibraryFile(String path) {
+        return path.matches("[-0-9a-f]{36}/((current|tmp)/.*|in_use\\.lock|.*\\.md5\\.tmp)");
+    }
+
+    @Override
     public List<Parameter<?>> parameters() {
         return new ApplicationSettings(application.settings(), ApplicationSettings.DEFAULTS).parameters();
     }

@@ -48,6 +48,8 @@ public class Bank extends BaseStateMachine {
         STALE_READ_VIEW,
         /** A transfer to the same account creates money. */
         SELF_TRANSFER,
+        /** The file of a snapshot is not synced. */
+        UNSYNCED_SNAPSHOT,
         NONE
     }
 
@@ -147,7 +149,9 @@ public class Bank extends BaseStateMachine {
         balances.forEach((account, balance) -> lines.add(account + " " + balance));
         Path file = storage.getSnapshotFile(last.getTerm(), last.getIndex()).toPath();
         Path unfinished = Files.write(file.resolveSibling("unfinished"), lines);
-        sync(unfinished);
+        if (bug != Bug.UNSYNCED_SNAPSHOT) {
+            sync(unfinished);
+        }
         Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
         // After a restart, Ratis prefers an older snapshot that has a digest to a newer one without.
         MD5Hash digest = MD5FileUtil.computeAndSaveMd5ForFile(file.toFile());

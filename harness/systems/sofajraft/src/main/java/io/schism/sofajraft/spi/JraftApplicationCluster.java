@@ -32,6 +32,11 @@ final class JraftApplicationCluster extends JraftCluster implements ApplicationP
     }
 
     @Override
+    public boolean isLibraryFile(String path) {
+        return path.matches("(log|meta|snapshot/temp)/.*|librocksdbjni.*");
+    }
+
+    @Override
     public String name() {
         return application.name();
     }

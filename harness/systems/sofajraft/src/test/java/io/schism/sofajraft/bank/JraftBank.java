@@ -135,12 +135,16 @@ class JraftBank extends StateMachineAdapter {
     Status save(SnapshotWriter writer, List<String> lines) {
         try (FileOutputStream file = new FileOutputStream(new File(writer.getPath(), FILE))) {
             file.write(String.join("\n", lines).getBytes(UTF_8));
-            file.getFD().sync();
+            sync(file);
         } catch (IOException e) {
             return new Status(RaftError.EIO, "%s", e);
         }
         writer.addFile(FILE);
         return Status.OK();
+    }
+
+    void sync(FileOutputStream file) throws IOException {
+        file.getFD().sync();
     }
 
     @Override

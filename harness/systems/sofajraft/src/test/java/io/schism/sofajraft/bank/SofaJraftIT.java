@@ -48,6 +48,14 @@ class SofaJraftIT {
                 .hasMessageContainingAll("INVALID", "getData().duplicate()");
     }
 
+    @Test
+    void namesTheSnapshotFileThatWasNotSyncedInRealTime() {
+        assertThatThrownBy(
+                        inRealTime(JraftBanks.unsynced()).faults("power@all").faultInterval(Duration.ofSeconds(5))
+                                ::verify)
+                .hasMessageContainingAll("INVALID", "A power failure on", "snapshot/snapshot_");
+    }
+
     /** Without a partition, clients observe no stale read, so only the traffic between the nodes shows this bug. */
     @Test
     void detectsALibraryThatConfirmsNoReadIndex(@TempDir Path build) throws IOException {

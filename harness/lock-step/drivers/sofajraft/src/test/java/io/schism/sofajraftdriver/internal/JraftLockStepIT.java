@@ -6,6 +6,8 @@ import io.schism.api.application.Application;
 import io.schism.explore.Explorer;
 import io.schism.sofajraft.bank.JraftBanks;
 import io.schism.sofajraft.spi.JraftStore;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -23,6 +25,34 @@ class JraftLockStepIT {
     @Test
     void detectsAConsumedBuffer() {
         assertThatThrownBy(explorer(JraftBanks.consuming())::explore).hasMessageContaining("getData().duplicate()");
+    }
+
+    @Test
+    void namesTheSnapshotFileThatWasNotSynced() throws IOException {
+        Path schedule = powerFailureAfterSnapshot();
+
+        assertThatThrownBy(() -> explorer(JraftBanks.unsynced()).replay(schedule))
+                .hasMessageContaining("on n1 discarded unsynced writes to snapshot/snapshot_2/accounts; sync");
+        explorer(JraftBanks.correct()).replay(schedule);
+    }
+
+    @Test
+    void namesNoFileIfOnlyTheLibraryLostWrites() throws IOException {
+        Path schedule = powerFailureAfterSnapshot();
+
+        assertThatThrownBy(() -> explorer(JraftBanks.forgetful()).replay(schedule))
+                .hasMessageContaining("State diverged")
+                .hasMessageNotContaining("unsynced");
+    }
+
+    private Path powerFailureAfterSnapshot() throws IOException {
+        return Files.writeString(runs.resolve("test.schedule"), """
+                system bank
+                cluster voters=1 disks=on workload=application
+                write n1 open(alice) "open alice"
+                compact n1
+                power n1
+                """);
     }
 
     @Test

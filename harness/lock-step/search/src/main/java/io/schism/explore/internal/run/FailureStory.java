@@ -1,5 +1,8 @@
 package io.schism.explore.internal.run;
 
+import io.schism.api.spi.application.ApplicationChecker;
+import io.schism.api.spi.application.ApplicationProvider;
+import io.schism.api.spi.application.UnsyncedFiles;
 import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.raft.RaftRule;
 import io.schism.explore.internal.search.RandomSearch.Hit;
@@ -17,7 +20,7 @@ import java.util.stream.Stream;
 /**
  * A description of a failure that refers to steps instead of times.
  *
- * @param violation what went wrong, in one sentence
+ * @param violation what went wrong, in one line
  * @param rule the statement and source of the broken rule, if the failure is one
  * @param events the sentences that lead up to it
  */
@@ -49,11 +52,21 @@ public record FailureStory(String violation, Optional<String> rule, List<String>
         before.subList(Math.max(0, before.size() - MAX_EVENTS), before.size())
                 .forEach(milestone -> events.add("In step " + milestone.step() + ", " + milestone.clause() + "."));
         return new FailureStory(
-                StepTimes.inSteps(failure.message()),
+                violation(episode, failure),
                 Stream.of(RaftRule.values())
                         .filter(rule -> rule.id().equals(failure.anomaly().id()))
                         .map(RaftRule::describe)
                         .findFirst(),
                 events);
+    }
+
+    private static String violation(Episode episode, Failure failure) {
+        String message = StepTimes.inSteps(failure.message());
+        return episode.checker() instanceof ApplicationChecker checker
+                        && checker.application().system() instanceof ApplicationProvider system
+                ? UnsyncedFiles.hint(system, episode.powerFailures(), failure)
+                        .map(hint -> message + (message.endsWith(".") ? " " : ". ") + hint)
+                        .orElse(message)
+                : message;
     }
 }
