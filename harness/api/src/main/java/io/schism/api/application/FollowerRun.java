@@ -293,9 +293,6 @@ final class FollowerRun implements AutoCloseable {
         purged = sent.get().index();
         applied = recoveredIndex(purged, committed);
         checker.counts().installs++;
-        if (depth == CasePlayer.Depth.DIAGNOSE) {
-            checkIndex(applied, replica.state());
-        }
         compareState();
     }
 
@@ -319,11 +316,11 @@ final class FollowerRun implements AutoCloseable {
     }
 
     /**
-     * Names the cause if a loaded snapshot is exactly the state of a later index. The state of an earlier index says
+     * Names the cause if the state after a restart is exactly the state of a later index. The state of an earlier index says
      * less, because a snapshot that omits a field often equals one.
      */
     private void checkIndex(long reported, StateFields restored) {
-        log.states().keySet().stream()
+        log.states().headMap(applied, true).keySet().stream()
                 .filter(index -> matches(index, restored))
                 .findFirst()
                 .filter(actual -> actual > reported)
