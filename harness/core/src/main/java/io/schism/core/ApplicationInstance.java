@@ -62,9 +62,8 @@ public final class ApplicationInstance {
     synchronized void start(ApplicationProcess own) {
         process = own;
         List<InetSocketAddress> addresses = cluster.environment().nodes().stream()
-                .map(cluster.environment()::clientAddress)
-                .filter(address -> !address.isUnresolved())
-                .map(links::to)
+                .filter(node -> !cluster.environment().clientAddress(node).isUnresolved())
+                .map(node -> links.to(node.name(), cluster.environment().clientAddress(node)))
                 .toList();
         own.start(new ApplicationProcess.Context(
                 cluster.directory().path(), addresses, line -> log.output(name, line), this::event));
@@ -72,7 +71,7 @@ public final class ApplicationInstance {
 
     /** Like {@link RunningCluster#address}, but for this instance alone, so that {@link #isolate} applies to it too. */
     public String address(String node) {
-        InetSocketAddress address = links.to(cluster.clientAddress(node));
+        InetSocketAddress address = links.to(node, cluster.clientAddress(node));
         return address.getHostString() + ":" + address.getPort();
     }
 
@@ -85,8 +84,13 @@ public final class ApplicationInstance {
 
     /** Adds an event, such as {@code acquired the lock}, to the timeline and the merged log. Ignored after the test. */
     public void event(String text) {
+        event(text, Duration.ofNanos(cluster.nanos()));
+    }
+
+    /** Like {@link #event(String)}, for an event that happened at an earlier {@link RunningCluster#elapsed} time. */
+    public void event(String text, Duration elapsed) {
         if (!closed) {
-            log.event(name, text);
+            log.event(name, text, elapsed.toNanos());
             while (!unread.offer(text)) {
                 unread.poll();
             }
@@ -124,36 +128,79 @@ public final class ApplicationInstance {
      * must have connected through its {@link #addresses}, and must not discover others.
      */
     public InjectedFault isolate() {
-        return inject("partition", links::cut);
+        return inject("partition", "partition", links::cut);
+    }
+
+    /** Resets the instance's connections, and refuses new ones, as if the nodes were down. */
+    public InjectedFault refuse() {
+        return inject("refusal", "connections refused", () -> links.refuse(node -> true));
+    }
+
+    /** Like {@link #refuse()}, for one node. */
+    public InjectedFault refuse(String node) {
+        String refused = cluster.member(node).name();
+        return inject("refusal", "connections to " + refused + " refused", () -> links.refuse(refused::equals));
+    }
+
+    /** Like {@link #refuse()}, for all nodes but one. Combine it with {@link RunningCluster#isolate}. */
+    public InjectedFault pinTo(String node) {
+        String kept = cluster.member(node).name();
+        return inject("refusal", "pinned to " + kept, () -> links.refuse(other -> !other.equals(kept)));
+    }
+
+    /** Resets the open connections once, which interrupts watches and calls. Returns false if there was none. */
+    public boolean reset() {
+        long time = cluster.nanos();
+        boolean connected = links.reset() > 0;
+        if (connected) {
+            log.add(new ApplicationEvents.Event(name, "connections reset", time, Optional.of(time)));
+            log.output(name, "schism: connections reset");
+        }
+        return connected;
+    }
+
+    /** Returns the nodes to which the instance has a connection, beginning with the one that had traffic last. */
+    public List<String> connectedNodes() {
+        return links.connectedNodes();
+    }
+
+    /** Returns whether the last 64 KiB that the instance sent to the nodes contain these bytes, such as an ID. */
+    public boolean hasSent(byte[] bytes) {
+        return links.hasSent(bytes);
+    }
+
+    /** Returns a number that grows whenever a node sends data to the instance. */
+    public long responses() {
+        return links.responses();
     }
 
     /** Suspends the process, as a long garbage collection would. Its connections stay open. */
     public InjectedFault pause() {
-        return inject("pause", () -> process().pause());
+        return inject("pause", "pause", () -> process().pause());
     }
 
     /** Kills the process with SIGKILL. Healing starts it again, without waiting until it is ready. */
     public InjectedFault kill() {
-        return inject("kill", () -> process().kill());
+        return inject("kill", "kill", () -> process().kill());
     }
 
     private ApplicationProcess process() {
         if (process == null) {
             throw new IllegalStateException(
-                    name + " has no process of its own; create it with an ApplicationContainer, or use isolate");
+                    name + " has no process of its own; create it with an InstanceProgram or an ApplicationContainer");
         }
         return process;
     }
 
-    private synchronized InjectedFault inject(String family, Supplier<ActiveFault> injection) {
+    private synchronized InjectedFault inject(String family, String label, Supplier<ActiveFault> injection) {
         if (closed) {
             throw new IllegalStateException("the test of " + name + " has ended; create a new instance");
         }
         if (active.containsKey(family)) {
             throw new IllegalStateException("a " + family + " of " + name + " is active; close that first");
         }
-        ActiveFault fault = injection.get();
         long begun = cluster.nanos();
+        ActiveFault fault = injection.get();
         try {
             Verification verification = fault.verify();
             if (!verification.verified()) {
@@ -171,7 +218,7 @@ public final class ApplicationInstance {
             public void close() {
                 synchronized (ApplicationInstance.this) {
                     if (active.containsValue(this)) {
-                        heal(family, fault, begun);
+                        heal(family, label, fault, begun);
                     }
                 }
             }
@@ -180,11 +227,11 @@ public final class ApplicationInstance {
         return injected;
     }
 
-    private void heal(String family, ActiveFault fault, long begun) {
+    private void heal(String family, String label, ActiveFault fault, long begun) {
         long healed = cluster.nanos(); // taken first, so that it precedes what the instance does next
         fault.close();
         active.remove(family);
-        log.add(new ApplicationEvents.Event(name, family, begun, Optional.of(healed)));
+        log.add(new ApplicationEvents.Event(name, label, begun, Optional.of(healed)));
         log.output(name, "schism: " + family + " healed");
     }
 

@@ -1,11 +1,14 @@
 package io.schism.core;
 
 import io.schism.api.cluster.ApplicationProcess;
+import io.schism.api.cluster.InstanceProgram;
 import io.schism.api.spi.admin.Readiness;
 import io.schism.api.system.Leadership;
+import io.schism.checkers.CheckResult;
 import io.schism.checkers.UsageException;
 import io.schism.core.internal.request.AccompaniedRun;
 import io.schism.core.internal.request.ApplicationLog;
+import io.schism.core.spi.instance.JvmProcess;
 import io.schism.core.spi.run.LiveCluster;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Node;
@@ -227,6 +230,22 @@ public final class RunningCluster implements AutoCloseable {
         return instance;
     }
 
+    /**
+     * Like {@link #instance(String)}, but starts a JVM that runs a program, and can also be paused and killed. The JVM
+     * inherits {@code --add-opens} and {@code --add-exports}, but no system properties.
+     *
+     * @throws UsageException if the program captures a value that is not serializable
+     */
+    public ApplicationInstance instance(String name, InstanceProgram program) {
+        ClassLoader loader = program.getClass().getClassLoader();
+        return instance(name, new JvmProcess(name, program::run, loader, new JvmProcess.Listener() {}));
+    }
+
+    /** Returns the time since the start of the run, as its report shows it. */
+    public Duration elapsed() {
+        return Duration.ofNanos(cluster.nanos());
+    }
+
     /** Adds an event of the test itself to the timeline and the merged log. */
     public void event(String text) {
         run.log().event(ApplicationLog.TEST, text);
@@ -270,6 +289,17 @@ public final class RunningCluster implements AutoCloseable {
      */
     public ClusterTest.TestResult fail(Throwable failure) {
         run.fail(failure);
+        return finish();
+    }
+
+    /**
+     * Ends the run with the result of your own checker of the application. It decides the verdict together with the
+     * checks of the cluster.
+     *
+     * @param notes what the verdict leaves out, one sentence each
+     */
+    public ClusterTest.TestResult finish(CheckResult result, List<String> notes) {
+        run.conclude(result, notes);
         return finish();
     }
 

@@ -5,9 +5,13 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.verdict.Failure;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +25,11 @@ public record ApplicationEvents(List<Event> events) {
     public static final String RESULT = "test";
 
     private static final int MAX_DESCRIBED = 8;
+    private static final int MAX_BEFORE_FAULT = 3;
+    private static final int MAX_DESCRIBED_FAULTS = 3;
+
+    /** The details of a violation's evidence: the instances whose events explain it. */
+    public record Involved(List<String> instances) {}
 
     public ApplicationEvents {
         events = events.stream()
@@ -45,7 +54,7 @@ public record ApplicationEvents(List<Event> events) {
 
         private String describe() {
             return Formats.timestamp(timeNanos) + " " + instance + ": " + text
-                    + (isFault() ? " until " + Formats.timestamp(end()) : "");
+                    + (end() > timeNanos ? " until " + Formats.timestamp(end()) : "");
         }
     }
 
@@ -63,17 +72,53 @@ public record ApplicationEvents(List<Event> events) {
         return failures.size() == 1 && failures.get(0).anomaly().equals(Anomaly.FAILED_TEST);
     }
 
+    /** Returns whether a checker of the application has found a violation, and nothing else has failed. */
+    public static boolean onlyApplicationFailed(@Nullable CheckResult result) {
+        List<Failure> failures = result == null ? List.of() : Failure.in(result);
+        return failures.size() == 1 && failures.get(0).checker().equals(RESULT) && !onlyTestFailed(result);
+    }
+
     /** Returns the faults. */
     public List<Event> faults() {
         return events.stream().filter(Event::isFault).toList();
     }
 
-    /** Describes the last few events up to a time, one per line. */
-    public List<String> describeUntil(long nanos) {
-        List<String> lines = events.stream()
-                .filter(event -> event.timeNanos <= nanos)
+    /**
+     * Describes what led to a failure of the application, one line each: the last few events of the test and of the
+     * instances involved, and the last faults on those instances or on the cluster.
+     */
+    public static List<String> story(RunRecord run, Failure failure) {
+        long time = failure.time().orElse(Long.MAX_VALUE);
+        Optional<Involved> involved = Optional.ofNullable(run.result())
+                .flatMap(failure::evidenceIn)
+                .flatMap(evidence -> evidence.details(Involved.class));
+        Stream<Event> inCluster = run.faults().stream()
+                .filter(fault -> fault.verified() && !fault.stallsHarness())
+                .map(fault ->
+                        new Event("cluster", fault.name(), fault.start(), Optional.of(fault.endOr(fault.start()))));
+        Stream<Event> inApplication = of(run).events.stream()
+                .filter(event -> event.instance.equals(RESULT)
+                        || involved.map(some -> some.instances().contains(event.instance))
+                                .orElse(true));
+        List<Event> before = new ApplicationEvents(Stream.concat(inCluster, inApplication)
+                        .filter(event -> event.timeNanos <= time)
+                        .toList())
+                .events;
+        List<Event> faults = last(before.stream().filter(Event::isFault).toList(), MAX_DESCRIBED_FAULTS);
+        long lastFault = faults.isEmpty() ? 0 : faults.get(faults.size() - 1).timeNanos;
+        Map<Boolean, List<Event>> earlier = before.stream()
+                .filter(event -> !event.isFault())
+                .collect(Collectors.partitioningBy(event -> event.timeNanos < lastFault));
+        List<Event> others = new ArrayList<>(last(earlier.getOrDefault(true, List.of()), MAX_BEFORE_FAULT));
+        others.addAll(last(earlier.getOrDefault(false, List.of()), MAX_DESCRIBED));
+        long from = others.isEmpty() ? lastFault : Math.min(lastFault, others.get(0).timeNanos);
+        return before.stream()
+                .filter(event -> others.contains(event) || (faults.contains(event) && event.end() >= from))
                 .map(Event::describe)
                 .toList();
-        return lines.subList(Math.max(0, lines.size() - MAX_DESCRIBED), lines.size());
+    }
+
+    private static List<Event> last(List<Event> events, int count) {
+        return events.subList(Math.max(0, events.size() - count), events.size());
     }
 }

@@ -1,6 +1,5 @@
 package io.schism.results.spi.cluster;
 
-import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.Operation;
@@ -147,8 +146,8 @@ public final class RunDiagram {
      * Returns the {@link #facts} about any failure of the run, after the {@link #cause} if it is the one that is drawn.
      */
     public List<String> eventsBefore(Failure failure) {
-        if (failure.anomaly().equals(Anomaly.FAILED_TEST)) {
-            return ApplicationEvents.of(run).describeUntil(failure.time().orElse(diagram.end()));
+        if (failure.checker().equals(ApplicationEvents.RESULT)) {
+            return ApplicationEvents.story(run, failure);
         }
         CheckResult result = Objects.requireNonNull(run.result());
         Optional<Evidence> evidence = failure.evidenceIn(result);

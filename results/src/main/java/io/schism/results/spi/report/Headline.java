@@ -48,6 +48,8 @@ record Headline(String verdict, String glyph, String meaning, String reason, Lis
         if (ApplicationEvents.onlyTestFailed(result)) {
             meaning = "The test's own code failed. No checker found a violation in the cluster, and none checks the"
                     + " application's requests.";
+        } else if (ApplicationEvents.onlyApplicationFailed(result)) {
+            meaning = "The application broke a rule. No checker found a violation in the cluster.";
         } else if (result.verdict() == Verdict.INVALID) {
             meaning = assessment.safety().verdict() == Verdict.INVALID
                     ? meaning + extent(checkers(result)) + "."

@@ -65,7 +65,7 @@ sealed class Presentation permits StepPresentation {
 
     /** Returns whether the run goes on after its last request and its last fault, as a test's own code does. */
     boolean outlastsRequests() {
-        return ApplicationEvents.onlyTestFailed(run.result());
+        return !ApplicationEvents.of(run).events().isEmpty() || ApplicationEvents.onlyTestFailed(run.result());
     }
 
     /** Returns the end of the viewer's time axis, given the time of its last Raft event, both in nanoseconds. */

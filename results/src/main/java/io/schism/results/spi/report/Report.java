@@ -339,8 +339,9 @@ public final class Report {
         if (ApplicationEvents.onlyTestFailed(run.result())) {
             return info.testName().orElse("The test") + " failed";
         }
+        String subject = ApplicationEvents.onlyApplicationFailed(run.result()) ? "the application" : info.software();
         return headline.verdict().equals(Verdict.INVALID.id()) && evidence.any()
-                ? evidence.sections().get(0).title() + " in " + info.software()
+                ? evidence.sections().get(0).title() + " in " + subject
                 : info.subject() + " on " + info.software();
     }
 

@@ -20,7 +20,10 @@ public final class TcpRelay implements AutoCloseable {
 
     private final String threadName;
     private final Set<Closeable> open = new HashSet<>();
+    private final Set<Socket> clients = new HashSet<>();
+    private final Tap tap;
     private boolean holding;
+    private boolean refusing;
     private boolean closed;
     private long connections;
 
@@ -35,9 +38,22 @@ public final class TcpRelay implements AutoCloseable {
         void connect(Socket server) throws IOException;
     }
 
+    /** Sees the data that a relay forwards, on the threads of its connections. */
+    @FunctionalInterface
+    public interface Tap {
+        /** Receives the first {@code length} bytes of a buffer, which the relay reuses. */
+        void forwarded(boolean toServer, byte[] buffer, int length);
+    }
+
     /** Creates a relay without ports, whose threads have the given name. */
     public TcpRelay(String threadName) {
+        this(threadName, (toServer, buffer, length) -> {});
+    }
+
+    /** Creates a relay with a tap. */
+    public TcpRelay(String threadName, Tap tap) {
         this.threadName = threadName;
+        this.tap = tap;
     }
 
     /**
@@ -64,6 +80,32 @@ public final class TcpRelay implements AutoCloseable {
         notifyAll();
     }
 
+    /** Sets whether new connections are reset at once, as if nothing listened. */
+    public synchronized void setRefusing(boolean value) {
+        refusing = value;
+    }
+
+    /** Resets the open connections, and returns their number. */
+    public synchronized int reset() {
+        List<Socket> current = List.copyOf(clients);
+        current.forEach(this::abort);
+        return current.size();
+    }
+
+    private void abort(Socket client) {
+        try {
+            client.setSoLinger(true, 0);
+        } catch (SocketException alreadyClosed) {
+            // It only has to be released.
+        }
+        release(client);
+    }
+
+    /** Returns whether a connection is open. */
+    public synchronized boolean connected() {
+        return !clients.isEmpty();
+    }
+
     /** Returns the number of connections that have been accepted. */
     public synchronized long connections() {
         return connections;
@@ -81,6 +123,11 @@ public final class TcpRelay implements AutoCloseable {
                 Socket client = track(listener.accept());
                 synchronized (this) {
                     connections++;
+                    if (refusing) {
+                        abort(client);
+                        continue;
+                    }
+                    clients.add(client);
                 }
                 var unused = DaemonThread.start(threadName, () -> relay(client, dialer));
             } catch (IOException e) {
@@ -94,8 +141,8 @@ public final class TcpRelay implements AutoCloseable {
         try {
             awaitResumed();
             dialer.connect(track(server));
-            Thread requests = DaemonThread.start(threadName, () -> copy(client, server));
-            copy(server, client);
+            Thread requests = DaemonThread.start(threadName, () -> copy(client, server, true));
+            copy(server, client, false);
             requests.join();
         } catch (IOException | InterruptedException down) {
             // The client sees its connection close.
@@ -105,11 +152,12 @@ public final class TcpRelay implements AutoCloseable {
         }
     }
 
-    private void copy(Socket from, Socket to) {
+    private void copy(Socket from, Socket to, boolean toServer) {
         byte[] buffer = new byte[BUFFER_BYTES];
         try {
             to.setTcpNoDelay(true);
             for (int count = read(from, buffer); count >= 0; count = read(from, buffer)) {
+                tap.forwarded(toServer, buffer, count);
                 to.getOutputStream().write(buffer, 0, count);
             }
             to.shutdownOutput();
@@ -139,6 +187,7 @@ public final class TcpRelay implements AutoCloseable {
     private synchronized void release(Closeable socket) {
         try (socket) {
             open.remove(socket);
+            clients.remove(socket);
         } catch (IOException e) {
             // Nothing more can be done with it.
         }

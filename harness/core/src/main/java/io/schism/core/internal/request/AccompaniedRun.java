@@ -174,6 +174,12 @@ public final class AccompaniedRun {
                 .withDetails(new CheckResult.FirstViolation(time));
     }
 
+    /** Replaces the result of the user's code. One that is not valid ends the run early. */
+    public void conclude(CheckResult checked, List<String> notes) {
+        notes.forEach(run.events()::note);
+        result = checked.withChecker(RESULT);
+    }
+
     /**
      * Records that the application lost its route to the nodes, or could not be healed or removed. The test's own
      * result becomes unknown, because the harness may have made it fail.

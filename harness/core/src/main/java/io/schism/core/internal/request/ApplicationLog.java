@@ -91,8 +91,13 @@ public final class ApplicationLog {
 
     /** Logs a line and puts it on the timeline. */
     public void event(String instance, String text) {
+        event(instance, text, clock.getAsLong());
+    }
+
+    /** Like {@link #event(String, String)}, with the time on the timeline. */
+    public void event(String instance, String text, long nanos) {
         String label = text.length() > MAX_EVENT_LENGTH ? text.substring(0, MAX_EVENT_LENGTH) + "…" : text;
-        add(new Event(instance, label, clock.getAsLong(), Optional.empty()));
+        add(new Event(instance, label, nanos, Optional.empty()));
         output(instance, text);
     }
 

@@ -7,48 +7,126 @@ import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Verification;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
-/**
- * A TCP proxy on the loopback interface between one instance of the user's application and the nodes. While it is cut,
- * it holds data, new connections and the ends of connections, as TCP does during a partition. Thread-safe.
- */
+/** A TCP proxy on the loopback interface between one instance of the user's application and each node. Thread-safe. */
 public final class InstanceLinks implements AutoCloseable {
     private static final String LOOPBACK = "127.0.0.1";
 
-    private final Map<InetSocketAddress, InetSocketAddress> addresses = new HashMap<>();
-    private final TcpRelay relay = new TcpRelay("schism-instance-link");
+    /** How many of the latest bytes from the instance are kept, at least. */
+    private static final int SENT_BYTES = 64 * 1024;
+
+    private final Map<String, Link> links = new LinkedHashMap<>();
+
+    /** The latest bytes from the instance, one per character. */
+    private final StringBuffer sent = new StringBuffer();
+
+    private final AtomicLong responses = new AtomicLong();
+
+    private final class Link {
+        final TcpRelay relay = new TcpRelay("schism-instance-link", this::forwarded);
+        final InetSocketAddress address;
+        volatile long lastUsed = System.nanoTime();
+
+        Link(InetSocketAddress node) {
+            try {
+                address = relay.listen(new InetSocketAddress(LOOPBACK, 0), server -> server.connect(node));
+            } catch (IOException e) {
+                throw new EnvironmentException("cannot listen on " + LOOPBACK + ": " + e.getMessage(), e);
+            }
+        }
+
+        private void forwarded(boolean toServer, byte[] buffer, int length) {
+            lastUsed = System.nanoTime();
+            if (!toServer) {
+                responses.incrementAndGet();
+                return;
+            }
+            synchronized (sent) {
+                if (sent.length() > 2 * SENT_BYTES) {
+                    sent.delete(0, sent.length() - SENT_BYTES);
+                }
+                sent.append(new String(buffer, 0, length, StandardCharsets.ISO_8859_1));
+            }
+        }
+    }
 
     /** Returns the address that leads to a node's client address. */
-    public synchronized InetSocketAddress to(InetSocketAddress node) {
-        return addresses.computeIfAbsent(node, this::listen);
+    public synchronized InetSocketAddress to(String node, InetSocketAddress address) {
+        return links.computeIfAbsent(node, name -> new Link(address)).address;
     }
 
-    /** Cuts all links. That is verified only if the instance has used them, because it may have others. */
+    /** Returns the nodes to which a connection is open, beginning with the one that had traffic last. */
+    public synchronized List<String> connectedNodes() {
+        Map<String, Long> lastUsed = new HashMap<>();
+        links.forEach((node, link) -> {
+            if (link.relay.connected()) {
+                lastUsed.put(node, link.lastUsed);
+            }
+        });
+        return lastUsed.entrySet().stream()
+                .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Returns whether the instance has recently sent these bytes. */
+    public boolean hasSent(byte[] bytes) {
+        return sent.indexOf(new String(bytes, StandardCharsets.ISO_8859_1)) >= 0;
+    }
+
+    /** Returns a number that grows whenever a node sends data. */
+    public long responses() {
+        return responses.get();
+    }
+
+    /**
+     * Holds data, new connections and the ends of connections, as TCP does during a partition. That is verified only if
+     * the instance has used its links, because it may have others.
+     */
     public ActiveFault cut() {
-        relay.hold();
-        return ActiveFault.of(this::verify, relay::resume);
+        List<TcpRelay> relays = relays(node -> true);
+        relays.forEach(TcpRelay::hold);
+        return ActiveFault.of(this::verifyUsed, () -> relays.forEach(TcpRelay::resume));
     }
 
-    private Verification verify() {
-        long count = relay.connections();
+    /** Resets the open and the new connections to some nodes. */
+    public ActiveFault refuse(Predicate<String> nodes) {
+        List<TcpRelay> relays = relays(nodes);
+        relays.forEach(relay -> relay.setRefusing(true));
+        relays.forEach(TcpRelay::reset);
+        return ActiveFault.of(this::verifyUsed, () -> relays.forEach(relay -> relay.setRefusing(false)));
+    }
+
+    /** Resets the open connections, and returns their number. */
+    public int reset() {
+        return relays(node -> true).stream().mapToInt(TcpRelay::reset).sum();
+    }
+
+    private synchronized List<TcpRelay> relays(Predicate<String> nodes) {
+        return links.entrySet().stream()
+                .filter(link -> nodes.test(link.getKey()))
+                .map(link -> link.getValue().relay)
+                .toList();
+    }
+
+    private Verification verifyUsed() {
+        long count =
+                relays(node -> true).stream().mapToLong(TcpRelay::connections).sum();
         String message = count > 0
                 ? "it has made " + Formats.count(count, "connection") + " through its own addresses"
                 : "it has never connected through its own addresses; use those, and wait until it has connected";
         return new Verification(count > 0, message, Map.of());
     }
 
-    private InetSocketAddress listen(InetSocketAddress node) {
-        try {
-            return relay.listen(new InetSocketAddress(LOOPBACK, 0), server -> server.connect(node));
-        } catch (IOException e) {
-            throw new EnvironmentException("cannot listen on " + LOOPBACK + ": " + e.getMessage(), e);
-        }
-    }
-
     @Override
     public void close() {
-        relay.close();
+        relays(node -> true).forEach(TcpRelay::close);
     }
 }

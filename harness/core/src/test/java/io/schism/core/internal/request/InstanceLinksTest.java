@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,8 +40,38 @@ class InstanceLinksTest {
         }
     }
 
+    @Test
+    void resetsOpenAndNewConnectionsUntilHealed() throws IOException {
+        try (ServerSocket node = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+                InstanceLinks links = new InstanceLinks();
+                Socket client = connect(links, node);
+                Socket server = node.accept()) {
+            client.getOutputStream().write(new byte[] {1, 2, 3});
+            assertThat(server.getInputStream().readNBytes(3)).hasSize(3);
+            assertThat(links.hasSent(new byte[] {2, 3})).isTrue();
+            assertThat(links.hasSent(new byte[] {3, 2})).isFalse();
+            assertThat(links.connectedNodes()).containsExactly("n1");
+
+            try (ActiveFault unused = links.refuse("n1"::equals)) {
+                assertThatThrownBy(() -> client.getInputStream().read()).isInstanceOf(SocketException.class);
+                assertThatThrownBy(() -> {
+                            try (Socket refused = connect(links, node)) {
+                                var unusedByte = refused.getInputStream().read();
+                            }
+                        })
+                        .isInstanceOf(SocketException.class);
+                assertThat(links.connectedNodes()).isEmpty();
+            }
+            try (Socket again = connect(links, node);
+                    Socket accepted = node.accept()) {
+                again.getOutputStream().write(4);
+                assertThat(accepted.getInputStream().read()).isEqualTo(4);
+            }
+        }
+    }
+
     private static Socket connect(InstanceLinks links, ServerSocket node) throws IOException {
-        InetSocketAddress address = links.to((InetSocketAddress) node.getLocalSocketAddress());
+        InetSocketAddress address = links.to("n1", (InetSocketAddress) node.getLocalSocketAddress());
         return new Socket(address.getAddress(), address.getPort());
     }
 
