@@ -34,6 +34,7 @@
     <module>tools/nightly</module>
     <module>tools/tune</module>
     <module>tools/learn</module>
+    <module>tools/roles</module>
     <module>tools/maelstrom-cli</module>
     <module>cli</module>
     <module>distribution</module>

@@ -1,0 +1,280 @@
+package io.schism.roles;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.schism.etcd.spi.client.Bytes;
+import io.schism.etcd.spi.client.EtcdErrors;
+import io.schism.grpc.spi.PinnedChannel;
+import io.schism.nemesis.Polling;
+import io.schism.roles.RoleHistory.LeasedKey;
+import io.schism.workloads.client.StoreException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
+import shaded.schism.com.google.protobuf.ByteString;
+import shaded.schism.io.etcd.jetcd.api.CompactionRequest;
+import shaded.schism.io.etcd.jetcd.api.Compare;
+import shaded.schism.io.etcd.jetcd.api.Event;
+import shaded.schism.io.etcd.jetcd.api.KVGrpc;
+import shaded.schism.io.etcd.jetcd.api.LeaseGrpc;
+import shaded.schism.io.etcd.jetcd.api.LeaseTimeToLiveRequest;
+import shaded.schism.io.etcd.jetcd.api.LeaseTimeToLiveResponse;
+import shaded.schism.io.etcd.jetcd.api.PutRequest;
+import shaded.schism.io.etcd.jetcd.api.RangeRequest;
+import shaded.schism.io.etcd.jetcd.api.RangeResponse;
+import shaded.schism.io.etcd.jetcd.api.RequestOp;
+import shaded.schism.io.etcd.jetcd.api.TxnRequest;
+import shaded.schism.io.etcd.jetcd.api.WatchCreateRequest;
+import shaded.schism.io.etcd.jetcd.api.WatchGrpc;
+import shaded.schism.io.etcd.jetcd.api.WatchRequest;
+import shaded.schism.io.etcd.jetcd.api.WatchResponse;
+
+/**
+ * Follows every key and its lease, and writes for the test. It watches all members, and takes each revision from the
+ * first that delivers it, so a fault on one member does not delay it. Not thread-safe.
+ */
+final class EtcdObserver implements AutoCloseable {
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+    private static final ByteString EVERY_KEY = ByteString.copyFrom(new byte[1]);
+    private static final String COMPACTION_KEY = "/schism/compaction";
+    private static final int VARINT_BYTES = 10;
+
+    private final Recorder recorder;
+    private final Recorder.Timeline timeline;
+    private final Function<List<byte[]>, Optional<String>> sender;
+    private final Map<String, PinnedChannel> members = new LinkedHashMap<>();
+    private final Set<String> watched = ConcurrentHashMap.newKeySet();
+    private final Queue<Arrival> arrivals = new ConcurrentLinkedQueue<>();
+    private final Map<String, String> contents = new HashMap<>();
+    private final Map<Long, Lease> leases = new HashMap<>();
+    private final List<Life> lives = new ArrayList<>();
+    private final Map<String, Life> living = new HashMap<>();
+    private Optional<String> faulty = Optional.empty();
+    private long revision;
+
+    private record Arrival(long time, WatchResponse response) {}
+
+    private static final class Lease {
+        Duration ttl = Duration.ZERO;
+        Optional<String> owner = Optional.empty();
+    }
+
+    private static final class Life {
+        final String key;
+        final long id;
+        final Lease lease;
+        final long created;
+        long deleted = RoleHistory.OPEN;
+        boolean leaseEnded;
+
+        Life(String key, long id, Lease lease, long created) {
+            this.key = key;
+            this.id = id;
+            this.lease = lease;
+            this.created = created;
+        }
+    }
+
+    /**
+     * Connects to the members.
+     *
+     * @param sender returns the one instance that has sent any of some byte sequences to etcd
+     */
+    EtcdObserver(
+            Map<String, InetSocketAddress> addresses,
+            Recorder recorder,
+            Recorder.Timeline timeline,
+            Function<List<byte[]>, Optional<String>> sender) {
+        this.recorder = recorder;
+        this.timeline = timeline;
+        this.sender = sender;
+        addresses.forEach(
+                (name, address) -> members.put(name, PinnedChannel.open(address, CALL_TIMEOUT, EtcdErrors::kindOf)));
+    }
+
+    /** Begins at the current revision. */
+    void start() {
+        revision = read(COMPACTION_KEY).getHeader().getRevision();
+        update();
+    }
+
+    /** Sets the member that gets no requests. */
+    void avoid(Optional<String> member) {
+        faulty = member;
+    }
+
+    /** Processes the events that have arrived, and resumes watches that have ended. */
+    void update() {
+        for (Arrival next = arrivals.poll(); next != null; next = arrivals.poll()) {
+            long known = revision;
+            for (Event event : next.response().getEventsList()) {
+                if (event.getKv().getModRevision() > known) {
+                    revision = event.getKv().getModRevision();
+                    apply(event, next.time());
+                }
+            }
+        }
+        members.forEach((name, channel) -> {
+            if (watched.add(name)) {
+                watch(name, channel);
+            }
+        });
+    }
+
+    private void watch(String member, PinnedChannel channel) {
+        WatchCreateRequest.Builder everything = WatchCreateRequest.newBuilder()
+                .setKey(EVERY_KEY)
+                .setRangeEnd(EVERY_KEY)
+                .setStartRevision(revision + 1);
+        channel.stream(
+                        WatchGrpc.getWatchMethod(),
+                        response -> {
+                            arrivals.add(new Arrival(recorder.now(), response));
+                            if (response.getCanceled()) {
+                                watched.remove(member);
+                            }
+                        },
+                        end -> watched.remove(member))
+                .onNext(WatchRequest.newBuilder().setCreateRequest(everything).build());
+    }
+
+    private void apply(Event event, long time) {
+        String key = event.getKv().getKey().toStringUtf8();
+        long id = event.getKv().getLease();
+        boolean deleted = event.getType() == Event.EventType.DELETE;
+        contents.compute(
+                key,
+                (same, old) ->
+                        deleted ? null : key + "=" + event.getKv().getValue().toStringUtf8());
+        Life previous = living.get(key);
+        if (previous != null && (deleted || previous.id != id)) {
+            living.remove(key);
+            previous.deleted = time;
+            previous.leaseEnded = timeToLive(previous.id).getTTL() < 0;
+            String cause = deleted ? " was deleted" : " was overwritten";
+            describe(
+                    previous,
+                    previous.leaseEnded ? "its lease ended, and " + key + cause : "its key " + key + cause,
+                    time);
+        }
+        if (id != 0 && !living.containsKey(key)) {
+            Life life = new Life(key, id, leases.computeIfAbsent(id, this::inspect), time);
+            lives.add(life);
+            living.put(key, life);
+        }
+    }
+
+    private void describe(Life life, String text, long time) {
+        timeline.event(life.lease.owner.orElse(RoleRun.TEST), text, time);
+    }
+
+    /** Finds a lease's owner by its ID in a request: a varint in gRPC, and a decimal number in the JSON gateway. */
+    private Lease inspect(long id) {
+        byte[] varint = new byte[VARINT_BYTES];
+        int length = 0;
+        for (long rest = id; rest != 0; rest >>>= 7) {
+            varint[length++] = (byte) ((rest & 0x7f) | (rest >>> 7 == 0 ? 0 : 0x80));
+        }
+        Lease lease = new Lease();
+        lease.owner = sender.apply(
+                List.of(Arrays.copyOf(varint, length), Long.toString(id).getBytes(US_ASCII)));
+        lease.ttl = Duration.ofSeconds(timeToLive(id).getGrantedTTL());
+        return lease;
+    }
+
+    private LeaseTimeToLiveResponse timeToLive(long id) {
+        return call(channel -> channel.call(
+                LeaseGrpc.getLeaseTimeToLiveMethod(),
+                LeaseTimeToLiveRequest.newBuilder().setID(id).build()));
+    }
+
+    List<LeasedKey> leasedKeys() {
+        return lives.stream()
+                .map(life -> new LeasedKey(
+                        life.key, life.lease.owner, life.lease.ttl, life.created, life.deleted, life.leaseEnded))
+                .toList();
+    }
+
+    /** Returns {@code key=value} for each key that has been written since the start, and still exists. */
+    List<String> contents() {
+        return List.copyOf(contents.values());
+    }
+
+    long revision() {
+        return revision;
+    }
+
+    /** Writes a value exactly once. The comparison keeps an attempt that timed out from being applied later. */
+    void write(String key, String value) {
+        long modified = read(key).getKvsList().stream()
+                .mapToLong(pair -> pair.getModRevision())
+                .sum();
+        TxnRequest request = TxnRequest.newBuilder()
+                .addCompare(Compare.newBuilder()
+                        .setKey(Bytes.of(key))
+                        .setTarget(Compare.CompareTarget.MOD)
+                        .setModRevision(modified))
+                .addSuccess(RequestOp.newBuilder()
+                        .setRequestPut(
+                                PutRequest.newBuilder().setKey(Bytes.of(key)).setValue(Bytes.of(value))))
+                .build();
+        var unused = call(channel -> channel.call(KVGrpc.getTxnMethod(), request));
+    }
+
+    /** Compacts every revision so far. A watch can resume at the compacted revision, so this first adds two. */
+    void compact() {
+        write(COMPACTION_KEY, "1");
+        write(COMPACTION_KEY, "2");
+        CompactionRequest request = CompactionRequest.newBuilder()
+                .setRevision(read(COMPACTION_KEY).getHeader().getRevision())
+                .build();
+        var unused = call(channel -> channel.call(KVGrpc.getCompactMethod(), request));
+    }
+
+    /** Reads a key linearizably, which also shows that etcd is available. */
+    RangeResponse read(String key) {
+        return call(channel -> channel.call(
+                KVGrpc.getRangeMethod(),
+                RangeRequest.newBuilder().setKey(Bytes.of(key)).build()));
+    }
+
+    /**
+     * Tries the members in turn.
+     *
+     * @throws StoreException if none responds within 30 s
+     */
+    private <T> T call(Function<PinnedChannel, T> request) {
+        List<PinnedChannel> healthy = members.entrySet().stream()
+                .filter(member -> !faulty.equals(Optional.of(member.getKey())))
+                .map(Map.Entry::getValue)
+                .toList();
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        for (int attempt = 0; ; attempt++) {
+            try {
+                return request.apply(healthy.get(attempt % healthy.size()));
+            } catch (StoreException e) {
+                if (System.nanoTime() - deadline > 0 || !Polling.sleep(RETRY_DELAY)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        members.values().forEach(PinnedChannel::close);
+    }
+}

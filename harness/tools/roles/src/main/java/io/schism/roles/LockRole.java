@@ -1,0 +1,242 @@
+package io.schism.roles;
+
+import io.schism.checkers.spi.Formats;
+import io.schism.nemesis.spi.thread.DaemonThread;
+import io.schism.roles.RoleHistory.Kind;
+import io.schism.roles.RoleHistory.LeasedKey;
+import io.schism.roles.RoleHistory.Report;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Every instance waits for the lock, and holds it until the test asks for it, or the library reports its loss. */
+record LockRole<C>(
+        Etcd.Connector<C> connect,
+        Etcd.Call<C> acquire,
+        Etcd.Call<C> release,
+        Etcd.@Nullable Subscriber<C, Runnable> onLoss)
+        implements Role {
+    private static final long RETRY_MILLIS = 300;
+    private static final int RELEASE_ATTEMPTS = 3;
+
+    /**
+     * A time for which an instance relied on the lock.
+     *
+     * @param number counts the acquisitions of one JVM
+     */
+    private record Hold(String instance, String number, long from, long to) {}
+
+    @Override
+    public String name() {
+        return "lock";
+    }
+
+    @Override
+    public void play(InstanceAgent self) throws Exception {
+        C client = connect.connect(self);
+        AtomicLong acquisitions = new AtomicLong();
+        AtomicBoolean holding = new AtomicBoolean();
+        Semaphore ended = new Semaphore(0);
+        if (onLoss != null) {
+            onLoss.subscribe(client, () -> end(self, Kind.LOST, holding, ended));
+        }
+        var unused = DaemonThread.start("schism-release", () -> {
+            try {
+                while (true) {
+                    if (Long.parseLong(self.receive()) == acquisitions.get()) {
+                        end(self, Kind.RELEASING, holding, ended);
+                    }
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
+        self.report(Kind.READY, "");
+        while (true) {
+            if (succeeds(self, "acquire", acquire, client)) {
+                synchronized (holding) {
+                    holding.set(true);
+                    self.report(Kind.ACQUIRED, Long.toString(acquisitions.incrementAndGet()));
+                }
+                ended.acquire();
+                for (int left = RELEASE_ATTEMPTS; left > 0 && !succeeds(self, "release", release, client); left--) {
+                    Thread.sleep(RETRY_MILLIS);
+                }
+            }
+            Thread.sleep(RETRY_MILLIS);
+        }
+    }
+
+    private static void end(InstanceAgent self, Kind reason, AtomicBoolean holding, Semaphore ended) {
+        synchronized (holding) {
+            if (holding.getAndSet(false)) {
+                self.report(reason, "");
+                ended.release();
+            }
+        }
+    }
+
+    private boolean succeeds(InstanceAgent self, String name, Etcd.Call<C> call, C client) {
+        try {
+            call.call(client);
+            return true;
+        } catch (Exception e) {
+            self.failed(name, e);
+            return false;
+        }
+    }
+
+    @Override
+    public Optional<String> owner(RoleHistory history) {
+        return current(history).map(Hold::instance).reduce((earlier, later) -> later);
+    }
+
+    /** Passes the lock on while the target waits for it. */
+    @Override
+    public void disturb(RoleRun run, String target, boolean first) {
+        List<Hold> holders = current(run.history()).toList();
+        if (holders.stream().noneMatch(hold -> hold.instance().equals(target))
+                && run.history()
+                        .latest(target, Kind.LOST)
+                        .filter(lost -> lost.time() > run.faultStart())
+                        .isEmpty()) {
+            holders.forEach(hold -> run.instance(hold.instance()).send(hold.number()));
+        }
+    }
+
+    /** Passes the lock on once per instance, because an orphaned key blocks it only on reaching the head of a queue. */
+    @Override
+    public void awaitRecovery(RoleRun run) {
+        for (int turn = 0; turn < run.names().size(); turn++) {
+            long since = run.now();
+            run.await(history -> {
+                current(history)
+                        .filter(hold -> hold.from() < since)
+                        .forEach(hold -> run.instance(hold.instance()).send(hold.number()));
+                return current(history).anyMatch(hold -> hold.from() >= since)
+                        ? Optional.empty()
+                        : Optional.of(new Violation(
+                                "lock-not-acquired",
+                                "Lock not acquired: no instance acquired the free lock" + history.describeOldestKey(),
+                                run.now(),
+                                run.names()));
+            });
+        }
+    }
+
+    private static Stream<Hold> current(RoleHistory history) {
+        return holds(history).stream().filter(hold -> hold.to() == RoleHistory.OPEN);
+    }
+
+    private static List<Hold> holds(RoleHistory history) {
+        List<Hold> holds = new ArrayList<>();
+        Map<String, Report> open = new HashMap<>();
+        for (Report report : history.reports()) {
+            switch (report.kind()) {
+                case ACQUIRED -> open.put(report.instance(), report);
+                case RELEASING, LOST, ENDED ->
+                    Optional.ofNullable(open.remove(report.instance()))
+                            .ifPresent(start ->
+                                    holds.add(new Hold(start.instance(), start.text(), start.time(), report.time())));
+                default -> {}
+            }
+        }
+        open.values()
+                .forEach(start -> holds.add(new Hold(start.instance(), start.text(), start.time(), RoleHistory.OPEN)));
+        holds.sort(Comparator.comparingLong(Hold::from));
+        return holds;
+    }
+
+    @Override
+    public Findings check(RoleHistory history, Duration grace) {
+        List<Hold> holds = holds(history);
+        List<Violation> violations = new ArrayList<>();
+        List<String> limits = new ArrayList<>();
+        for (int i = 0; i < holds.size(); i++) {
+            Hold first = holds.get(i);
+            lostKey(history, first).ifPresent(key -> checkNotified(history, grace, first, key, violations, limits));
+            for (Hold second : holds.subList(i + 1, holds.size())) {
+                if (second.from() >= Math.min(first.to(), history.until())) {
+                    break;
+                }
+                if (!hadExpired(history, first, second.from()) && !hadExpired(history, second, second.from())) {
+                    violations.add(twoHolders(history, first, second));
+                }
+            }
+        }
+        return new Findings(violations.stream().min(Comparator.comparingLong(Violation::time)), limits);
+    }
+
+    /** Returns the key with which a hold began, which is its instance's newest, if it was deleted before the end. */
+    private static Optional<LeasedKey> lostKey(RoleHistory history, Hold hold) {
+        return history.keysOf(hold.instance()).stream()
+                .filter(key -> key.created() <= hold.from()
+                        || (key.created() <= history.seenBy(hold.from()) && key.created() < hold.to()))
+                .reduce((older, newer) -> newer)
+                .filter(key -> key.deleted() < history.seenBy(hold.to()) && key.deleted() != RoleHistory.OPEN);
+    }
+
+    /** Returns whether a holder's lease had expired by a time, for a reason that excuses an overlap. */
+    private boolean hadExpired(RoleHistory history, Hold hold, long time) {
+        return lostKey(history, hold)
+                .filter(key -> key.deleted() <= history.seenBy(time))
+                .filter(key -> history.explainsExpiry(key)
+                        || (onLoss != null && key.leaseEnded() && hold.to() > key.deleted()))
+                .isPresent();
+    }
+
+    private void checkNotified(
+            RoleHistory history,
+            Duration grace,
+            Hold hold,
+            LeasedKey key,
+            List<Violation> violations,
+            List<String> limits) {
+        long lost = Math.max(key.deleted(), hold.from());
+        long end = Math.min(hold.to(), history.until());
+        long deadline = history.deadline(lost, grace, hold.instance());
+        if (onLoss != null && end > deadline) {
+            violations.add(new Violation(
+                    "holder-not-notified",
+                    "Holder not notified: " + hold.instance() + " lost the lock when " + cause(key)
+                            + Formats.at(key.deleted()) + ", and had not been notified " + Formats.duration(end - lost)
+                            + " later",
+                    end,
+                    history.reports(Kind.STARTED)
+                            .map(Report::instance)
+                            .distinct()
+                            .toList()));
+        } else if (end - lost > grace.toNanos() && history.explainsExpiry(key)) {
+            limits.add(hold.instance() + " relied on the lock for " + Formats.duration(end - lost)
+                    + " after its lease had expired" + Formats.at(key.deleted()) + ", because "
+                    + (end <= deadline ? "it was paused" : "the lock has no loss notification"));
+        }
+    }
+
+    private static Violation twoHolders(RoleHistory history, Hold first, Hold second) {
+        String state = lostKey(history, first)
+                .filter(key -> key.deleted() <= history.seenBy(second.from()))
+                .map(key -> ", although " + cause(key) + (key.leaseEnded() ? " without a fault" : "")
+                        + Formats.at(key.deleted()))
+                .orElse(", and had lost no key in etcd");
+        return new Violation(
+                "two-holders",
+                "Two lock holders: " + second.instance() + " acquired the lock" + Formats.at(second.from()) + ". "
+                        + first.instance() + " had held it since " + Formats.timestamp(first.from()) + state,
+                second.from(),
+                List.of(first.instance(), second.instance()));
+    }
+
+    private static String cause(LeasedKey key) {
+        return key.leaseEnded() ? "its lease ended" : "its key was deleted under a live lease";
+    }
+}
