@@ -7,6 +7,7 @@ import io.schism.core.ApplicationInstance;
 import io.schism.core.ClusterTest;
 import io.schism.core.ClusterTest.TestResult;
 import io.schism.core.RunningCluster;
+import io.schism.docker.internal.RequiresDocker;
 import io.schism.etcd.internal.NeedsEtcd;
 import io.schism.nemesis.Polling;
 import java.io.File;
@@ -123,6 +124,14 @@ class RolesIT {
             TestResult passed = control.join();
             assertThat(passed.verdict()).as(ClusterTest.explanation(passed)).isEqualTo(Verdict.VALID);
         }
+    }
+
+    @Test
+    void runsEtcdInContainers() throws Exception {
+        RequiresDocker.containers();
+        RoleTest inDocker = test("RecipesTest", "lock", false).on(etcd().environment("docker"));
+
+        assertThat(inDocker.verify().result().reason()).contains("outlasted a lease");
     }
 
     @Test
