@@ -43,7 +43,6 @@ public final class Anomaly {
             Map.entry("protocol", "Protocol violation"),
             Map.entry("stale", "Stale read"),
             Map.entry("stale-token-accepted", "Stale fencing token accepted"),
-            Map.entry("stalled-keep-alive", "Stalled keep-alive"),
             Map.entry("token-decreased", "Fencing token decreased"),
             Map.entry("token-reused", "Fencing token reused"),
             Map.entry("unexpected", "Unexpected element"));

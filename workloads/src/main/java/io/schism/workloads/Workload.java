@@ -108,12 +108,9 @@ public interface Workload {
         return false;
     }
 
-    /**
-     * Returns the name of the built-in scenarios of {@code --faults targeted}. By default that is {@code cluster}, or
-     * for a client library {@code clients}, which break and stall the clients' connections.
-     */
+    /** Returns the name of the built-in scenarios of {@code --faults targeted}; {@code cluster} by default. */
     default String scenarios() {
-        return testsClients() ? "clients" : "cluster";
+        return "cluster";
     }
 
     /**

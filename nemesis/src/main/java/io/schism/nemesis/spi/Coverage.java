@@ -32,13 +32,6 @@ public enum Coverage {
     RANGE_DURING_WRITE(
             "range-during-write", "range read racing a multi-key write", "range reads racing a multi-key write", 40),
     SUCCESSIVE_READ("successive-read", "read right after an outdated one", "reads right after an outdated one", 40),
-    NEW_STREAM_BROKEN(
-            "new-stream-broken",
-            "watch broken within 100 ms of its confirmation",
-            "watches broken within 100 ms of their confirmation"),
-    RESET_AT_PAUSED_NODE(
-            "reset-at-paused-node", "reset of a paused node's clients", "resets of a paused node's clients"),
-    ONE_WAY_CLIENT_CUT("one-way-client-cut", "client link cut in one direction", "client links cut in one direction"),
     MEMBERSHIP_CHANGE("membership-change", "membership change", "membership changes"),
     LEADER_CHANGE("leader-change", "leader change", "leader changes"),
     STALE_LEADER("stale-leader", "stale leader", "stale leaders"),

@@ -166,42 +166,11 @@ public final class ViolationCollector {
      * such operation is reported.
      */
     public void undecidable(Operation operation, String problem) {
-        giveUp(operation, problem);
-        doubtFrom(operation, problem);
-    }
-
-    /**
-     * Like {@link #undecidable}, for an event that is recorded some time after it began, such as a fault. Only
-     * violations whose operations all precede that time stand, whether they are added before or after this call.
-     *
-     * @param time the start of the event, in nanoseconds
-     */
-    public void undecidableSince(long time, Operation event, String problem) {
-        giveUp(event, problem);
-        doubt = doubt == null ? prefix(event) + problem : doubt;
-        Predicate<Evidence> earlier =
-                violation -> violation.operations().stream().allMatch(operation -> operation.time() < time);
-        certain = certain.and(earlier);
-        Set<Anomaly> withdrawn = evidence.stream()
-                .filter(earlier.negate())
-                .map(Evidence::anomaly)
-                .collect(Collectors.toSet());
-        evidence.removeIf(earlier.negate());
-        counts.keySet().removeAll(withdrawn);
-        first = OptionalLong.empty();
-        for (Evidence violation : evidence) {
-            violation.completedAt().ifPresent(this::observedAt);
-            if (withdrawn.contains(violation.anomaly())) {
-                counts.merge(violation.anomaly(), 1L, Long::sum);
-            }
-        }
-    }
-
-    private void giveUp(Operation operation, String problem) {
         if (!undecidable) {
             undecidable = true;
             unchecked(prefix(operation) + problem);
         }
+        doubtFrom(operation, problem);
     }
 
     private void doubtFrom(Operation cause, String problem) {

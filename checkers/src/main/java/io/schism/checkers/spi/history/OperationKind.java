@@ -42,17 +42,8 @@ public enum OperationKind {
             Set.of("write", "put", "add", "append", "enqueue", "send", "broadcast", "transfer");
     private static final Set<String> OTHER_WRITES =
             Set.of("cas", "create", "update", "delete", "remove", "add-and-get", "command");
-    private static final Set<String> BOOKKEEPING_NAMES = Set.of(
-            "changes",
-            "watch",
-            "renew",
-            "keep-alive",
-            "compact",
-            "assign",
-            "subscribe",
-            "listen",
-            "unsubscribe",
-            "fetch-events");
+    private static final Set<String> BOOKKEEPING_NAMES =
+            Set.of("changes", "watch", "renew", "keep-alive", "compact", "assign", "subscribe", "fetch-events");
 
     /** Returns the stable id used in files: {@code read}, {@code write} or {@code bookkeeping}. */
     public String id() {

@@ -50,20 +50,6 @@ class ViolationCollectorTest {
     }
 
     @Test
-    void eventThatIsRecordedLateWithdrawsOnlyViolationsSinceItsStart() {
-        add("lost", 10);
-        add("lost", 20);
-        add("stale", 25);
-        collector.undecidableSince(20, at(30), "restored");
-        add("duplicated", 19);
-        add("unexpected", 31);
-
-        assertThat(result().details()).containsEntry("anomalies", Map.of("lost", 1L, "duplicated", 1L));
-        assertThat(result().firstViolationTime()).hasValue(10);
-        assertThat(result().unchecked()).hasSize(1);
-    }
-
-    @Test
     void uncheckedWorkIsNeverValidAndSurvivesAViolation() {
         collector.unchecked("a gap");
         assertThat(result().verdict()).isEqualTo(Verdict.UNKNOWN);

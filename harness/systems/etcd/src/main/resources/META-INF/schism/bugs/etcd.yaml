@@ -428,46 +428,23 @@
   settings: {jetcd: 0.8.7}
   workaround: build the client with retryMaxAttempts(0), and revoke the lease when lock() fails
   standalone: findings/jetcd-breaks-locks-and-watches.sh
-  reproducer:
-    binary: 3.7
-    workload: application
-    set: {client: jetcd}
-    time-limit: 60s
-    expect: {bug: jetcd-two-lock-holders}
-  control: {set: {client: pinned}}
-  reproduced: 5 of 5
 
 - id: jetcd-orphaned-lock-key
   reason: A failed lock or campaign call of jetcd 0.8.7 leaves its key behind
   settings: {jetcd: 0.8.7}
-  match:
-    - anomaly: [orphaned-lock-key, orphaned-candidate-key]
-      after: {fault: any, within: 1m, node: any}
   workaround: revoke the lease when lock() or campaign() fails
 
 - id: jetcd-watch-loses-backlog
   reason: A watch that jetcd 0.8.7 resumes skips the events that it had not received
   settings: {jetcd: 0.8.7}
-  match:
-    - anomaly: missed-event
-      evidence: {resumedAt: created}
   workaround: close a watch in onError, and start a new one after the last revision it delivered
   standalone: findings/jetcd-breaks-locks-and-watches.sh
-  reproducer: {binary: 3.7, workload: application, set: {client: jetcd}, time-limit: 60s}
-  control: {set: {client: pinned}}
-  reproduced: 5 of 5
 
 - id: jetcd-watch-early-event
   reason: A watch that jetcd 0.8.7 resumes delivers an event from before its start
   settings: {jetcd: 0.8.7}
-  match:
-    - anomaly: early-event
-      evidence: {resumedAt: created}
   workaround: give every watch a start revision
   standalone: findings/jetcd-breaks-locks-and-watches.sh
-  reproducer: {binary: 3.7, workload: application, set: {client: jetcd}, time-limit: 60s}
-  control: {set: {client: pinned}}
-  reproduced: 5 of 5
 
 - id: jetcd-append
   reason: jetcd 0.8.2 retries a committed transaction, which causes aborted reads (G1a)

@@ -35,10 +35,7 @@ public record Scenarios(List<FaultScenario> all) {
                 .toList());
     }
 
-    /**
-     * Returns the built-in scenarios with a name: {@code cluster}, or {@code clients} or {@code pipeline} for a client
-     * library.
-     */
+    /** Returns the built-in scenarios with a name: {@code cluster} or {@code pipeline}. */
     public static Scenarios named(String name, FaultCatalog catalog) {
         return name.equals("cluster") ? forCluster(catalog) : new Scenarios(read(builtIn(name), catalog));
     }

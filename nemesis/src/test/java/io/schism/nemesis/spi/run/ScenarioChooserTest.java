@@ -259,24 +259,6 @@ class ScenarioChooserTest {
     }
 
     @Test
-    void runsEveryClientScenarioBeforeAnyAgainForAClientLibrary() {
-        List<PlannedFault> round =
-                round(forClients(), Scenarios.named("clients", catalog).all().size());
-
-        round.forEach(fault -> catalog.check(new Plan(List.of(fault)), cluster.allControls()));
-        assertThat(round)
-                .extracting(fault -> fault.fault() + ":" + fault.variant())
-                .contains(
-                        "reset:clients",
-                        "pause:follower",
-                        "partition:client-node-drop-inbound",
-                        "partition:client-node-drop-outbound",
-                        "kill:leader",
-                        "terminate:one")
-                .doesNotContain("power:all", "kill:all");
-    }
-
-    @Test
     void waitsForAQuietPeriodWhenOneIsDue() {
         ScenarioChooser chooser = new ScenarioChooser(
                 Scenarios.forCluster(catalog),
@@ -323,11 +305,6 @@ class ScenarioChooserTest {
     private ScenarioChooser only(String name) {
         Scenarios scenarios = Scenarios.forCluster(catalog).only(List.of(name));
         return new ScenarioChooser(scenarios, catalog, cluster.allControls(), timing(RUN, 1000), 1);
-    }
-
-    private ScenarioChooser forClients() {
-        return new ScenarioChooser(
-                Scenarios.named("clients", catalog), catalog, cluster.allControls(), timing(RUN, 1000), 1);
     }
 
     private ScenarioChooser chooser(Controls controls, Duration timeLimit, long seed) {

@@ -51,10 +51,7 @@ class ScenariosTest {
     private final long start = System.nanoTime();
 
     static Stream<Named<FaultScenario>> builtIn() {
-        return Stream.of(
-                        Scenarios.forCluster(CATALOG),
-                        Scenarios.named("clients", CATALOG),
-                        Scenarios.named("pipeline", CATALOG))
+        return Stream.of(Scenarios.forCluster(CATALOG), Scenarios.named("pipeline", CATALOG))
                 .flatMap(scenarios -> scenarios.all().stream())
                 .map(scenario -> Named.of(scenario.name(), scenario));
     }

@@ -12,7 +12,6 @@ import io.schism.checkers.spi.check.OperationLabel;
 import io.schism.checkers.spi.check.PairedCheck;
 import io.schism.checkers.spi.check.ViolationCollector;
 import io.schism.checkers.spi.history.OperationPair;
-import io.schism.workloads.spi.LibraryAnomalies;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -92,7 +91,7 @@ public final class PipelineOrder implements IncrementalChecker {
                             read);
                 } else if (!seen.add(element)) {
                     report(
-                            LibraryAnomalies.DUPLICATE_WRITE,
+                            Anomaly.of("duplicate-write"),
                             "Write applied twice",
                             element + " twice; it was sent once",
                             write,
@@ -100,7 +99,7 @@ public final class PipelineOrder implements IncrementalChecker {
                 } else if (acknowledged && element < highest) {
                     String order = highest + " before " + element + "; both were acknowledged, and " + element
                             + " was sent first";
-                    report(LibraryAnomalies.REORDERED_WRITES, "Writes reordered", order, write, read);
+                    report(Anomaly.of("reordered-writes"), "Writes reordered", order, write, read);
                 } else {
                     highest = element;
                 }

@@ -2,7 +2,6 @@ package io.schism.workloads.spi.catalog;
 
 import io.schism.checkers.UsageException;
 import io.schism.workloads.SessionWorkload;
-import io.schism.workloads.internal.application.ApplicationWorkload;
 import io.schism.workloads.internal.bank.BankWorkload;
 import io.schism.workloads.internal.counter.CounterWorkload;
 import io.schism.workloads.internal.election.ElectionWorkload;
@@ -53,7 +52,6 @@ public final class Workloads {
             MixWorkload.kubernetes(),
             new ElectionWorkload(),
             MixWorkload.serviceDiscovery(),
-            new ApplicationWorkload(),
             new PipelineWorkload());
 
     private Workloads() {}

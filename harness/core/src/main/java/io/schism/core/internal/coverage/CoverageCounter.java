@@ -128,11 +128,6 @@ final class CoverageCounter {
         if (calls.stream().anyMatch(CoveredCall::isWatch)) {
             tally.add(Coverage.WATCH_RESUMED, watchesResumed(calls, tally));
         }
-        if (calls.stream().anyMatch(call -> call.f().equals("listen"))) {
-            tally.add(
-                    Coverage.NEW_STREAM_BROKEN,
-                    calls.stream().mapToLong(CoveredCall::brokenNewStreams).sum());
-        }
         tally.add(Coverage.RESPONSE_AFTER_RESTART, responsesAfter(calls, CoverageCounter::kills));
         tally.add(Coverage.RESPONSE_AFTER_PAUSE, responsesAfter(calls, FaultPeriod::pauses));
         tally.add(Coverage.WRITE_WITHOUT_QUORUM, writesWithoutMajority(writes));
@@ -151,8 +146,8 @@ final class CoverageCounter {
 
     /**
      * Returns how often each condition occurred, given the tally of all calls. The count is null if this run lacks the
-     * data to detect the condition, or has only one node and the condition takes several. Conditions that need leases,
-     * watches or listeners are omitted if the workload used none.
+     * data to detect the condition, or has only one node and the condition takes several. Conditions that need leases
+     * or watches are omitted if the workload used none.
      */
     Map<Coverage, @Nullable Long> counts(Tally tally) {
         boolean peers = info.nodes().size() != 1;
@@ -170,11 +165,6 @@ final class CoverageCounter {
         }
         if (tally.counts.containsKey(Coverage.WATCH_RESUMED)) {
             fromTally.accept(Coverage.WATCH_RESUMED, nodes);
-        }
-        if (tally.counts.containsKey(Coverage.NEW_STREAM_BROKEN)) {
-            fromTally.accept(Coverage.NEW_STREAM_BROKEN, true);
-            counts.put(Coverage.RESET_AT_PAUSED_NODE, countFaults(this::resetsClientsOfPausedNode));
-            counts.put(Coverage.ONE_WAY_CLIENT_CUT, countFaults(CoverageCounter::cutsClientsOneWay));
         }
         fromTally.accept(Coverage.RESPONSE_AFTER_RESTART, nodes);
         fromTally.accept(Coverage.RESPONSE_AFTER_PAUSE, nodes);
@@ -210,20 +200,6 @@ final class CoverageCounter {
 
     private long countFaults(Predicate<FaultPeriod> kind) {
         return faults.stream().filter(kind).count();
-    }
-
-    private boolean resetsClientsOfPausedNode(FaultPeriod reset) {
-        return reset.is(Family.RESET)
-                && reset.variant().equals("clients")
-                && faults.stream()
-                        .anyMatch(pause -> pause.pauses()
-                                && isActive(pause, reset.start())
-                                && !Collections.disjoint(pause.down(), reset.targets()));
-    }
-
-    private static boolean cutsClientsOneWay(FaultPeriod fault) {
-        return fault.cut().stream()
-                .anyMatch(link -> link.contains(Node.CLIENTS.name()) && !fault.cuts(link.get(1), link.get(0)));
     }
 
     private String nodeOf(CoveredCall call) {

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * @param local whether the request is a serializable read, which is allowed to be stale
  * @param historical whether the request names a revision
  * @param deliveredEvents whether the response carries watch events
- * @param brokenNewStreams how many watches the response reports as broken within 100 ms of their confirmation
  * @param lease the lease that a successful grant or renewal concerns, or null
  */
 record CoveredCall(
@@ -33,7 +32,6 @@ record CoveredCall(
         boolean local,
         boolean historical,
         boolean deliveredEvents,
-        long brokenNewStreams,
         @Nullable Object lease) {
     static CoveredCall of(RecordedCall call) {
         Operation invocation = call.invocation();
@@ -56,18 +54,7 @@ record CoveredCall(
                 OperationKind.isLocalRead(invocation),
                 invocation.value() instanceof Map<?, ?> request && request.containsKey("at"),
                 f.equals("changes") && response.get("changes") instanceof List<?> events && !events.isEmpty(),
-                brokenNewStreams(response),
                 lease);
-    }
-
-    private static long brokenNewStreams(Map<?, ?> response) {
-        return response.get("heard") instanceof List<?> heard
-                ? heard.stream()
-                        .filter(notification -> notification instanceof Map<?, ?> error
-                                && error.get("streamMillis") instanceof Long age
-                                && age < 100)
-                        .count()
-                : 0;
     }
 
     boolean isWatch() {

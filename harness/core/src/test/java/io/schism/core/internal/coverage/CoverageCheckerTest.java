@@ -11,7 +11,6 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.nemesis.control.Link;
-import io.schism.nemesis.control.Node;
 import io.schism.nemesis.spi.Coverage;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
@@ -49,38 +48,6 @@ class CoverageCheckerTest {
         roles.add(new RoleChange("n3", 0, 0, Role.LEADER, 2));
         roles.add(new RoleChange("n1", nanos(10), nanos(10), Role.LEADER, 3));
         roles.add(new RoleChange("n3", nanos(12), nanos(12), Role.FOLLOWER, 3));
-    }
-
-    @Test
-    void countsFaultsOfClientConnectionsOnlyWhenClientsListen() {
-        Link toN1 = new Link(Node.CLIENTS, new Node("n1"));
-        faults.add(fault("pause", 1, 3, List.of("n1"), List.of()));
-        faults.add(resetClients("n1", 2));
-        faults.add(resetClients("n2", 2)); // another node
-        faults.add(resetClients("n1", 4)); // after the pause
-        faults.add(fault("partition", 5, 6, List.of(), List.of(toN1)));
-        faults.add(fault("partition", 7, 8, List.of(), List.of(toN1, toN1.reversed())));
-        faults.add(fault("partition", 9, 10, List.of(), TO_N3));
-        assertThat(CoverageSummary.counts(check())).doesNotContainKey(Coverage.RESET_AT_PAUSED_NODE);
-
-        List<Object> errors = List.of(Map.of("streamMillis", 99L), Map.of("streamMillis", 100L), Map.of());
-        call(0, 2, 2.1, "listen", Type.OK, Map.of("heard", errors));
-
-        assertThat(times(Coverage.NEW_STREAM_BROKEN)).isEqualTo(1);
-        assertThat(times(Coverage.RESET_AT_PAUSED_NODE)).isEqualTo(1);
-        assertThat(times(Coverage.ONE_WAY_CLIENT_CUT)).isEqualTo(1);
-    }
-
-    private static FaultPeriod resetClients(String node, double at) {
-        return new FaultPeriod(
-                1,
-                "reset",
-                "clients",
-                "",
-                new FaultPeriod.Reach(List.of(node), List.of(), List.of()),
-                new FaultPeriod.Timing(null, nanos(at), nanos(at), null, 0),
-                new FaultPeriod.MeasuredEffect(true, "", Map.of()),
-                "");
     }
 
     @Test
@@ -449,7 +416,6 @@ class CoverageCheckerTest {
         call(0, 1, 2, "changes", Type.FAIL);
         call(0, 1, 2, "lock", Type.FAIL, Map.of("name", "l"));
         answered(0, 1, 2, "get", RANGE, Map.of("at", 1L));
-        call(0, 1, 2, "listen", Type.FAIL);
         assertThat(check().details()).containsKey("stale-leader-read").hasSize(Coverage.values().length);
 
         CheckResult stored = CheckResult.of("coverage", Verdict.VALID, "", Map.of("leader-change", 4L));

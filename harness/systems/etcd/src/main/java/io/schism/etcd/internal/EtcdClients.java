@@ -22,7 +22,6 @@ import io.schism.etcd.spi.client.EtcdLeases;
 import io.schism.etcd.spi.client.EtcdMembers;
 import io.schism.etcd.spi.client.EtcdStore;
 import io.schism.etcd.spi.client.OptionalApi;
-import io.schism.etcd.spi.client.PinnedLibrary;
 import io.schism.etcd.spi.client.RangeStream;
 import io.schism.etcd.spi.server.EtcdVersion;
 import io.schism.etcd.spi.settings.EtcdIssue;
@@ -30,7 +29,6 @@ import io.schism.etcd.spi.settings.EtcdSettings;
 import io.schism.etcd.spi.settings.EtcdSettings.Client;
 import io.schism.etcd.spi.settings.EtcdSettings.Read;
 import io.schism.grpc.spi.PinnedChannel;
-import io.schism.workloads.client.ClientLibrary;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.Locks;
 import io.schism.workloads.client.RevisionedKeyValue;
@@ -167,17 +165,7 @@ final class EtcdClients {
             // Their watches always ask for prev_kv, which a compaction by the nemesis may remove.
             abilities.add(0, new SharedHistory(store));
         }
-        PinnedLibrary library = new PinnedLibrary(
-                limit -> channel(address, limit),
-                limited -> new EtcdStore(limited, new EtcdLeases(limited), serializable, checkedIssues),
-                deadline);
-        abilities.add(library);
-        return new CompositeSession(
-                () -> {
-                    library.close();
-                    channel.close();
-                },
-                abilities.toArray());
+        return new CompositeSession(channel::close, abilities.toArray());
     }
 
     Set<Feature> storeFeatures() {
@@ -196,10 +184,9 @@ final class EtcdClients {
 
     Set<Class<?>> capabilities() {
         if (jetcd.isPresent()) {
-            return Set.of(KeyValue.class, Transactions.class, ClientLibrary.class);
+            return Set.of(KeyValue.class, Transactions.class);
         }
         Set<Class<?>> abilities = new HashSet<>(EtcdStore.CAPABILITIES);
-        abilities.add(ClientLibrary.class);
         if (oldest.atLeast(3, 7) && sandbox.isEmpty()) {
             abilities.add(StreamingStore.class);
         }

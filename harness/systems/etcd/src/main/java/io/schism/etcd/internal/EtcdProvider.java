@@ -17,7 +17,6 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.Packaging;
 import io.schism.api.system.SettingSpace;
 import io.schism.api.system.SystemOptions;
-import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Tunable;
@@ -42,7 +41,6 @@ import io.schism.results.spi.run.NodeEvent;
 import io.schism.results.spi.run.RecordedCall;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.KnownBug;
-import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.Workload;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -70,7 +68,6 @@ public final class EtcdProvider
                 Tunable,
                 Documented,
                 TestDefaults,
-                SystemWorkloads,
                 Binaries,
                 KnownBugs,
                 VariedSettings,
@@ -243,20 +240,6 @@ public final class EtcdProvider
         return ExternalEtcd.attach(options, endpoints, rate, System.getenv());
     }
 
-    /** Uses three members to test a client library, so that a fault of one member hits more of its connections. */
-    @Override
-    public int defaultNodeCount(Workload workload) {
-        return workload.testsClients() ? 3 : defaultNodeCount();
-    }
-
-    /** Leaves out the workloads that test a client library, because a campaign's default client is Schism's own. */
-    @Override
-    public List<SessionWorkload> nightlyWorkloads() {
-        return SystemWorkloads.super.nightlyWorkloads().stream()
-                .filter(workload -> !workload.testsClients())
-                .toList();
-    }
-
     /**
      * Uses more clients for the {@code store} workload: etcd batches concurrent requests, so throughput rises at the
      * same CPU cost. Some of them wait for a lock at any time, and add no load.
@@ -269,13 +252,13 @@ public final class EtcdProvider
     }
 
     /**
-     * Selects {@code application} for jetcd, and {@code store} for the proxy, which merges watches and caches reads. A
-     * register exercises little of either.
+     * Selects {@code append} for jetcd, because a list shows a write that was applied twice, and {@code store} for the
+     * proxy, which merges watches and caches reads.
      */
     @Override
     public Optional<String> defaultWorkload(Map<String, String> settings) {
-        if (EtcdSettings.Client.JETCD.toString().equals(settings.get(EtcdSettings.CLIENT.name()))) {
-            return Optional.of("application");
+        if (settings.getOrDefault(EtcdSettings.CLIENT.name(), "").startsWith(EtcdSettings.Client.JETCD.toString())) {
+            return Optional.of("append");
         }
         return "grpc".equals(settings.get(EtcdSettings.PROXY.name())) ? Optional.of("store") : Optional.empty();
     }

@@ -29,7 +29,6 @@ public final class JetcdStores implements SessionFactory {
     private final List<String> endpoints;
     private final Duration timeout;
     private final boolean retries;
-    private final List<SharedClient> shared;
 
     /**
      * Creates a session factory for a cluster.
@@ -42,8 +41,6 @@ public final class JetcdStores implements SessionFactory {
         this.endpoints = List.copyOf(endpoints);
         this.timeout = Objects.requireNonNull(timeout, "timeout");
         this.retries = retries;
-        this.shared =
-                endpoints.stream().map(each -> new SharedClient(this::client)).toList();
     }
 
     @Override
@@ -51,17 +48,13 @@ public final class JetcdStores implements SessionFactory {
         return endpoints.size();
     }
 
-    /** Opens a session. Every client connects to all members, so {@code node} only selects the shared client. */
+    /** Opens a session. Every client connects to all members, so {@code node} is ignored. */
     @Override
     public Session open(int node) {
-        return new JetcdSession(client(), shared.get(Math.floorMod(node, shared.size())), timeout);
-    }
-
-    private Client client() {
         ClientBuilder builder = Client.builder().endpoints(endpoints.toArray(new String[0]));
         if (!retries) {
             builder.retryMaxAttempts(0);
         }
-        return builder.build();
+        return new JetcdSession(builder.build(), timeout);
     }
 }

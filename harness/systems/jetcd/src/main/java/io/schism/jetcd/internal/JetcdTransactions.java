@@ -59,10 +59,10 @@ final class JetcdTransactions implements Transactions {
 
     @Override
     public TxnResult run(Txn transaction) {
-        return result(transaction, await(commit(client, transaction)));
+        return result(transaction, await(commit(transaction)));
     }
 
-    static TxnResult result(Txn transaction, TxnResponse response) {
+    private static TxnResult result(Txn transaction, TxnResponse response) {
         long revision = response.getHeader().getRevision();
         Iterator<GetResponse> gets = response.getGetResponses().iterator();
         Iterator<PutResponse> puts = response.getPutResponses().iterator();
@@ -81,7 +81,7 @@ final class JetcdTransactions implements Transactions {
         return new TxnResult(revision, response.isSucceeded(), responses);
     }
 
-    static GetResult result(GetResponse response, long revision) {
+    private static GetResult result(GetResponse response, long revision) {
         return new GetResult(
                 revision,
                 response.getCount(),
@@ -89,7 +89,7 @@ final class JetcdTransactions implements Transactions {
                 response.getKvs().stream().map(JetcdTransactions::entry).toList());
     }
 
-    static CompletableFuture<TxnResponse> commit(KV client, Txn transaction) {
+    private CompletableFuture<TxnResponse> commit(Txn transaction) {
         return client.txn()
                 .If(transaction.comparisons().stream()
                         .map(JetcdTransactions::comparison)
@@ -132,7 +132,7 @@ final class JetcdTransactions implements Transactions {
         throw unsupported(step);
     }
 
-    static GetOption options(Get get) {
+    private static GetOption options(Get get) {
         if (!get.equals(new Get(get.keys()))) {
             throw unsupported(get);
         }
@@ -142,12 +142,12 @@ final class JetcdTransactions implements Transactions {
                 : GetOption.builder().withRange(bytes(end)).build();
     }
 
-    static PutOption options(Put put) {
+    private static PutOption options(Put put) {
         PutOption.Builder options = PutOption.builder().withLeaseId(put.lease());
         return (put.previous() ? options.withPrevKV() : options).build();
     }
 
-    static StoreException unsupported(StoreRequest request) {
+    private static StoreException unsupported(StoreRequest request) {
         return new StoreException(Kind.INVALID_REQUEST, request + " is not supported by this client", null);
     }
 
@@ -171,7 +171,7 @@ final class JetcdTransactions implements Transactions {
         return new Cmp(bytes(comparison.key()), sign, target);
     }
 
-    static Entry entry(KeyValue pair) {
+    private static Entry entry(KeyValue pair) {
         return new Entry(
                 pair.getKey().toString(StandardCharsets.UTF_8),
                 pair.getModRevision(),
@@ -181,7 +181,7 @@ final class JetcdTransactions implements Transactions {
                 pair.getLease());
     }
 
-    static ByteSequence bytes(String text) {
+    private static ByteSequence bytes(String text) {
         return ByteSequence.from(text, StandardCharsets.UTF_8);
     }
 }

@@ -4,16 +4,13 @@ import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.library.JdkLoader;
 import io.schism.api.system.ClientContext;
-import io.schism.checkers.store.KeyRange;
 import io.schism.checkers.store.StoreRequest.Get;
 import io.schism.checkers.store.StoreRequest.Txn;
 import io.schism.etcd.spi.settings.EtcdSettings.Client;
-import io.schism.workloads.client.ClientLibrary;
-import io.schism.workloads.client.ClientLibrary.Subscription;
-import io.schism.workloads.client.ClientLibrary.WatchRequest;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.SessionFactory;
 import io.schism.workloads.client.StoreException;
+import io.schism.workloads.client.Transactions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URISyntaxException;
@@ -105,16 +102,10 @@ public final class ReleasedJetcd {
         }
     }
 
-    /** Loads most of jetcd's classes, which takes seconds on a busy machine, with requests that change nothing. */
+    /** Loads most of jetcd's classes, which takes seconds on a busy machine, with a read. */
     public void warmUp(Environment environment) {
         try (Session session = newFactory(members(environment), WARM_UP_TIMEOUT).open(0)) {
-            ClientLibrary library = session.require(ClientLibrary.class);
-            WatchRequest watch = new WatchRequest(KeyRange.one(UNUSED_KEY), 0, true, true, false);
-            try (Subscription watching = library.watch(watch, new ClientLibrary.Listener() {});
-                    Subscription renewing = library.keepAlive(1, WARM_UP_TIMEOUT, new ClientLibrary.Listener() {})) {
-                var unused = library.execute(Txn.of(new Get(UNUSED_KEY)), WARM_UP_TIMEOUT);
-                var unusedLeader = library.leader(UNUSED_KEY, WARM_UP_TIMEOUT);
-            }
+            var unused = session.require(Transactions.class).run(Txn.of(new Get(UNUSED_KEY)));
         } catch (StoreException e) {
             // The workload records the error if it persists.
         }

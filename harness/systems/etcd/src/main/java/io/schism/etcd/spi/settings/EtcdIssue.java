@@ -101,7 +101,7 @@ public enum EtcdIssue {
         Set<EtcdIssue> reachable =
                 switch (workload) {
                     case "store" -> EnumSet.allOf(EtcdIssue.class);
-                    case "kubernetes", "application" -> EnumSet.of(PROGRESS, COMPACTION);
+                    case "kubernetes" -> EnumSet.of(PROGRESS, COMPACTION);
                     case "watch" -> EnumSet.of(PROGRESS);
                     case "lease", "service-discovery" -> EnumSet.of(PROGRESS, LEASES);
                     default -> Set.of();

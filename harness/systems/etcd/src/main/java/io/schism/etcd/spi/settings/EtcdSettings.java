@@ -75,9 +75,9 @@ public final class EtcdSettings {
             "client",
             Client.PINNED,
             "Client library. Schism's own client (`pinned`) sends each request once, to one member. `jetcd` is release "
-                    + Client.JETCD.release + " with all endpoints and its default options; it selects the `application`"
-                    + " workload by default. jetcd 0.8.2 also retries writes, unless retries are disabled;"
-                    + " install it with `schism fetch jetcd 0.8.2`.");
+                    + Client.JETCD.release + " with all endpoints and its default options. jetcd 0.8.2 also retries"
+                    + " writes, unless retries are disabled; install it with `schism fetch jetcd 0.8.2`. With jetcd, the"
+                    + " default workload is `append`.");
     public static final Parameter<Set<EtcdIssue>> KNOWN_BUGS = Parameter.enumSet(
             "known-bugs",
             EtcdIssue.class,

@@ -13,8 +13,7 @@ import java.util.Set;
 /** Says which real-time tests may have neighbors on their machine, and which failures a neighbor can cause. */
 final class SharingRules {
     /** The anomalies that mean only that something did not happen in time. */
-    private static final Set<String> MISSED_DEADLINES = Set.of(
-            "lease-never-expired", "progress-stuck", "stalled-keep-alive", "stalled-watch", "unannounced-expiry");
+    private static final Set<String> MISSED_DEADLINES = Set.of("lease-never-expired", "progress-stuck");
 
     /** The keys of a test that measures performance, or whose hosts or ports are fixed. */
     private static final List<TestKey<?>> EXCLUSIVE = List.of(

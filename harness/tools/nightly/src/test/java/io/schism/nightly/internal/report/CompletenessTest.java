@@ -67,7 +67,7 @@ class CompletenessTest {
 
     @Test
     void toleratesAStallBesideOtherRunsOnlyAfterAConclusiveRetry() {
-        CampaignRun stalled = run(2, "", new Failure("replay", Anomaly.of("stalled-watch"), "", 1, "Stalled."))
+        CampaignRun stalled = run(2, "", new Failure("replay", Anomaly.of("progress-stuck"), "", 1, "Stalled."))
                 .withStarved(failure -> true);
 
         assertThat(of(100, CANARY, run(1, ""), stalled).result().verdict()).isEqualTo(Verdict.UNKNOWN);
