@@ -37,7 +37,9 @@ final class CompletionTimes {
 
     private final PendingInvocations pending = new PendingInvocations();
     private final FaultTimeline timeline = new FaultTimeline();
+    /** The intervals with no request in flight, such as before the final reads. They are not downtime. */
     private final List<Interval> idle = new ArrayList<>();
+
     private final EventTimes ok = new EventTimes();
     private final EventTimes completed = new EventTimes();
     private final ErrorRate errors = new ErrorRate();
@@ -141,11 +143,6 @@ final class CompletionTimes {
     /** Returns the interval from the first to the last client operation. */
     Interval run() {
         return new Interval(Math.max(0, first), Math.max(0, last));
-    }
-
-    /** Returns the intervals with no request in flight, such as before the final reads. They are not downtime. */
-    List<Interval> idle() {
-        return idle;
     }
 
     /** Returns the times of all successes. */

@@ -156,9 +156,4 @@ public record RecordedCall(Operation invocation, @Nullable Operation completion)
     public String describeWithoutKey() {
         return OperationText.of(invocation, completion);
     }
-
-    /** Returns the value of the completion as short text, as reports show it. */
-    public String describeResponse() {
-        return OperationText.value(completion == null ? null : completion.value());
-    }
 }

@@ -410,9 +410,6 @@ abstract sealed class Policy permits SingleSteps, Rounds, ScenarioPolicy, WholeO
         }
     }
 
-    /** Reacts to a message that {@link #deliverPromptly} has delivered. */
-    void afterPromptDelivery(Node receiver) throws IOException {}
-
     /** Sometimes starts a new member, or ends the hold of a sync with a crash or without. */
     final void followUp(double probability) throws IOException {
         outages.next(probability);
