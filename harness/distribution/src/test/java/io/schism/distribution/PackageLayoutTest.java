@@ -112,6 +112,7 @@ class PackageLayoutTest {
                         "core",
                         "cli",
                         "junit",
+                        "roles",
                         "lock-step",
                         "explore",
                         "ratis",

@@ -45,7 +45,7 @@ public record FieldDifference(String path, String field, List<String> chain, Str
     /** Returns whether ignoring this field would ignore that of another difference too. */
     boolean covers(FieldDifference other) {
         return field.equals(other.field)
-                || (!other.chain.isEmpty() && FieldNames.anyMatches(List.of(field), other.chain));
+                || (!other.chain.isEmpty() && FieldChains.anyMatches(List.of(field), other.chain));
     }
 
     FieldDifference named(String name) {

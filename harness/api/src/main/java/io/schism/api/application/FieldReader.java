@@ -233,7 +233,7 @@ final class FieldReader {
             List<String> largest = largestField(List.of());
             throw new UsageException("the state is too large to compare (over " + Formats.count(MAX_VALUES)
                     + " values or " + MAX_DEPTH + " levels); "
-                    + (largest.isEmpty() ? "" : "ignore its largest field, " + FieldNames.narrowest(largest) + ", or ")
+                    + (largest.isEmpty() ? "" : "ignore its largest field, " + FieldChains.narrowest(largest) + ", or ")
                     + "select the replicated state with state(...)");
         }
     }
@@ -378,7 +378,7 @@ final class FieldReader {
                     || value instanceof FileChannel
                     || value instanceof RandomAccessFile
                     || value.getClass().getName().startsWith("org.rocksdb.")) {
-                external.add(FieldNames.path(chain));
+                external.add(FieldChains.path(chain));
             }
             return NOT_COMPARED;
         }
@@ -407,7 +407,7 @@ final class FieldReader {
         chain.add(name);
         int before = values;
         try {
-            if (ignored.isEmpty() || !FieldNames.anyMatches(ignored, chain)) {
+            if (ignored.isEmpty() || !FieldChains.anyMatches(ignored, chain)) {
                 StateFields content = copy(value);
                 // Whether a replica has created its executor or opened its file is not replicated state either.
                 fields.put(name, content.equals(NOT_COMPARED) ? StateFields.EMPTY : content);

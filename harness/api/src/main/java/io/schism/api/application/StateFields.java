@@ -80,7 +80,7 @@ public record StateFields(String value, Map<String, StateFields> children) {
                 first.add(
                         aliases.stream().allMatch(difference::covers)
                                 ? difference
-                                : difference.named(FieldNames.common(aliases.stream()
+                                : difference.named(FieldChains.common(aliases.stream()
                                         .map(FieldDifference::chain)
                                         .toList())));
             }
@@ -94,7 +94,7 @@ public record StateFields(String value, Map<String, StateFields> children) {
             return;
         }
         if (!value.equals(actual.value) && !(isCollection() && actual.isCollection())) {
-            String field = FieldNames.narrowest(fields);
+            String field = FieldChains.narrowest(fields);
             List<FieldDifference> found = byField.computeIfAbsent(field, name -> new ArrayList<>());
             if (found.size() < MAX_PATHS_PER_FIELD) {
                 String one = inline();
@@ -126,7 +126,7 @@ public record StateFields(String value, Map<String, StateFields> children) {
     }
 
     private static String shortName(String key) {
-        return key.startsWith("[") ? key : FieldNames.field(key);
+        return key.startsWith("[") ? key : FieldChains.field(key);
     }
 
     String inline() {

@@ -48,7 +48,7 @@ record ElectionRole(Etcd.Subscriber<Etcd.Instance, Runnable> campaign) implement
         long since = run.now();
         run.await(history -> history.reports(Kind.WORKED).anyMatch(work -> work.time() > since)
                 ? Optional.empty()
-                : Optional.of(new Violation(
+                : Optional.of(new RoleViolation(
                         "no-leader",
                         "No leader: no instance worked" + history.describeOldestKey(),
                         run.now(),
@@ -75,7 +75,7 @@ record ElectionRole(Etcd.Subscriber<Etcd.Instance, Runnable> campaign) implement
             }
         }
         List<Tenure> tenures = tenures(history, works);
-        Optional<Violation> overlap = works.stream()
+        Optional<RoleViolation> overlap = works.stream()
                 .flatMap(work -> tenures.stream()
                         .filter(other -> overlaps(history, grace, other, work))
                         .map(other -> twoLeaders(other, work)))
@@ -129,8 +129,8 @@ record ElectionRole(Etcd.Subscriber<Etcd.Instance, Runnable> campaign) implement
                 && work.time() > history.deadline(other.first(), grace, work.instance(), other.instance());
     }
 
-    private static Violation deposedLeader(RoleHistory history, Report work, long deposed) {
-        return new Violation(
+    private static RoleViolation deposedLeader(RoleHistory history, Report work, long deposed) {
+        return new RoleViolation(
                 "deposed-leader-works",
                 "Deposed leader still works: " + work.instance() + " worked" + Formats.at(work.time()) + ", "
                         + Formats.duration(work.time() - deposed) + " after it had lost its last key in etcd",
@@ -138,8 +138,8 @@ record ElectionRole(Etcd.Subscriber<Etcd.Instance, Runnable> campaign) implement
                 history.reports(Kind.WORKED).map(Report::instance).distinct().toList());
     }
 
-    private static Violation twoLeaders(Tenure other, Report work) {
-        return new Violation(
+    private static RoleViolation twoLeaders(Tenure other, Report work) {
+        return new RoleViolation(
                 "two-leaders",
                 "Two leaders: " + work.instance() + " worked" + Formats.at(work.time()) + ", although "
                         + other.instance()

@@ -2,8 +2,6 @@ package io.schism.roles;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.schism.etcd.spi.client.Bytes;
-import io.schism.etcd.spi.client.EtcdErrors;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.Polling;
 import io.schism.roles.RoleHistory.LeasedKey;
@@ -52,8 +50,8 @@ final class EtcdObserver implements AutoCloseable {
     private static final String COMPACTION_KEY = "/schism/compaction";
     private static final int VARINT_BYTES = 10;
 
-    private final Recorder recorder;
-    private final Recorder.Timeline timeline;
+    private final RoleRecorder recorder;
+    private final RoleRecorder.Timeline timeline;
     private final Function<List<byte[]>, Optional<String>> sender;
     private final Map<String, PinnedChannel> members = new LinkedHashMap<>();
     private final Set<String> watched = ConcurrentHashMap.newKeySet();
@@ -95,14 +93,14 @@ final class EtcdObserver implements AutoCloseable {
      */
     EtcdObserver(
             Map<String, InetSocketAddress> addresses,
-            Recorder recorder,
-            Recorder.Timeline timeline,
+            RoleRecorder recorder,
+            RoleRecorder.Timeline timeline,
             Function<List<byte[]>, Optional<String>> sender) {
         this.recorder = recorder;
         this.timeline = timeline;
         this.sender = sender;
-        addresses.forEach(
-                (name, address) -> members.put(name, PinnedChannel.open(address, CALL_TIMEOUT, EtcdErrors::kindOf)));
+        addresses.forEach((name, address) ->
+                members.put(name, PinnedChannel.open(address, CALL_TIMEOUT, PinnedChannel::transportError)));
     }
 
     /** Begins at the current revision. */
@@ -224,12 +222,13 @@ final class EtcdObserver implements AutoCloseable {
                 .sum();
         TxnRequest request = TxnRequest.newBuilder()
                 .addCompare(Compare.newBuilder()
-                        .setKey(Bytes.of(key))
+                        .setKey(ByteString.copyFromUtf8(key))
                         .setTarget(Compare.CompareTarget.MOD)
                         .setModRevision(modified))
                 .addSuccess(RequestOp.newBuilder()
-                        .setRequestPut(
-                                PutRequest.newBuilder().setKey(Bytes.of(key)).setValue(Bytes.of(value))))
+                        .setRequestPut(PutRequest.newBuilder()
+                                .setKey(ByteString.copyFromUtf8(key))
+                                .setValue(ByteString.copyFromUtf8(value))))
                 .build();
         var unused = call(channel -> channel.call(KVGrpc.getTxnMethod(), request));
     }
@@ -248,7 +247,7 @@ final class EtcdObserver implements AutoCloseable {
     RangeResponse read(String key) {
         return call(channel -> channel.call(
                 KVGrpc.getRangeMethod(),
-                RangeRequest.newBuilder().setKey(Bytes.of(key)).build()));
+                RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build()));
     }
 
     /**

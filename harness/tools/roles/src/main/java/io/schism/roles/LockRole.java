@@ -124,7 +124,7 @@ record LockRole<C>(
                         .forEach(hold -> run.instance(hold.instance()).send(hold.number()));
                 return current(history).anyMatch(hold -> hold.from() >= since)
                         ? Optional.empty()
-                        : Optional.of(new Violation(
+                        : Optional.of(new RoleViolation(
                                 "lock-not-acquired",
                                 "Lock not acquired: no instance acquired the free lock" + history.describeOldestKey(),
                                 run.now(),
@@ -159,7 +159,7 @@ record LockRole<C>(
     @Override
     public Findings check(RoleHistory history, Duration grace) {
         List<Hold> holds = holds(history);
-        List<Violation> violations = new ArrayList<>();
+        List<RoleViolation> violations = new ArrayList<>();
         List<String> limits = new ArrayList<>();
         for (int i = 0; i < holds.size(); i++) {
             Hold first = holds.get(i);
@@ -173,7 +173,7 @@ record LockRole<C>(
                 }
             }
         }
-        return new Findings(violations.stream().min(Comparator.comparingLong(Violation::time)), limits);
+        return new Findings(violations.stream().min(Comparator.comparingLong(RoleViolation::time)), limits);
     }
 
     /** Returns the key with which a hold began, which is its instance's newest, if it was deleted before the end. */
@@ -199,13 +199,13 @@ record LockRole<C>(
             Duration grace,
             Hold hold,
             LeasedKey key,
-            List<Violation> violations,
+            List<RoleViolation> violations,
             List<String> limits) {
         long lost = Math.max(key.deleted(), hold.from());
         long end = Math.min(hold.to(), history.until());
         long deadline = history.deadline(lost, grace, hold.instance());
         if (onLoss != null && end > deadline) {
-            violations.add(new Violation(
+            violations.add(new RoleViolation(
                     "holder-not-notified",
                     "Holder not notified: " + hold.instance() + " lost the lock when " + cause(key)
                             + Formats.at(key.deleted()) + ", and had not been notified " + Formats.duration(end - lost)
@@ -222,13 +222,13 @@ record LockRole<C>(
         }
     }
 
-    private static Violation twoHolders(RoleHistory history, Hold first, Hold second) {
+    private static RoleViolation twoHolders(RoleHistory history, Hold first, Hold second) {
         String state = lostKey(history, first)
                 .filter(key -> key.deleted() <= history.seenBy(second.from()))
                 .map(key -> ", although " + cause(key) + (key.leaseEnded() ? " without a fault" : "")
                         + Formats.at(key.deleted()))
                 .orElse(", and had lost no key in etcd");
-        return new Violation(
+        return new RoleViolation(
                 "two-holders",
                 "Two lock holders: " + second.instance() + " acquired the lock" + Formats.at(second.from()) + ". "
                         + first.instance() + " had held it since " + Formats.timestamp(first.from()) + state,

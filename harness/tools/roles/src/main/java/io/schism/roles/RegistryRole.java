@@ -51,7 +51,8 @@ record RegistryRole<C>(Etcd.Connector<C> register, Etcd.Lookup<C> lookUp) implem
     }
 
     /** Compares the live instances with etcd, and then with each view. */
-    static Optional<Violation> mismatch(RoleHistory history, List<String> names, Collection<String> etcd, long now) {
+    static Optional<RoleViolation> mismatch(
+            RoleHistory history, List<String> names, Collection<String> etcd, long now) {
         Set<String> registered = RoleInstance.idsIn(etcd);
         Set<String> live = new TreeSet<>();
         for (String name : names) {
@@ -91,7 +92,7 @@ record RegistryRole<C>(Etcd.Connector<C> register, Etcd.Lookup<C> lookUp) implem
         return Optional.empty();
     }
 
-    private static Optional<Violation> violation(String anomaly, String message, long time, String instance) {
-        return Optional.of(new Violation(anomaly, message, time, List.of(instance)));
+    private static Optional<RoleViolation> violation(String anomaly, String message, long time, String instance) {
+        return Optional.of(new RoleViolation(anomaly, message, time, List.of(instance)));
     }
 }

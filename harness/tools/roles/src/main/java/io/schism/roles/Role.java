@@ -42,5 +42,5 @@ interface Role extends Serializable {
      *
      * @param limits one sentence for each case that no implementation of this design could have prevented
      */
-    record Findings(Optional<Violation> first, List<String> limits) {}
+    record Findings(Optional<RoleViolation> first, List<String> limits) {}
 }

@@ -24,7 +24,7 @@ final class RoleInstance implements JvmProcess.Listener {
     private static final int IDS_PER_BYTE = 100;
 
     private final String name;
-    private final Recorder recorder;
+    private final RoleRecorder recorder;
     private final AtomicInteger starts;
     private final JvmProcess process;
     private final AtomicReference<Optional<String>> exit = new AtomicReference<>(Optional.empty());
@@ -35,7 +35,7 @@ final class RoleInstance implements JvmProcess.Listener {
      *
      * @param starts counts the JVMs of all instances
      */
-    RoleInstance(String name, Role role, ClassLoader loader, Recorder recorder, AtomicInteger starts) {
+    RoleInstance(String name, Role role, ClassLoader loader, RoleRecorder recorder, AtomicInteger starts) {
         this.name = name;
         this.recorder = recorder;
         this.starts = starts;

@@ -73,7 +73,7 @@ final class RoleRun {
     private final Options options;
     private final RunningCluster cluster;
     private final Random random;
-    private final Recorder recorder;
+    private final RoleRecorder recorder;
     private final EtcdObserver etcd;
     private final Map<String, RoleInstance> instances = new LinkedHashMap<>();
     private final List<Scenario> played = new ArrayList<>();
@@ -89,7 +89,7 @@ final class RoleRun {
         this.options = options;
         this.cluster = cluster;
         random = new Random(options.seed());
-        recorder = new Recorder(System.nanoTime() - cluster.elapsed().toNanos(), this::show);
+        recorder = new RoleRecorder(System.nanoTime() - cluster.elapsed().toNanos(), this::show);
         AtomicInteger starts = new AtomicInteger();
         for (char name = 'a'; instances.size() < options.instances(); name++) {
             instances.put(String.valueOf(name), new RoleInstance(String.valueOf(name), role, loader, recorder, starts));
@@ -300,7 +300,7 @@ final class RoleRun {
         await(history -> names().stream()
                 .filter(name -> history.latest(name, Kind.READY).isEmpty())
                 .findFirst()
-                .map(name -> new Violation(
+                .map(name -> new RoleViolation(
                         "instance-not-ready",
                         "Instance not ready: the code that starts " + name + " had not returned",
                         now(),
@@ -315,15 +315,15 @@ final class RoleRun {
      *
      * @param unmet returns what is wrong now, or empty once all is well
      */
-    void await(Function<RoleHistory, Optional<Violation>> unmet) {
+    void await(Function<RoleHistory, Optional<RoleViolation>> unmet) {
         long since = now();
-        for (Optional<Violation> left = unmet.apply(check()); left.isPresent(); left = unmet.apply(check())) {
+        for (Optional<RoleViolation> left = unmet.apply(check()); left.isPresent(); left = unmet.apply(check())) {
             if (now() > history().deadline(since, recoveryTimeout, names().toArray(String[]::new))) {
-                Violation last = left.get();
+                RoleViolation last = left.get();
                 String message = last.message() + ", after " + Formats.duration(now() - since) + " without faults";
                 var unused = etcd.read(TEST); // throws unless etcd is available
                 throw started
-                        ? invalid(new Violation(last.anomaly(), message, last.time(), last.instances()))
+                        ? invalid(new RoleViolation(last.anomaly(), message, last.time(), last.instances()))
                         : unknown("the " + subject + " did not work before the first fault. " + message);
             }
             pause();
@@ -368,7 +368,7 @@ final class RoleRun {
                 reason + "; see the instances' logs in " + cluster.directory().resolve("application")));
     }
 
-    private static Ended invalid(Violation violation) {
+    private static Ended invalid(RoleViolation violation) {
         String message = violation.message() + ".";
         Evidence evidence = new Evidence(
                         Anomaly.of(violation.anomaly()),

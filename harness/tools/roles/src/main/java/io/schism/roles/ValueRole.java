@@ -85,7 +85,7 @@ record ValueRole(String key, String format, boolean everyEvent, Etcd.Subscriber<
                 write(run);
                 run.sleep(WRITE_INTERVAL);
             }
-            return silent.map(name -> new Violation(
+            return silent.map(name -> new RoleViolation(
                     "stale-value", "Stale value: " + name + " received no value", run.now(), List.of(name)));
         });
         run.await(history -> stale(history, run.names(), run.now()));
@@ -93,13 +93,13 @@ record ValueRole(String key, String format, boolean everyEvent, Etcd.Subscriber<
         run.await(history -> stale(history, run.names(), run.now()));
     }
 
-    static Optional<Violation> stale(RoleHistory history, List<String> names, long now) {
+    static Optional<RoleViolation> stale(RoleHistory history, List<String> names, long now) {
         String newest = Long.toString(history.reports(Kind.WRITTEN).count());
         return names.stream()
                 .flatMap(name -> history.latest(name, Kind.RECEIVED).stream())
                 .filter(last -> !last.text().equals(newest))
                 .findFirst()
-                .map(last -> new Violation(
+                .map(last -> new RoleViolation(
                         "stale-value",
                         "Stale value: " + last.instance() + " was still at value " + last.text()
                                 + ", but etcd had value " + newest,
@@ -124,7 +124,7 @@ record ValueRole(String key, String format, boolean everyEvent, Etcd.Subscriber<
                 }
                 case RECEIVED -> {
                     long value = Long.parseLong(report.text());
-                    Optional<Violation> violation = check(
+                    Optional<RoleViolation> violation = check(
                             report,
                             value,
                             Optional.ofNullable(received.put(name, value)),
@@ -141,7 +141,7 @@ record ValueRole(String key, String format, boolean everyEvent, Etcd.Subscriber<
     }
 
     /** A gap is excused only if it begins among the values that were compacted behind this instance. */
-    private Optional<Violation> check(
+    private Optional<RoleViolation> check(
             Report report, long value, Optional<Long> previous, long atStart, long compacted) {
         String received = ": " + report.instance() + " received value " + value + Formats.at(report.time());
         if (previous.isPresent() && value < previous.get()) {
@@ -156,7 +156,7 @@ record ValueRole(String key, String format, boolean everyEvent, Etcd.Subscriber<
         return Optional.empty();
     }
 
-    private static Optional<Violation> violation(String anomaly, String message, Report report) {
-        return Optional.of(new Violation(anomaly, message, report.time(), List.of(report.instance())));
+    private static Optional<RoleViolation> violation(String anomaly, String message, Report report) {
+        return Optional.of(new RoleViolation(anomaly, message, report.time(), List.of(report.instance())));
     }
 }

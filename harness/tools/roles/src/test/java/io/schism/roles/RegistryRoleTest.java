@@ -23,7 +23,7 @@ class RegistryRoleTest {
                 .report(4, "b", LISTED, A + ", " + B)
                 .until(10);
         return RegistryRole.mismatch(history, List.of("a", "b"), List.of(etcd), 0)
-                .map(Violation::anomaly)
+                .map(RoleViolation::anomaly)
                 .orElse("none");
     }
 

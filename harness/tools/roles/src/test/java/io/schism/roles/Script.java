@@ -71,6 +71,6 @@ final class Script {
 
     /** Returns the id of the first violation, or {@code none}. */
     String anomaly(Role role) {
-        return check(role).first().map(Violation::anomaly).orElse("none");
+        return check(role).first().map(RoleViolation::anomaly).orElse("none");
     }
 }

@@ -56,7 +56,7 @@ class ValueRoleTest {
     @Test
     void requiresTheNewestValue() {
         assertThat(ValueRole.stale(receives(9).until(20), List.of("a"), 0)).isEmpty();
-        assertThat(ValueRole.stale(receives(8).until(20), List.of("a"), 0).map(Violation::message))
+        assertThat(ValueRole.stale(receives(8).until(20), List.of("a"), 0).map(RoleViolation::message))
                 .contains("Stale value: a was still at value 8, but etcd had value 9");
     }
 

@@ -15,7 +15,7 @@ import java.util.Optional;
  * Collects the history of a run, and puts its notable events on the timeline. It compares {@link System#nanoTime} across
  * JVMs, which on one machine reads the same monotonic clock. Thread-safe.
  */
-final class Recorder {
+final class RoleRecorder {
     /** A longer gap between two heartbeats is a stall. */
     private static final long STALL = Duration.ofMillis(500).toNanos();
 
@@ -39,7 +39,7 @@ final class Recorder {
     }
 
     /** Creates a recorder whose times count from a value of {@link System#nanoTime}. */
-    Recorder(long origin, Timeline timeline) {
+    RoleRecorder(long origin, Timeline timeline) {
         this.origin = origin;
         this.timeline = timeline;
     }

@@ -10,4 +10,4 @@ import java.util.List;
  * @param time nanoseconds since the start of the run
  * @param instances those whose events explain it
  */
-record Violation(String anomaly, String message, long time, List<String> instances) {}
+record RoleViolation(String anomaly, String message, long time, List<String> instances) {}

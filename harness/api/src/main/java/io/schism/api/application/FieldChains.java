@@ -8,8 +8,8 @@ import java.util.stream.Collectors;
  * The names that {@link Application#ignore} takes. A <em>chain</em> is the nested fields that lead from the root of a
  * state to a value, each as {@code Class.field}.
  */
-final class FieldNames {
-    private FieldNames() {}
+final class FieldChains {
+    private FieldChains() {}
 
     /** Returns whether any of the names denotes the last field of a chain. */
     static boolean anyMatches(Collection<String> names, List<String> chain) {
@@ -54,7 +54,7 @@ final class FieldNames {
 
     /** Returns a chain without its classes, such as {@code accounts.lastRead}. */
     static String path(List<String> chain) {
-        return chain.stream().map(FieldNames::field).collect(Collectors.joining("."));
+        return chain.stream().map(FieldChains::field).collect(Collectors.joining("."));
     }
 
     /** Returns the end of a chain with its first class, such as {@code Account.statistics.reads}. */
