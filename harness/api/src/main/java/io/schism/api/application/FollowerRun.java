@@ -284,7 +284,8 @@ final class FollowerRun implements AutoCloseable {
         if (sent.isEmpty()) {
             return;
         }
-        checker.step(applied == 0 ? "an empty follower installs it" : "the follower installs it");
+        boolean empty = applied == 0;
+        checker.step(empty ? "an empty follower installs it" : "the follower installs it");
         checker.after("a snapshot was installed");
         enterTerm();
         replica.run("installing a snapshot", target -> target.install(sent.get()));
@@ -293,6 +294,9 @@ final class FollowerRun implements AutoCloseable {
         purged = sent.get().index();
         applied = recoveredIndex(purged, committed);
         checker.counts().installs++;
+        if (empty && depth == CasePlayer.Depth.DIAGNOSE) {
+            checkIndex(applied, replica.state());
+        }
         compareState();
     }
 
@@ -316,11 +320,11 @@ final class FollowerRun implements AutoCloseable {
     }
 
     /**
-     * Names the cause if the state after a restart is exactly the state of a later index. The state of an earlier index says
+     * Names the cause if the state that a new instance has loaded is exactly the state of a later index. The state of an earlier index says
      * less, because a snapshot that omits a field often equals one.
      */
     private void checkIndex(long reported, StateFields restored) {
-        log.states().headMap(applied, true).keySet().stream()
+        log.states().headMap(committed, true).keySet().stream()
                 .filter(index -> matches(index, restored))
                 .findFirst()
                 .filter(actual -> actual > reported)

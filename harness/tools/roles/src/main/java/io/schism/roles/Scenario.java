@@ -147,7 +147,10 @@ enum Scenario {
         run.beginMemberFault(member.get());
         List<InjectedFault> refusals = new ArrayList<>();
         try (var unused = run.cluster().pause(member.get())) {
-            run.names().forEach(name -> refusals.add(run.instance(name).faults().refuse(member.get())));
+            run.names().stream()
+                    .map(name -> run.instance(name).faults())
+                    .filter(instance -> !instance.connectedNodes().isEmpty())
+                    .forEach(instance -> refusals.add(instance.refuse(member.get())));
             run.hold(target, RECONNECTION.multipliedBy(2));
         } finally {
             refusals.forEach(InjectedFault::close);

@@ -26,8 +26,10 @@ public final class OperationText {
         boolean succeeded = completion != null && completion.type() == Operation.Type.OK;
         Object request = invocation.value();
         Object response = completion == null ? null : completion.value();
-        if (request instanceof Map<?, ?> call && call.containsKey("choices") && call.containsKey("payload")) {
-            return truncate(call.get("name") + "(" + call.get("choices") + ")")
+        if (request instanceof Map<?, ?> call
+                && call.get("description") instanceof String description
+                && call.get("payload") instanceof String payload) {
+            return truncate(call.get("name") + "(" + (description.isEmpty() ? payload : description) + ")")
                     + (succeeded ? " → " + value(response) : "");
         }
         GeneratedCall generated = GeneratedCall.of(request).orElse(null);

@@ -25,7 +25,7 @@ public final class InstanceLinks implements AutoCloseable {
     private final Map<String, Link> links = new LinkedHashMap<>();
 
     /** The latest bytes from the instance, one per character. */
-    private final StringBuffer sent = new StringBuffer();
+    private final StringBuilder sent = new StringBuilder();
 
     private final AtomicLong responses = new AtomicLong();
 
@@ -78,7 +78,9 @@ public final class InstanceLinks implements AutoCloseable {
 
     /** Returns whether the instance has recently sent these bytes. */
     public boolean hasSent(byte[] bytes) {
-        return sent.indexOf(new String(bytes, StandardCharsets.ISO_8859_1)) >= 0;
+        synchronized (sent) {
+            return sent.indexOf(new String(bytes, StandardCharsets.ISO_8859_1)) >= 0;
+        }
     }
 
     /** Returns a number that grows whenever a node sends data. */

@@ -89,10 +89,11 @@ class StandaloneSearchTest {
     @Test
     void namesCommandsThatRarelySucceed() {
         Application<Bank> bank = Bank.application(Bug.NONE).command("lucky", (any, state) -> {
-            any.assume(any.seed() % 40 == 0);
+            any.assume(any.seed() % 100 == 0);
             return "open lucky";
         });
-        assertThat(quick(bank).cases(8).run().toString()).containsPattern("rarely .*lucky 0 of \\d+.*setUp");
+        assertThat(run(Bank.application(Bug.NONE)).toString()).doesNotContain("rarely");
+        assertThat(quick(bank).cases(40).run().toString()).containsPattern("rarely +lucky \\d+ of \\d+; .*setUp");
     }
 
     @Test

@@ -31,7 +31,7 @@ class ScheduleReplayTest {
         Map<String, String> request = Map.of(
                 "name",
                 "deposit",
-                "choices",
+                "description",
                 "",
                 "payload",
                 Payload.of(new byte[1]).toString());
