@@ -278,7 +278,8 @@ final class FollowerRun implements AutoCloseable {
         }
         checkLoadedSnapshot();
         checker.step("the leader takes a snapshot");
-        Optional<SnapshotCopy> sent = log.snapshotRequestedAt(committed)
+        Optional<ReferenceLog.Sent> taken = log.snapshotRequestedAt(committed);
+        Optional<SnapshotCopy> sent = taken.map(ReferenceLog.Sent::snapshot)
                 .filter(snapshot -> snapshot.index() > applied && snapshot.index() <= committed);
         connected = true;
         if (sent.isEmpty()) {
@@ -297,7 +298,10 @@ final class FollowerRun implements AutoCloseable {
         if (empty && depth == CasePlayer.Depth.DIAGNOSE) {
             checkIndex(applied, replica.state());
         }
-        compareState();
+        checker.withNote(
+                taken.flatMap(ReferenceLog.Sent::overlap)
+                        .map(entry -> "(a save in the background overlaps with " + entry + ")"),
+                this::compareState);
     }
 
     private long recoveredIndex(long atLeast, long atMost) {

@@ -49,6 +49,13 @@ final class PathChecker {
         steps.add(description);
     }
 
+    /** Adds a line only to the counterexamples of one check. */
+    void withNote(Optional<String> note, Runnable check) {
+        note.ifPresent(steps::add);
+        check.run();
+        note.ifPresent(steps::remove);
+    }
+
     /** Sets the event that later messages mention, such as {@code a restart}. */
     void after(String event) {
         circumstance = " after " + event;

@@ -14,7 +14,7 @@ final class ReferenceLog {
     private final List<Played> steps = new ArrayList<>();
     private final List<Applied> entries = new ArrayList<>();
     private final NavigableMap<Long, StateFields> states = new TreeMap<>();
-    private final Map<Long, SnapshotCopy> snapshots = new HashMap<>();
+    private final Map<Long, Sent> snapshots = new HashMap<>();
 
     /** A request with the expected response. */
     record Exchange(ApplicationRequest request, ApplicationResponse response) {}
@@ -29,6 +29,13 @@ final class ReferenceLog {
      * @param description its line in a counterexample, if it is the same on every path
      */
     record Played(CaseStep.Kind kind, long index, Optional<String> description, Optional<Exchange> query) {}
+
+    /**
+     * A snapshot of the leader's.
+     *
+     * @param overlap the command that the leader applied before it waited for the snapshot, if any
+     */
+    record Sent(SnapshotCopy snapshot, Optional<String> overlap) {}
 
     void add(Applied entry) {
         entries.add(entry);
@@ -45,7 +52,13 @@ final class ReferenceLog {
 
     /** Records the snapshot that the leader was asked for at an index. It may report another one. */
     void add(long requestedAt, SnapshotCopy snapshot) {
-        snapshots.put(requestedAt, snapshot);
+        Optional<String> overlap = requestedAt == lastIndex()
+                ? Optional.empty()
+                : at(lastIndex())
+                        .command()
+                        .map(command -> "index " + lastIndex() + ": "
+                                + command.request().describe());
+        snapshots.put(requestedAt, new Sent(snapshot, overlap));
     }
 
     List<Played> steps() {
@@ -70,7 +83,7 @@ final class ReferenceLog {
         return Optional.ofNullable(states.get(index));
     }
 
-    Optional<SnapshotCopy> snapshotRequestedAt(long index) {
+    Optional<Sent> snapshotRequestedAt(long index) {
         return Optional.ofNullable(snapshots.get(index));
     }
 }

@@ -46,6 +46,14 @@ class OperationTextTest {
         assertThat(text("revoke", Map.of("lease", 7L), Map.of("ttl", 3L))).isEqualTo("revoke {lease: 7} → {ttl: 3}");
     }
 
+    @Test
+    void showsAStateMachinesRequestByItsDescriptionOrElseItsPayload() {
+        assertThat(text("write", Map.of("name", "open", "description", "", "payload", "open bob"), "ok"))
+                .startsWith("open(open bob)");
+        assertThat(text("write", Map.of("name", "open", "description", "bob", "payload", "%01"), "ok"))
+                .startsWith("open(bob)");
+    }
+
     private static String text(String f, Object request, Object response) {
         History history = History.of(List.of(
                 new Operation(0, 0, 0, Type.INVOKE, f, null, request, null),

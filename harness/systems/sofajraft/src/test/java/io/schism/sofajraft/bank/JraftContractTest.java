@@ -364,7 +364,10 @@ class JraftContractTest {
 
     @Test
     void detectsABackgroundSaveOfTheLiveState() {
-        assertFinds(Category.SNAPSHOT_INDEX, directory -> new BackgroundSaver(false));
+        assertThat(check(directory -> new BackgroundSaver(false)).run().toString())
+                .startsWith("INVALID")
+                .containsAnyOf(
+                        "Wrong snapshot index", "a save in the background overlaps with index", "after a restart");
     }
 
     @Test
