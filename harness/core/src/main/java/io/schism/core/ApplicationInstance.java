@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -164,9 +165,12 @@ public final class ApplicationInstance {
         return links.connectedNodes();
     }
 
-    /** Returns whether the last 64 KiB that the instance sent to the nodes contain these bytes, such as an ID. */
-    public boolean hasSent(byte[] bytes) {
-        return links.hasSent(bytes);
+    /**
+     * Returns the {@link System#nanoTime} at which the instance first sent some bytes, such as an ID, to a node. Only
+     * its last 64 KiB are searched.
+     */
+    public OptionalLong firstSent(byte[] bytes) {
+        return links.firstSent(bytes);
     }
 
     /** Returns a number that grows whenever a node sends data to the instance. */

@@ -39,6 +39,11 @@ record ElectionRole(Etcd.Subscriber<Etcd.Instance, Runnable> campaign) implement
     }
 
     @Override
+    public boolean hasOwner() {
+        return true;
+    }
+
+    @Override
     public Optional<String> owner(RoleHistory history) {
         return history.reports(Kind.WORKED).map(Report::instance).reduce((earlier, later) -> later);
     }

@@ -103,7 +103,7 @@ public final class Etcd {
      * Tests a service registry. After every fault, etcd must list the live instances and no others, and each
      * instance's lookup must return them.
      *
-     * @param register registers an instance under its {@link Instance#id}, which must appear in a key or a value
+     * @param register registers an instance under its {@link Instance#id}, which must appear in a key that has a lease, or in its value
      */
     public static <C> RoleTest registry(Connector<C> register, Lookup<C> lookUp) {
         return new RoleTest(new RegistryRole<>(register, lookUp), register);
@@ -120,7 +120,7 @@ public final class Etcd {
      *
      * @param format the value to write, with {@code %d} for the number, such as {@code timeout=%d}
      * @param watch starts following the key, and passes on each value, or any text whose last number is that value's
-     * @throws io.schism.checkers.UsageException if the format has no {@code %d}
+     * @throws io.schism.checkers.UsageException if the format has no {@code %d}, or a digit after it
      */
     public static RoleTest watchedValue(String key, String format, Subscriber<Instance, Consumer<String>> watch) {
         return new RoleTest(new ValueRole(key, format, false, watch), watch);

@@ -89,7 +89,7 @@ final class EtcdObserver implements AutoCloseable {
     /**
      * Connects to the members.
      *
-     * @param sender returns the one instance that has sent any of some byte sequences to etcd
+     * @param sender returns the instance that was the first to send any of some byte sequences to etcd
      */
     EtcdObserver(
             Map<String, InetSocketAddress> addresses,
@@ -155,8 +155,9 @@ final class EtcdObserver implements AutoCloseable {
         boolean deleted = event.getType() == Event.EventType.DELETE;
         contents.compute(
                 key,
-                (same, old) ->
-                        deleted ? null : key + "=" + event.getKv().getValue().toStringUtf8());
+                (same, old) -> deleted || id == 0
+                        ? null
+                        : key + "=" + event.getKv().getValue().toStringUtf8());
         Life previous = living.get(key);
         if (previous != null && (deleted || previous.id != id)) {
             living.remove(key);
@@ -206,13 +207,9 @@ final class EtcdObserver implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns {@code key=value} for each key that has been written since the start, and still exists. */
+    /** Returns {@code key=value} for each key that has a lease. */
     List<String> contents() {
         return List.copyOf(contents.values());
-    }
-
-    long revision() {
-        return revision;
     }
 
     /** Writes a value exactly once. The comparison keeps an attempt that timed out from being applied later. */

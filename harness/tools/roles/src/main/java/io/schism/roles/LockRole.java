@@ -32,8 +32,9 @@ record LockRole<C>(
      * A time for which an instance relied on the lock.
      *
      * @param number counts the acquisitions of one JVM
+     * @param after when its previous hold ended
      */
-    private record Hold(String instance, String number, long from, long to) {}
+    private record Hold(String instance, String number, long after, long from, long to) {}
 
     @Override
     public String name() {
@@ -96,6 +97,11 @@ record LockRole<C>(
     }
 
     @Override
+    public boolean hasOwner() {
+        return true;
+    }
+
+    @Override
     public Optional<String> owner(RoleHistory history) {
         return current(history).map(Hold::instance).reduce((earlier, later) -> later);
     }
@@ -139,19 +145,30 @@ record LockRole<C>(
 
     private static List<Hold> holds(RoleHistory history) {
         List<Hold> holds = new ArrayList<>();
-        Map<String, Report> open = new HashMap<>();
+        Map<String, Hold> open = new HashMap<>();
+        Map<String, Long> lastEnd = new HashMap<>();
         for (Report report : history.reports()) {
+            String name = report.instance();
             switch (report.kind()) {
-                case ACQUIRED -> open.put(report.instance(), report);
-                case RELEASING, LOST, ENDED ->
-                    Optional.ofNullable(open.remove(report.instance()))
-                            .ifPresent(start ->
-                                    holds.add(new Hold(start.instance(), start.text(), start.time(), report.time())));
+                case ACQUIRED ->
+                    open.put(
+                            name,
+                            new Hold(
+                                    name,
+                                    report.text(),
+                                    lastEnd.getOrDefault(name, 0L),
+                                    report.time(),
+                                    RoleHistory.OPEN));
+                case RELEASING, LOST, ENDED -> {
+                    lastEnd.put(name, report.time());
+                    Optional.ofNullable(open.remove(name))
+                            .ifPresent(hold ->
+                                    holds.add(new Hold(name, hold.number(), hold.after(), hold.from(), report.time())));
+                }
                 default -> {}
             }
         }
-        open.values()
-                .forEach(start -> holds.add(new Hold(start.instance(), start.text(), start.time(), RoleHistory.OPEN)));
+        holds.addAll(open.values());
         holds.sort(Comparator.comparingLong(Hold::from));
         return holds;
     }
@@ -176,22 +193,39 @@ record LockRole<C>(
         return new Findings(violations.stream().min(Comparator.comparingLong(RoleViolation::time)), limits);
     }
 
-    /** Returns the key with which a hold began, which is its instance's newest, if it was deleted before the end. */
-    private static Optional<LeasedKey> lostKey(RoleHistory history, Hold hold) {
+    /** Returns the keys that an instance has had between the end of its previous hold and the start of this one. */
+    private static List<LeasedKey> candidates(RoleHistory history, Hold hold) {
+        long seen = Math.min(history.seenBy(hold.from()), hold.to());
         return history.keysOf(hold.instance()).stream()
-                .filter(key -> key.created() <= hold.from()
-                        || (key.created() <= history.seenBy(hold.from()) && key.created() < hold.to()))
+                .filter(key -> key.created() <= seen)
+                .filter(key -> key.created() > hold.after() || key.deleted() > hold.from())
+                .toList();
+    }
+
+    /**
+     * Returns the lock's key, if it was deleted before the hold ended. That is the newest key that outlived the
+     * acquisition, or else the one that was deleted last, since a delayed response can arrive after the loss.
+     */
+    private static Optional<LeasedKey> lostKey(RoleHistory history, Hold hold) {
+        List<LeasedKey> keys = candidates(history, hold);
+        long acquired = history.seenBy(hold.from());
+        return keys.stream()
+                .filter(key -> key.deleted() > acquired)
                 .reduce((older, newer) -> newer)
+                .or(() -> keys.stream().max(Comparator.comparingLong(LeasedKey::deleted)))
                 .filter(key -> key.deleted() < history.seenBy(hold.to()) && key.deleted() != RoleHistory.OPEN);
     }
 
     /** Returns whether a holder's lease had expired by a time, for a reason that excuses an overlap. */
     private boolean hadExpired(RoleHistory history, Hold hold, long time) {
-        return lostKey(history, hold)
-                .filter(key -> key.deleted() <= history.seenBy(time))
-                .filter(key -> history.explainsExpiry(key)
-                        || (onLoss != null && key.leaseEnded() && hold.to() > key.deleted()))
-                .isPresent();
+        long seen = history.seenBy(time);
+        return candidates(history, hold).stream()
+                        .anyMatch(key ->
+                                key.deleted() <= seen && key.deleted() > hold.from() && history.explainsExpiry(key))
+                || lostKey(history, hold)
+                        .filter(key -> key.deleted() <= seen)
+                        .filter(key -> history.explainsExpiry(key) || (onLoss != null && key.leaseEnded()))
+                        .isPresent();
     }
 
     private void checkNotified(
@@ -237,6 +271,8 @@ record LockRole<C>(
     }
 
     private static String cause(LeasedKey key) {
-        return key.leaseEnded() ? "its lease ended" : "its key was deleted under a live lease";
+        return key.leaseEnded()
+                ? "the lease of " + key.key() + " ended"
+                : key.key() + " was deleted under a live lease";
     }
 }

@@ -60,7 +60,7 @@ record RegistryRole<C>(Etcd.Connector<C> register, Etcd.Lookup<C> lookUp) implem
             if (id.filter(registered::contains).isEmpty()) {
                 return violation(
                         "not-registered",
-                        "Live instance not registered: no key or value in etcd contained the ID of " + name
+                        "Live instance not registered: no leased key or its value contained the ID of " + name
                                 + id.map(own -> " (" + own + ")").orElse(""),
                         now,
                         name);

@@ -18,6 +18,11 @@ interface Role extends Serializable {
         return true;
     }
 
+    /** Returns whether one instance at a time has the lock or leads. */
+    default boolean hasOwner() {
+        return false;
+    }
+
     /** Returns the instance that has the lock or leads, which is the most interesting target. */
     default Optional<String> owner(RoleHistory history) {
         return Optional.empty();

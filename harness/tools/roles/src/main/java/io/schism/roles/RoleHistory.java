@@ -122,11 +122,15 @@ record RoleHistory(List<Report> reports, List<LeasedKey> keys, List<Period> faul
         return deadline(time, Duration.ofNanos(LAG), ALL);
     }
 
-    /** Returns whether a fault or a stall can have made a key's lease expire. A client may reconnect well after one. */
+    /** Returns whether a fault, or a stall of a third of the TTL, can have made a key's lease expire. A client may reconnect well after a fault. */
     boolean explainsExpiry(LeasedKey key) {
         long from = key.deleted() - 2 * key.ttl().toNanos() - LAG;
         return key.leaseEnded()
-                && Stream.concat(faults.stream(), stalls.stream())
+                && Stream.concat(
+                                faults.stream(),
+                                stalls.stream()
+                                        .filter(stall -> 3 * (stall.to() - stall.from())
+                                                >= key.ttl().toNanos()))
                         .anyMatch(period -> period.concerns(key.owner().orElse(ALL))
                                 && period.from() < key.deleted()
                                 && period.to() > from);

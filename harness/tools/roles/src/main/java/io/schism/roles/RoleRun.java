@@ -77,8 +77,10 @@ final class RoleRun {
     private final EtcdObserver etcd;
     private final Map<String, RoleInstance> instances = new LinkedHashMap<>();
     private final List<Scenario> played = new ArrayList<>();
+    private final List<String> exits = new ArrayList<>();
     private boolean started;
     private int expiredLeases;
+    private Optional<RoleInstance> lastDeposed = Optional.empty();
     private long faultStart;
     private int disturbances;
     private Duration recoveryTimeout = START_TIMEOUT;
@@ -99,7 +101,7 @@ final class RoleRun {
             URI address = URI.create("http://" + cluster.address(node));
             members.put(node, new InetSocketAddress(address.getHost(), address.getPort()));
         }
-        etcd = new EtcdObserver(members, recorder, this::show, this::senderOf);
+        etcd = new EtcdObserver(members, recorder, this::show, this::firstSenderOf);
     }
 
     /** Runs the test, and finishes the cluster with its result. */
@@ -139,17 +141,36 @@ final class RoleRun {
         awaitReady();
         role.awaitRecovery(this);
         started = true;
+        List<LeasedKey> keys = history().keys();
+        if (!role.usesLeases() || keys.isEmpty()) {
+            return;
+        }
+        if (keys.stream().allMatch(key -> key.owner().isEmpty())) {
+            throw unknown("no instance sent a lease's ID through self.endpoints(); connect only through those");
+        }
+        // Leases must be renewed without any fault too.
+        sleep(ttl().plus(options.grace()));
+        recover(Duration.ZERO);
     }
 
     /** Begins with the faults that a valid run needs, in case the time limit does not allow for all. */
     private List<Scenario> order() {
-        List<Scenario> order = new ArrayList<>(List.of(Scenario.values()));
+        List<Scenario> order = new ArrayList<>(applicable());
         Collections.shuffle(order, random);
         Set<Scenario> first = role.usesLeases()
                 ? EnumSet.of(Scenario.LONG_PARTITION, Scenario.LONG_REFUSAL)
                 : EnumSet.of(Scenario.RESET, Scenario.SHORT_REFUSAL);
-        order.sort(Comparator.comparing(scenario -> !first.contains(scenario)));
+        order.sort(Comparator.comparing((Scenario scenario) -> !first.contains(scenario))
+                .thenComparing(scenario -> scenario != Scenario.SOLE_SURVIVOR));
         return order;
+    }
+
+    private Set<Scenario> applicable() {
+        Set<Scenario> scenarios = EnumSet.allOf(Scenario.class);
+        if (!role.hasOwner()) {
+            scenarios.remove(Scenario.SOLE_SURVIVOR);
+        }
+        return scenarios;
     }
 
     private void play(Scenario scenario) {
@@ -178,6 +199,9 @@ final class RoleRun {
         List<RoleInstance> targets = new ArrayList<>(instances.values());
         Collections.shuffle(targets, random);
         Optional<String> owner = role.owner(history());
+        if (scenario == Scenario.SOLE_SURVIVOR) {
+            return lastDeposed.stream().toList();
+        }
         boolean preferOwner = scenario.outlastsLease() || (scenario != Scenario.PAUSED_MEMBER && random.nextBoolean());
         targets.sort(Comparator.comparing(target -> owner.equals(Optional.of(target.name())) != preferOwner));
         targets.removeIf(target -> target.faults().connectedNodes().isEmpty());
@@ -189,6 +213,11 @@ final class RoleRun {
         etcd.avoid(Optional.empty());
         sleep(LINGER);
         awaitReady();
+        awaitRecovery(fault);
+    }
+
+    /** Waits until the role works again after a fault of some duration. */
+    void awaitRecovery(Duration fault) {
         Duration backoff = fault.plus(ttl().multipliedBy(2));
         recoveryTimeout = options.recoveryTimeout().orElse(Collections.max(List.of(backoff, MIN_RECOVERY_TIMEOUT)));
         role.awaitRecovery(this);
@@ -219,8 +248,13 @@ final class RoleRun {
 
     private List<String> notes() {
         List<String> notes = new ArrayList<>();
-        notes.add("Injected: " + labels(played) + ".");
-        Set<Scenario> missing = EnumSet.allOf(Scenario.class);
+        notes.add("Injected " + played.size() + " of "
+                + options.rounds() * applicable().size() + " faults: " + labels(played) + ".");
+        if (!exits.isEmpty()) {
+            notes.add("Instances exited by themselves " + Formats.count(exits.size(), "time") + ", and were restarted: "
+                    + exits.get(0) + ".");
+        }
+        Set<Scenario> missing = applicable();
         played.forEach(missing::remove);
         if (!missing.isEmpty()) {
             notes.add("Not injected, for lack of time or of a suitable link: " + labels(List.copyOf(missing)) + ".");
@@ -251,6 +285,7 @@ final class RoleRun {
         }
         if (hasLostLease(target)) {
             expiredLeases++;
+            lastDeposed = Optional.of(target);
             hold(target, options.grace().plus(DISTURB_INTERVAL));
         }
     }
@@ -277,7 +312,7 @@ final class RoleRun {
         return Duration.ofNanos((long) (ttl().toNanos() * (0.2 + 0.3 * random.nextDouble())));
     }
 
-    private Duration ttl() {
+    Duration ttl() {
         return etcd.leasedKeys().stream()
                 .map(LeasedKey::ttl)
                 .filter(ttl -> !ttl.isZero())
@@ -324,10 +359,18 @@ final class RoleRun {
                 var unused = etcd.read(TEST); // throws unless etcd is available
                 throw started
                         ? invalid(new RoleViolation(last.anomaly(), message, last.time(), last.instances()))
-                        : unknown("the " + subject + " did not work before the first fault. " + message);
+                        : unknown("the " + subject + " did not work before the first fault. " + message
+                                + connectionHint());
             }
             pause();
         }
+    }
+
+    private String connectionHint() {
+        return instances.values().stream()
+                        .allMatch(instance -> instance.faults().responses() == 0)
+                ? ". No instance has connected through self.endpoints()"
+                : "";
     }
 
     /** Waits, and checks the history meanwhile. */
@@ -352,6 +395,7 @@ final class RoleRun {
                 if (!started) {
                     throw unknown(instance.name() + " " + reason + " before the first fault");
                 }
+                exits.add(instance.name() + " " + reason);
                 instance.restart();
             });
         }
@@ -431,11 +475,12 @@ final class RoleRun {
         }
     }
 
-    private Optional<String> senderOf(List<byte[]> encodings) {
-        List<String> senders = instances.values().stream()
-                .filter(instance -> encodings.stream().anyMatch(instance.faults()::hasSent))
-                .map(RoleInstance::name)
-                .toList();
-        return senders.size() == 1 ? Optional.of(senders.get(0)) : Optional.empty();
+    private Optional<String> firstSenderOf(List<byte[]> encodings) {
+        return instances.values().stream()
+                .flatMap(instance -> encodings.stream()
+                        .flatMapToLong(bytes -> instance.faults().firstSent(bytes).stream())
+                        .mapToObj(time -> Map.entry(instance.name(), recorder.sinceStart(time))))
+                .min(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey);
     }
 }

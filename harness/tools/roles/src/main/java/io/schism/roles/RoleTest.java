@@ -132,12 +132,16 @@ public final class RoleTest {
                 .name(role.name())
                 .seed(seed)
                 .start();
-        new RoleRun(
-                        role,
-                        loader,
-                        new RoleRun.Options(instances, rounds, timeLimit, grace, recoveryTimeout, seed),
-                        cluster)
-                .execute();
+        try {
+            new RoleRun(
+                            role,
+                            loader,
+                            new RoleRun.Options(instances, rounds, timeLimit, grace, recoveryTimeout, seed),
+                            cluster)
+                    .execute();
+        } finally {
+            var unusedResult = cluster.finish();
+        }
         return cluster;
     }
 }

@@ -17,6 +17,7 @@ enum Scenario {
     LONG_REFUSAL("long refusal", true, (run, target) -> outlastLease(run, target, ApplicationInstance::refuse)),
     LONG_PAUSE("long pause", true, (run, target) -> outlastLease(run, target, ApplicationInstance::pause)),
     KILL("kill", true, Scenario::kill),
+    SOLE_SURVIVOR("sole survivor", true, Scenario::killTheOthers),
     ISOLATED_MEMBER("isolated member", true, Scenario::pinToIsolatedMember),
     SHORT_PARTITION("short partition", false, (run, target) -> withinLease(run, target, ApplicationInstance::isolate)),
     SHORT_REFUSAL("short refusal", false, (run, target) -> withinLease(run, target, ApplicationInstance::refuse)),
@@ -94,6 +95,20 @@ enum Scenario {
         return true;
     }
 
+    /** The target has lost its lease before. Recovery needs only some instance, so this checks that it still tries. */
+    private static boolean killTheOthers(RoleRun run, RoleInstance target) {
+        List<InjectedFault> kills = new ArrayList<>();
+        try {
+            run.names().stream()
+                    .filter(name -> !name.equals(target.name()))
+                    .forEach(name -> kills.add(run.instance(name).kill()));
+            run.awaitRecovery(run.ttl());
+        } finally {
+            kills.forEach(InjectedFault::close);
+        }
+        return true;
+    }
+
     /** The member stays reachable but has no leader, so a client that trusts its connection notices nothing. */
     private static boolean pinToIsolatedMember(RoleRun run, RoleInstance target) {
         List<String> connected = target.faults().connectedNodes();
@@ -118,18 +133,25 @@ enum Scenario {
             run.disturb(target);
             run.disturb(target);
             for (int response = 0; response <= reset % 2; response++) {
-                awaitResponse(instance);
+                awaitResponse(run, instance);
             }
             interrupted |= instance.reset();
-            awaitResponse(instance);
+            awaitResponse(run, instance);
             run.sleep(Duration.ofMillis(200));
         }
         return interrupted;
     }
 
-    private static void awaitResponse(ApplicationInstance instance) {
+    private static void awaitResponse(RoleRun run, ApplicationInstance instance) {
         long before = instance.responses();
-        long seen = Polling.until(count -> count > before, instance::responses, Duration.ofMillis(1), RECONNECTION);
+        long seen = Polling.until(
+                count -> count > before,
+                () -> {
+                    run.etcd().update();
+                    return instance.responses();
+                },
+                Duration.ofMillis(1),
+                RECONNECTION);
         for (int wait = 0; wait < RESETS && Polling.sleep(QUIET) && instance.responses() > seen; wait++) {
             seen = instance.responses();
         }

@@ -27,8 +27,8 @@ record ValueRole(String key, String format, boolean everyEvent, Etcd.Subscriber<
         if (key.isEmpty()) {
             throw new UsageException("the key is empty; name the key that the instances watch");
         }
-        if (!format.contains("%d")) {
-            throw new UsageException("format (" + format + ") has no %d; add one where the number belongs");
+        if (!format.matches("(?s).*%d\\D*")) {
+            throw new UsageException("format (" + format + ") has no %d after its last digit; put the number last");
         }
     }
 
@@ -86,7 +86,10 @@ record ValueRole(String key, String format, boolean everyEvent, Etcd.Subscriber<
                 run.sleep(WRITE_INTERVAL);
             }
             return silent.map(name -> new RoleViolation(
-                    "stale-value", "Stale value: " + name + " received no value", run.now(), List.of(name)));
+                    "stale-value",
+                    "Stale value: " + name + " received none of the values that were written to " + key,
+                    run.now(),
+                    List.of(name)));
         });
         run.await(history -> stale(history, run.names(), run.now()));
         write(run);

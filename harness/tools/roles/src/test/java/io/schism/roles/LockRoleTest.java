@@ -79,6 +79,25 @@ class LockRoleTest {
     }
 
     @Test
+    void doesNotTakeATemporaryKeyOrAnEarlierOneForTheLock() {
+        Script holds = new Script()
+                .key("a", 1, 2.1)
+                .report(1, "a", ACQUIRED)
+                .report(2, "a", RELEASING)
+                .key("a", 4.8, 20)
+                .key("a", 4.9, 5.01, false)
+                .report(5, "a", ACQUIRED);
+        assertThat(NOTIFYING.check(holds.until(19), Script.GRACE).first()).isEmpty();
+        assertThat(holds.check(NOTIFYING).first().orElseThrow().message()).contains("ended at 20.000 s");
+    }
+
+    @Test
+    void doesNotBlameABriefStallForAnExpiry() {
+        assertThat(handover(true).stall("a", 8, 8.6).anomaly(SILENT)).isEqualTo("two-holders");
+        assertThat(handover(true).stall("a", 7, 9.5).anomaly(SILENT)).isEqualTo("none");
+    }
+
+    @Test
     void concludesNothingBeyondTheCompleteHistory() {
         assertThat(NOTIFYING
                         .check(handover(true).fault("a", 7, NEVER).until(11), Script.GRACE)

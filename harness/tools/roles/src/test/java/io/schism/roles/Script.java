@@ -56,9 +56,13 @@ final class Script {
         return this;
     }
 
-    Script pause(String instance, double from, double to) {
+    Script stall(String instance, double from, double to) {
         stalls.add(new Period(instance, nanos(from), nanos(to)));
-        return fault(instance, from, to);
+        return this;
+    }
+
+    Script pause(String instance, double from, double to) {
+        return stall(instance, from, to).fault(instance, from, to);
     }
 
     RoleHistory until(double time) {

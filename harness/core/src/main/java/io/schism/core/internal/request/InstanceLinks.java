@@ -8,10 +8,13 @@ import io.schism.nemesis.Verification;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
@@ -19,15 +22,17 @@ import java.util.function.Predicate;
 public final class InstanceLinks implements AutoCloseable {
     private static final String LOOPBACK = "127.0.0.1";
 
-    /** How many of the latest bytes from the instance are kept, at least. */
+    /** How many of the latest bytes from the instance are kept. */
     private static final int SENT_BYTES = 64 * 1024;
 
     private final Map<String, Link> links = new LinkedHashMap<>();
 
-    /** The latest bytes from the instance, one per character. */
-    private final StringBuilder sent = new StringBuilder();
-
+    private final Deque<Chunk> sent = new ArrayDeque<>();
+    private int sentBytes;
     private final AtomicLong responses = new AtomicLong();
+
+    /** Data from the instance, with one byte per character. */
+    private record Chunk(long nanoTime, String bytes) {}
 
     private final class Link {
         final TcpRelay relay = new TcpRelay("schism-instance-link", this::forwarded);
@@ -49,10 +54,11 @@ public final class InstanceLinks implements AutoCloseable {
                 return;
             }
             synchronized (sent) {
-                if (sent.length() > 2 * SENT_BYTES) {
-                    sent.delete(0, sent.length() - SENT_BYTES);
+                while (sentBytes > SENT_BYTES) {
+                    sentBytes -= sent.removeFirst().bytes().length();
                 }
-                sent.append(new String(buffer, 0, length, StandardCharsets.ISO_8859_1));
+                sent.add(new Chunk(lastUsed, new String(buffer, 0, length, StandardCharsets.ISO_8859_1)));
+                sentBytes += length;
             }
         }
     }
@@ -76,10 +82,14 @@ public final class InstanceLinks implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns whether the instance has recently sent these bytes. */
-    public boolean hasSent(byte[] bytes) {
+    /** Returns the {@link System#nanoTime} at which the instance first sent these bytes, among its latest. */
+    public OptionalLong firstSent(byte[] bytes) {
+        String wanted = new String(bytes, StandardCharsets.ISO_8859_1);
         synchronized (sent) {
-            return sent.indexOf(new String(bytes, StandardCharsets.ISO_8859_1)) >= 0;
+            return sent.stream()
+                    .filter(chunk -> chunk.bytes().contains(wanted))
+                    .mapToLong(Chunk::nanoTime)
+                    .findFirst();
         }
     }
 

@@ -48,8 +48,8 @@ class InstanceLinksTest {
                 Socket server = node.accept()) {
             client.getOutputStream().write(new byte[] {1, 2, 3});
             assertThat(server.getInputStream().readNBytes(3)).hasSize(3);
-            assertThat(links.hasSent(new byte[] {2, 3})).isTrue();
-            assertThat(links.hasSent(new byte[] {3, 2})).isFalse();
+            assertThat(links.firstSent(new byte[] {2, 3})).isPresent();
+            assertThat(links.firstSent(new byte[] {3, 2})).isEmpty();
             assertThat(links.connectedNodes()).containsExactly("n1");
 
             try (ActiveFault unused = links.refuse("n1"::equals)) {
