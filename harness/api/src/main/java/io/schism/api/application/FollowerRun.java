@@ -324,8 +324,8 @@ final class FollowerRun implements AutoCloseable {
     }
 
     /**
-     * Names the cause if the state that a new instance has loaded is exactly the state of a later index. The state of an earlier index says
-     * less, because a snapshot that omits a field often equals one.
+     * Names the cause if the state that a new instance has loaded is exactly the state of a later index. The state of
+     * an earlier index says less, because a snapshot that omits a field often equals one.
      */
     private void checkIndex(long reported, StateFields restored) {
         log.states().headMap(committed, true).keySet().stream()

@@ -116,8 +116,8 @@ record ElectionRole(Etcd.Subscriber<Etcd.Instance, Runnable> campaign) implement
     }
 
     /**
-     * Returns whether an instance has lost a key before its next work. If it was idle meanwhile, any deleted key counts,
-     * because its last work may have followed its own loss, and another leader may have come and gone.
+     * Returns whether an instance has lost a key before its next work. If it was idle meanwhile, any deleted key
+     * counts, because its last work may have followed its own loss, and another leader may have come and gone.
      */
     private static boolean mayHaveEnded(RoleHistory history, Tenure tenure, long next) {
         long seen = history.seenBy(next);

@@ -103,7 +103,8 @@ public final class Etcd {
      * Tests a service registry. After every fault, etcd must list the live instances and no others, and each
      * instance's lookup must return them.
      *
-     * @param register registers an instance under its {@link Instance#id}, which must appear in a key that has a lease, or in its value
+     * @param register registers an instance under its {@link Instance#id}, which must appear in a key that has a lease,
+     *     or in its value
      */
     public static <C> RoleTest registry(Connector<C> register, Lookup<C> lookUp) {
         return new RoleTest(new RegistryRole<>(register, lookUp), register);
@@ -127,7 +128,7 @@ public final class Etcd {
     }
 
     /**
-     * Like {@link #watchedValue(String, Subscriber)}, for a watch that promises every event. It must skip no value,
+     * Like {@link #watchedValue(String, Subscriber)}, for a watch that guarantees every event. It must skip no value,
      * unless etcd has compacted it, and deliver none that was written before the instance started.
      */
     public static RoleTest watchedEvents(String key, Subscriber<Instance, Consumer<String>> watch) {

@@ -44,7 +44,7 @@ import shaded.schism.io.etcd.jetcd.api.WatchResponse;
  */
 final class EtcdObserver implements AutoCloseable {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(1);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
     private static final ByteString EVERY_KEY = ByteString.copyFrom(new byte[1]);
     private static final String COMPACTION_KEY = "/schism/compaction";
@@ -257,7 +257,7 @@ final class EtcdObserver implements AutoCloseable {
                 .filter(member -> !faulty.equals(Optional.of(member.getKey())))
                 .map(Map.Entry::getValue)
                 .toList();
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + RETRY_TIMEOUT.toNanos();
         for (int attempt = 0; ; attempt++) {
             try {
                 return request.apply(healthy.get(attempt % healthy.size()));

@@ -122,7 +122,10 @@ record RoleHistory(List<Report> reports, List<LeasedKey> keys, List<Period> faul
         return deadline(time, Duration.ofNanos(LAG), ALL);
     }
 
-    /** Returns whether a fault, or a stall of a third of the TTL, can have made a key's lease expire. A client may reconnect well after a fault. */
+    /**
+     * Returns whether a fault, or a stall of a third of the TTL, can have made a key's lease expire. A client may
+     * reconnect well after a fault.
+     */
     boolean explainsExpiry(LeasedKey key) {
         long from = key.deleted() - 2 * key.ttl().toNanos() - LAG;
         return key.leaseEnded()

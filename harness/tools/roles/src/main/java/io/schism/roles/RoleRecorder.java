@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Collects the history of a run, and puts its notable events on the timeline. It compares {@link System#nanoTime} across
- * JVMs, which on one machine reads the same monotonic clock. Thread-safe.
+ * Collects the history of a run, and puts its notable events on the timeline. It compares {@link System#nanoTime}
+ * across JVMs, which on one machine reads the same monotonic clock. Thread-safe.
  */
 final class RoleRecorder {
     /** A longer gap between two heartbeats is a stall. */

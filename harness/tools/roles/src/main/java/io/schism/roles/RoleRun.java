@@ -32,7 +32,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** One test of a role, in call order: start the instances, and after each fault wait for their recovery. Not thread-safe. */
+/**
+ * One test of a role, in call order: start the instances, and after each fault wait for their recovery. Not
+ * thread-safe.
+ */
 final class RoleRun {
     /** The row of the timeline for what the harness does. */
     static final String TEST = ApplicationEvents.RESULT;

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 /**
  * The harness writes 1, 2, 3 and so on to a key, and every instance reports the values that it receives.
  *
- * @param everyEvent whether the watch promises every value since its start, and no other
+ * @param everyEvent whether the watch guarantees every value since its start, and no other
  */
 record ValueRole(String key, String format, boolean everyEvent, Etcd.Subscriber<Etcd.Instance, Consumer<String>> watch)
         implements Role {

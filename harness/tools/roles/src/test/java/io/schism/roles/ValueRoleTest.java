@@ -16,7 +16,9 @@ class ValueRoleTest {
     private static final Role LATEST = new ValueRole("key", "%d", false, (self, listener) -> {});
     private static final Role EVERY = new ValueRole("key", "%d", true, (self, listener) -> {});
 
-    /** Value N is written at N s, for N up to 9. Instance a starts after the first, and receives values from 10 s on. */
+    /**
+     * Value N is written at N s, for N up to 9. Instance a starts after the first, and receives values from 10 s on.
+     */
     private static Script receives(int... values) {
         Script script = new Script().report(1.5, "a", STARTED);
         for (int value = 1; value <= 9; value++) {
@@ -40,7 +42,7 @@ class ValueRoleTest {
     }
 
     @Test
-    void reportsGapsAndEarlyEventsOnlyIfEveryEventIsPromised() {
+    void reportsGapsAndEarlyEventsOnlyIfEveryEventIsGuaranteed() {
         assertThat(receives(1, 4).anomaly(LATEST)).isEqualTo("none");
         assertThat(receives(1, 2).anomaly(EVERY)).isEqualTo("early-event");
         assertThat(receives(2, 4).anomaly(EVERY)).isEqualTo("skipped-event");
