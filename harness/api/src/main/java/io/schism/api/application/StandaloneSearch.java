@@ -124,12 +124,14 @@ final class StandaloneSearch implements AutoCloseable {
         bare.differences().stream()
                 .filter(difference -> !difference.field().isEmpty())
                 .forEach(difference -> excluded.put(difference.path(), difference));
-        diagnoseIfNew(everyRequest, inspection.failures());
-        // Without commands, only an exception or a broken invariant can remain.
-        if (bare.failures().stream()
-                .anyMatch(each -> each.failure().difference().isEmpty())) {
-            diagnoseIfNew(WITHOUT_COMMANDS, bare.failures());
-        }
+        // Where instances shared their state, the search finds any real failure again with separate ones.
+        diagnoseIfNew(everyRequest, inspection.sharesState() ? List.of() : inspection.failures(), false);
+        diagnoseIfNew(
+                WITHOUT_COMMANDS,
+                bare.failures().stream()
+                        .filter(each -> each.failure().difference().isEmpty())
+                        .toList(),
+                false);
     }
 
     private void examine(CasePipeline.Result result) {
@@ -140,13 +142,13 @@ final class StandaloneSearch implements AutoCloseable {
         if (counts.stateChanges == 0 && changesState(outcome)) {
             counts.stateChanges++;
         }
-        diagnoseIfNew(result.testCase(), outcome.failures());
+        diagnoseIfNew(result.testCase(), outcome.failures(), pipeline.parallel());
     }
 
-    private void diagnoseIfNew(TestCase testCase, List<Counterexample> failures) {
+    private void diagnoseIfNew(TestCase testCase, List<Counterexample> failures, boolean ranBesideOthers) {
         if (diagnosed.addAll(failures.stream().map(each -> each.failure().id()).toList())) {
             pipeline.drain();
-            diagnose(testCase, failures);
+            diagnose(testCase, failures, ranBesideOthers);
         }
     }
 
@@ -158,12 +160,12 @@ final class StandaloneSearch implements AutoCloseable {
     }
 
     /** Plays a failing case again. A failure that does not recur still counts, unless other cases ran beside it. */
-    private void diagnose(TestCase testCase, List<Counterexample> screened) {
+    private void diagnose(TestCase testCase, List<Counterexample> screened, boolean ranBesideOthers) {
         List<Counterexample> failures = play(testCase, Depth.DIAGNOSE);
         for (int attempt = 0; attempt < PROBES && failures.isEmpty(); attempt++) {
             failures = play(testCase, Depth.SCREEN);
         }
-        if (failures.isEmpty() && pipeline.parallel()) {
+        if (failures.isEmpty() && ranBesideOthers) {
             runSerially(screened.get(0).failure().message());
             return;
         }

@@ -266,6 +266,34 @@ class StandaloneSearchTest {
         }
     }
 
+    /** Fails at the first command in this JVM, and never again. */
+    static final class FailsOnce extends Bank {
+        static final AtomicLong APPLIED = new AtomicLong();
+
+        FailsOnce() {
+            super(Bug.NONE);
+        }
+
+        @Override
+        public synchronized CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+            if (APPLIED.getAndIncrement() == 0) {
+                throw new IllegalStateException("not initialized yet");
+            }
+            return super.applyTransaction(transaction);
+        }
+    }
+
+    @Test
+    void reportsAFailureThatDoesNotRecurIfNothingRanBesideIt() {
+        FailsOnce.APPLIED.set(0);
+        assertThat(quick(Bank.application(directory -> new FailsOnce()))
+                        .threads(2)
+                        .run()
+                        .toString())
+                .startsWith("INVALID")
+                .contains("not initialized yet");
+    }
+
     @Test
     void continuesOnOneThreadIfCasesInterfereAndStillFindsABug() {
         for (Bug bug : List.of(Bug.NONE, Bug.INSTALL_MERGES)) {
