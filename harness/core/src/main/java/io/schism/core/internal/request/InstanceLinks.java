@@ -29,6 +29,7 @@ public final class InstanceLinks implements AutoCloseable {
 
     private final Deque<Chunk> sent = new ArrayDeque<>();
     private int sentBytes;
+    private boolean partitioned;
     private final AtomicLong responses = new AtomicLong();
 
     /** Data from the instance, with one byte per character. */
@@ -65,7 +66,11 @@ public final class InstanceLinks implements AutoCloseable {
 
     /** Returns the address that leads to a node's client address. */
     public synchronized InetSocketAddress to(String node, InetSocketAddress address) {
-        return links.computeIfAbsent(node, name -> new Link(address)).address;
+        Link link = links.computeIfAbsent(node, name -> new Link(address));
+        if (partitioned) {
+            link.relay.hold();
+        }
+        return link.address;
     }
 
     /** Returns the nodes to which a connection is open, beginning with the one that had traffic last. */
@@ -103,9 +108,13 @@ public final class InstanceLinks implements AutoCloseable {
      * the instance has used its links, because it may have others.
      */
     public ActiveFault cut() {
-        List<TcpRelay> relays = relays(node -> true);
-        relays.forEach(TcpRelay::hold);
-        return ActiveFault.of(this::verifyUsed, () -> relays.forEach(TcpRelay::resume));
+        setPartitioned(true);
+        return ActiveFault.of(this::verifyUsed, () -> setPartitioned(false));
+    }
+
+    private synchronized void setPartitioned(boolean value) {
+        partitioned = value;
+        relays(node -> true).forEach(value ? TcpRelay::hold : TcpRelay::resume);
     }
 
     /** Resets the open and the new connections to some nodes. */

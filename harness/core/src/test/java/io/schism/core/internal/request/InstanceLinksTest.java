@@ -70,6 +70,28 @@ class InstanceLinksTest {
         }
     }
 
+    @Test
+    void holdsALinkThatIsCreatedDuringAPartition() throws IOException {
+        try (ServerSocket node = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+                InstanceLinks links = new InstanceLinks();
+                ActiveFault cut = links.cut();
+                Socket client = connect(links, node)) {
+            node.setSoTimeout(100);
+            assertThatThrownBy(node::accept).isInstanceOf(SocketTimeoutException.class);
+
+            node.setSoTimeout(0);
+            client.getOutputStream().write(1);
+            heal(cut);
+            try (Socket server = node.accept()) {
+                assertThat(server.getInputStream().read()).isEqualTo(1);
+            }
+        }
+    }
+
+    private static void heal(ActiveFault fault) {
+        fault.close();
+    }
+
     private static Socket connect(InstanceLinks links, ServerSocket node) throws IOException {
         InetSocketAddress address = links.to("n1", (InetSocketAddress) node.getLocalSocketAddress());
         return new Socket(address.getAddress(), address.getPort());
