@@ -14,9 +14,11 @@ final class CheckCounts {
     long mostCommands;
     long responses;
     long states;
-    long stateChanges;
     long restarts;
     long installs;
+
+    /** Whether any case has changed a compared field. */
+    boolean stateChanged;
 
     /** Whether a request was neither text nor described. */
     boolean opaqueRequests;
@@ -45,7 +47,6 @@ final class CheckCounts {
         mostCommands = Math.max(mostCommands, commands);
         responses += other.responses;
         states += other.states;
-        stateChanges += other.stateChanges;
         restarts += other.restarts;
         installs += other.installs;
         opaqueRequests |= other.opaqueRequests;

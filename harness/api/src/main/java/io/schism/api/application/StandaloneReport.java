@@ -88,7 +88,7 @@ public final class StandaloneReport {
     private static List<String> gaps(Application<?> application, StandaloneSearch search) {
         CheckCounts counts = search.counts();
         List<String> gaps = new ArrayList<>(counts.outcomes().neverSucceeded(application.requestNames()));
-        if (counts.stateChanges == 0 && application.queryNames().isEmpty()) {
+        if (!counts.stateChanged && application.queryNames().isEmpty()) {
             gaps.add("no command changed a compared field, and there are no queries;"
                     + " add one, or select the state with state(...)");
         }
@@ -193,7 +193,7 @@ public final class StandaloneReport {
                     "the files or databases of " + StateFields.abbreviate(String.join(", ", search.externalState()))
                             + "; return their content from state(...)");
         }
-        if (search.counts().stateChanges == 0) {
+        if (!search.counts().stateChanged) {
             addRow("not checked", "the state: no command changed a compared field; select it with state(...)");
         }
     }

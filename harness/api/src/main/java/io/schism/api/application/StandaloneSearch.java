@@ -139,9 +139,7 @@ final class StandaloneSearch implements AutoCloseable {
         Outcome outcome = result.outcome();
         generator.learn(outcome.successful());
         counts.addCase(outcome.counts(), outcome.successful().steps().size());
-        if (counts.stateChanges == 0 && changesState(outcome)) {
-            counts.stateChanges++;
-        }
+        counts.stateChanged = counts.stateChanged || changesState(outcome);
         diagnoseIfNew(result.testCase(), outcome.failures(), pipeline.parallel());
     }
 

@@ -186,7 +186,6 @@ final class RoleRun {
             faultStart = now();
             disturbances = 0;
             recorder.faultBegan(target.name());
-            recoveryTimeout = START_TIMEOUT;
             boolean injected = scenario.play(this, target);
             recorder.faultsEnded();
             if (injected) {
@@ -199,12 +198,12 @@ final class RoleRun {
 
     /** Returns the instances that have a connection, the preferred target first. */
     private List<RoleInstance> targets(Scenario scenario) {
-        List<RoleInstance> targets = new ArrayList<>(instances.values());
-        Collections.shuffle(targets, random);
-        Optional<String> owner = role.owner(history());
         if (scenario == Scenario.SOLE_SURVIVOR) {
             return lastDeposed.stream().toList();
         }
+        List<RoleInstance> targets = new ArrayList<>(instances.values());
+        Collections.shuffle(targets, random);
+        Optional<String> owner = role.owner(history());
         boolean preferOwner = scenario.outlastsLease() || (scenario != Scenario.PAUSED_MEMBER && random.nextBoolean());
         targets.sort(Comparator.comparing(target -> owner.equals(Optional.of(target.name())) != preferOwner));
         targets.removeIf(target -> target.faults().connectedNodes().isEmpty());
