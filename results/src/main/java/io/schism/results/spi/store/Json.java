@@ -3,6 +3,8 @@ package io.schism.results.spi.store;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.linkage.Linkage;
+import io.schism.results.spi.format.FormatException;
+import io.schism.results.spi.format.StoredFormat;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
@@ -169,11 +171,29 @@ public final class Json {
      * @throws RunStoreException if it is unreadable or damaged; the message names the file
      */
     public static <T> Optional<T> readFile(Path file, Class<T> type) {
+        return readFile(file, parser(type));
+    }
+
+    /**
+     * Reads a file of a versioned format; empty if it does not exist.
+     *
+     * @throws RunStoreException if it is unreadable, damaged or too new; the message names the file
+     */
+    public static <T> Optional<T> readFile(Path file, StoredFormat<T> format) {
+        return readFile(file, format::read);
+    }
+
+    /** Turns the text of a file, or of one of its lines, into a value. */
+    interface Parser<T> {
+        T parse(String text) throws JsonProcessingException;
+    }
+
+    private static <T> Optional<T> readFile(Path file, Parser<T> parser) {
         if (isMissing(file)) {
             return Optional.empty();
         }
         try {
-            return Optional.of(parse(Files.readString(file), type));
+            return Optional.of(parser.parse(Files.readString(file)));
         } catch (JsonProcessingException | CharacterCodingException e) {
             throw unparsable(file, " is damaged; restore or remove it", e);
         } catch (IOException e) {
@@ -187,6 +207,9 @@ public final class Json {
      * @param damage follows the file's name in that case
      */
     static RunStoreException unparsable(Path file, String damage, IOException failure) {
+        if (failure instanceof FormatException refusal) {
+            return new RunStoreException(file + " " + refusal.getOriginalMessage(), failure);
+        }
         return new RunStoreException(
                 parserFailure(failure)
                         .map(reason -> "cannot read " + file + ": " + reason)
@@ -202,6 +225,10 @@ public final class Json {
                         .findFirst()
                         .map(cause -> ((InvalidDefinitionException) cause).getOriginalMessage()
                                 + "; report this as a bug of Schism"));
+    }
+
+    static <T> Parser<T> parser(Class<T> type) {
+        return text -> parse(text, type);
     }
 
     /** Parses a text that must consist of exactly one value. */

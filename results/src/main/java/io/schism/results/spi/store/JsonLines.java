@@ -1,5 +1,6 @@
 package io.schism.results.spi.store;
 
+import io.schism.results.spi.format.StoredFormat;
 import java.io.BufferedInputStream;
 import java.io.BufferedWriter;
 import java.io.ByteArrayInputStream;
@@ -44,12 +45,17 @@ public final class JsonLines implements Closeable {
      * @throws RunStoreException if the file is unreadable or any other line is damaged; the message names both
      */
     public static <T> List<T> read(Path file, Class<T> type) {
-        return read(file, type, Integer.MAX_VALUE);
+        return read(file, Json.parser(type), Integer.MAX_VALUE);
     }
 
-    private static <T> List<T> read(Path file, Class<T> type, int limit) {
+    /** Reads the records of a versioned format, as {@link #read(Path, Class)} does. Each line has its own version. */
+    public static <T> List<T> read(Path file, StoredFormat<T> format) {
+        return read(file, format::read, Integer.MAX_VALUE);
+    }
+
+    private static <T> List<T> read(Path file, Json.Parser<T> parser, int limit) {
         try (InputStream in = open(file)) {
-            return parseLines(file, in, type, limit);
+            return parseLines(file, in, parser, limit);
         } catch (IOException e) {
             throw new RunStoreException("cannot read", file, e);
         }
@@ -62,14 +68,15 @@ public final class JsonLines implements Closeable {
                 : new BufferedInputStream(new FileInputStream(file.toFile()));
     }
 
-    private static <T> List<T> parseLines(Path file, InputStream in, Class<T> type, int limit) throws IOException {
+    private static <T> List<T> parseLines(Path file, InputStream in, Json.Parser<T> parser, int limit)
+            throws IOException {
         List<T> records = new ArrayList<>();
         boolean more = true;
         for (int number = 1; more && records.size() < limit; number++) {
             String line = nextLine(in);
             more = line.endsWith("\n");
             if (!line.isBlank() && !isTorn(line)) {
-                records.add(parse(file, number, line, type));
+                records.add(parse(file, number, line, parser));
             }
         }
         return List.copyOf(records);
@@ -78,14 +85,20 @@ public final class JsonLines implements Closeable {
     /** Reads a file of immutable records repeatedly, and parses it only when its content has changed. Thread-safe. */
     public static final class CachingReader<T> {
         private final Path file;
-        private final Class<T> type;
+        private final Json.Parser<T> parser;
         private byte[] parsed = new byte[0];
         private List<T> records = List.of();
 
         /** Creates a reader of a file that need not exist yet. */
         public CachingReader(Path file, Class<T> type) {
             this.file = file;
-            this.type = type;
+            this.parser = Json.parser(type);
+        }
+
+        /** Creates a reader of a file of a versioned format. */
+        public CachingReader(Path file, StoredFormat<T> format) {
+            this.file = file;
+            this.parser = format::read;
         }
 
         /** Reads all records, as {@link JsonLines#read(Path, Class)} does. */
@@ -93,7 +106,7 @@ public final class JsonLines implements Closeable {
             try (InputStream in = open(file)) {
                 byte[] content = in.readAllBytes();
                 if (!Arrays.equals(content, parsed)) {
-                    records = parseLines(file, new ByteArrayInputStream(content), type, Integer.MAX_VALUE);
+                    records = parseLines(file, new ByteArrayInputStream(content), parser, Integer.MAX_VALUE);
                     parsed = content;
                 }
                 return records;
@@ -105,7 +118,12 @@ public final class JsonLines implements Closeable {
 
     /** Reads the first record that {@link #read(Path, Class)} would return, without reading the rest of the file. */
     public static <T> Optional<T> readFirst(Path file, Class<T> type) {
-        return read(file, type, 1).stream().findFirst();
+        return read(file, Json.parser(type), 1).stream().findFirst();
+    }
+
+    /** Reads the first record of a versioned format, without reading the rest of the file. */
+    public static <T> Optional<T> readFirst(Path file, StoredFormat<T> format) {
+        return read(file, format::read, 1).stream().findFirst();
     }
 
     /** Returns the next line with its line break, which only the last line lacks. */
@@ -120,9 +138,9 @@ public final class JsonLines implements Closeable {
         return line.toString(StandardCharsets.UTF_8);
     }
 
-    private static <T> T parse(Path file, int number, String line, Class<T> type) {
+    private static <T> T parse(Path file, int number, String line, Json.Parser<T> parser) {
         try {
-            return Json.parse(line, type);
+            return parser.parse(line);
         } catch (JsonProcessingException e) {
             throw Json.unparsable(file, " is damaged at line " + number + "; restore the file or remove the line", e);
         }

@@ -1,0 +1,151 @@
+package io.schism.results.spi.format;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonSetter;
+import shaded.schism.com.fasterxml.jackson.annotation.Nulls;
+import shaded.schism.com.fasterxml.jackson.core.JsonParseException;
+import shaded.schism.com.fasterxml.jackson.core.JsonParser;
+import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
+import shaded.schism.com.fasterxml.jackson.databind.DeserializationContext;
+import shaded.schism.com.fasterxml.jackson.databind.DeserializationFeature;
+import shaded.schism.com.fasterxml.jackson.databind.JsonDeserializer;
+import shaded.schism.com.fasterxml.jackson.databind.JsonMappingException;
+import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.com.fasterxml.jackson.databind.MapperFeature;
+import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.com.fasterxml.jackson.databind.cfg.EnumFeature;
+import shaded.schism.com.fasterxml.jackson.databind.exc.MismatchedInputException;
+import shaded.schism.com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
+import shaded.schism.com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import shaded.schism.com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import shaded.schism.com.fasterxml.jackson.databind.json.JsonMapper;
+import shaded.schism.com.fasterxml.jackson.databind.module.SimpleModule;
+import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+
+/**
+ * A versioned JSON format: a record, and the migrations that lead to it. It describes a file, or each line of one.
+ * Immutable.
+ *
+ * <p>An object without {@value #VERSION_KEY} has version 1. Binding is strict: an unknown key is an error, and so is a
+ * missing one, unless its component has a {@link JsonInclude} annotation, which lets a writer omit it. An omitted
+ * string, list or map is empty. Any change of the record's keys therefore needs a migration, which raises the version.
+ *
+ * @param <T> the stored record
+ */
+public final class StoredFormat<T> {
+    /** The key that holds the version. */
+    public static final String VERSION_KEY = "formatVersion";
+
+    private static final JsonSetter.Value EMPTY = JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY);
+    private static final ObjectMapper MAPPER = JsonMapper.builder()
+            .annotationIntrospector(new RequiredUnlessOmitted())
+            .enable(DeserializationFeature.USE_LONG_FOR_INTS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
+            .enable(EnumFeature.WRITE_ENUMS_TO_LOWERCASE)
+            .withConfigOverride(String.class, type -> type.setSetterInfo(EMPTY))
+            .withConfigOverride(List.class, type -> type.setSetterInfo(EMPTY))
+            .withConfigOverride(Map.class, type -> type.setSetterInfo(EMPTY))
+            .addModule(new SimpleModule()
+                    .addSerializer(Instant.class, ToStringSerializer.instance)
+                    .addDeserializer(Instant.class, new IsoInstant()))
+            .build();
+
+    private final Class<T> type;
+    private final List<Consumer<ObjectNode>> migrations;
+
+    private StoredFormat(Class<T> type, List<Consumer<ObjectNode>> migrations) {
+        this.type = type;
+        this.migrations = migrations;
+    }
+
+    /** Returns version 1 of a format. */
+    public static <T> StoredFormat<T> of(Class<T> type) {
+        return new StoredFormat<>(type, List.of());
+    }
+
+    /** Returns the next version of this format, given the edit that turns an object of this version into one of that. */
+    public StoredFormat<T> then(Consumer<ObjectNode> migration) {
+        return new StoredFormat<>(
+                type, Stream.concat(migrations.stream(), Stream.of(migration)).toList());
+    }
+
+    /** Returns the version that is written. */
+    public int version() {
+        return migrations.size() + 1;
+    }
+
+    /** Returns the JSON object of a record, whose first key is the version. */
+    public ObjectNode write(T record) {
+        ObjectNode members = MAPPER.valueToTree(record);
+        return MAPPER.createObjectNode().put(VERSION_KEY, version()).setAll(members);
+    }
+
+    /**
+     * Parses a JSON object of this version or an older one.
+     *
+     * @throws FormatException if its version is newer, or if a key is unknown or missing
+     * @throws JsonProcessingException if it is malformed
+     */
+    public T read(String text) throws JsonProcessingException {
+        if (!(MAPPER.readTree(text) instanceof ObjectNode object)) {
+            throw new JsonParseException(null, "expected a JSON object");
+        }
+        JsonNode stated = object.remove(VERSION_KEY);
+        if (stated != null && (!stated.isIntegralNumber() || !stated.canConvertToLong() || stated.asLong() < 1)) {
+            throw new JsonParseException(null, VERSION_KEY + " is not a positive integer");
+        }
+        long found = stated == null ? 1 : stated.asLong();
+        if (found > version()) {
+            throw new FormatException(newer(found, version()));
+        }
+        migrations.stream().skip(found - 1).forEach(migration -> migration.accept(object));
+        try {
+            return MAPPER.treeToValue(object, type);
+        } catch (UnrecognizedPropertyException e) {
+            throw new FormatException("has the key " + key(e) + ", which format version " + found
+                    + " does not have; restore the file, or upgrade Schism");
+        } catch (MismatchedInputException e) {
+            if (e.getOriginalMessage().startsWith("Missing required")) {
+                throw new FormatException(
+                        "lacks the key " + key(e) + ", which format version " + found + " requires; restore the file");
+            }
+            throw e;
+        }
+    }
+
+    /** Returns the words that follow the name of a file whose version is too new. */
+    public static String newer(long found, int supported) {
+        return "has format version " + found + ", but this Schism reads only up to version " + supported
+                + "; upgrade Schism";
+    }
+
+    private static String key(JsonMappingException failure) {
+        return failure.getPath().stream()
+                .map(JsonMappingException.Reference::getFieldName)
+                .filter(name -> name != null)
+                .map(name -> name.replaceAll("\\p{Cntrl}", " "))
+                .collect(Collectors.joining(".", "\"", "\""));
+    }
+
+    private static final class RequiredUnlessOmitted extends JacksonAnnotationIntrospector {
+        @Override
+        public Boolean hasRequiredMarker(AnnotatedMember member) {
+            return !member.hasAnnotation(JsonInclude.class);
+        }
+    }
+
+    private static final class IsoInstant extends JsonDeserializer<Instant> {
+        @Override
+        public Instant deserialize(JsonParser parser, DeserializationContext context) throws IOException {
+            return Instant.parse(parser.getText());
+        }
+    }
+}
