@@ -72,7 +72,9 @@ public final class CampaignReport {
                                 .map(cause -> cause.id() + " in " + cause.lead().rate()))
                 .findFirst()
                 .map(first -> "undecided whether this failure is old or new: " + first);
-        this.completeness = new Completeness(directory, all, undecided.or(scope::missing), gate.maxUnknown());
+        Optional<String> missing = Stream.concat(undecided.or(scope::missing).stream(), earlier.warnings().stream())
+                .reduce((some, next) -> some + "; " + next);
+        this.completeness = new Completeness(directory, all, missing, gate.maxUnknown());
     }
 
     /** Returns the failures that do not count against the tested builds. */

@@ -17,7 +17,8 @@ import java.util.stream.Stream;
  * The runs of all campaigns before a given one, read once. Immutable.
  *
  * @param campaigns the campaigns, oldest first
- * @param warnings one line for each campaign that is left out because it cannot be read
+ * @param warnings one line for each campaign that cannot be read. It may have had failures that are still open,
+ *     so a later campaign cannot pass.
  */
 public record EarlierCampaigns(List<Campaign> campaigns, List<String> warnings) {
     /**
@@ -49,7 +50,8 @@ public record EarlierCampaigns(List<Campaign> campaigns, List<String> warnings) 
             try {
                 campaigns.add(new Campaign(earlier.name(), earlier.runs()));
             } catch (RunStoreException e) {
-                warnings.add("ignoring the earlier campaign " + earlier.name() + ": " + e.getMessage());
+                warnings.add("the failures of the earlier campaign " + earlier.name() + " are unknown ("
+                        + e.getMessage() + ")");
             }
         }
         Collections.reverse(campaigns);

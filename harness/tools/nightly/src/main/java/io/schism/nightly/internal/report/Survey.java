@@ -36,8 +36,10 @@ record Survey(List<SurveyedCause> causes, long knownBugs, long unexplained, List
                                 Comparator.comparing(old -> old.run().started())),
                         LinkedHashMap::new))
                 .values();
+        // A campaign that cannot be read may have tested any system, and seen any harm.
+        boolean allRead = earlier.warnings().isEmpty();
         Set<String> surveyed = earlier.runs().stream()
-                .filter(run -> !run.canary() && !run.inconclusive())
+                .filter(run -> allRead && !run.canary() && !run.inconclusive())
                 .map(Sighting::systemOf)
                 .collect(Collectors.toSet());
         List<String> systems = runs.stream()
@@ -78,7 +80,9 @@ record Survey(List<SurveyedCause> causes, long knownBugs, long unexplained, List
                 causes,
                 known,
                 oneOfEach.size() - known,
-                systems.stream().filter(system -> !surveyed.contains(system)).toList(),
+                systems.stream()
+                        .filter(system -> allRead && !surveyed.contains(system))
+                        .toList(),
                 systems.stream().anyMatch(surveyed::contains));
     }
 

@@ -215,6 +215,27 @@ class SurveyTest {
     }
 
     @Test
+    void unreadableEarlierCampaignMakesNoHarmNewAndTheVerdictUnknown() {
+        failsOnNewHarm = true;
+        search(found("reads", Anomaly.STALE_READ, needs()));
+        startNight();
+        search(found("acks", Anomaly.LOST_WRITE, needs()));
+        CampaignDirectory sawTheLoss = campaign;
+        startNight();
+        search(found("acks", Anomaly.LOST_WRITE, needs()));
+        assertThat(report().verdict()).isEqualTo(Verdict.VALID);
+
+        sawTheLoss.write("campaign.jsonl", "damaged\n");
+
+        CampaignReport report = report();
+        assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(report.survey().newHarm()).isEmpty();
+        assertThat(report.survey().firstOn()).isEmpty();
+        assertThat(List.of(report.reason(), report.html(), CampaignExports.json(report), CampaignJunit.of(report)))
+                .allSatisfy(text -> assertThat(text).contains("earlier campaign 2027-01-06", "damaged at line 1"));
+    }
+
+    @Test
     void earlierKnownBugDoesNotCoverAnUnexplainedFailureWithItsAnomaly() {
         search(found("known", Anomaly.LOST_WRITE, needs()));
         startNight();
