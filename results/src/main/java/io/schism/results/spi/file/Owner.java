@@ -94,10 +94,13 @@ public record Owner(String machine, String boot, String namespace, long pid, lon
 
     private static Owner identify() {
         long pid = ProcessHandle.current().pid();
-        String machine = digest(hostName() + " " + read(Path.of("/etc/machine-id")).orElse(""));
+        String machine =
+                digest(hostName() + " " + read(Path.of("/etc/machine-id")).orElse(""));
         return new Owner(
                 machine,
-                read(PROC.resolve("sys/kernel/random/boot_id")).map(Owner::digest).orElse(machine),
+                read(PROC.resolve("sys/kernel/random/boot_id"))
+                        .map(Owner::digest)
+                        .orElse(machine),
                 digest(pidNamespace()),
                 pid,
                 startOf(pid).orElse(0L));

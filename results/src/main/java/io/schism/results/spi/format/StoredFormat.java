@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
@@ -38,7 +39,7 @@ import shaded.schism.com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
  * missing one, unless its component has a {@link JsonInclude} annotation, which lets a writer omit it. An omitted
  * string, list or map is empty. Any change of the record's keys therefore needs a migration, which raises the version.
  *
- * @param <T> the stored record
+ * @param <T> the stored record, or the value that it is {@linkplain #as converted} to
  */
 public final class StoredFormat<T> {
     /** The key that holds the version. */
@@ -58,23 +59,44 @@ public final class StoredFormat<T> {
                     .addDeserializer(Instant.class, new IsoInstant()))
             .build();
 
-    private final Class<T> type;
+    private final Class<?> type;
+    private final Function<Object, T> fromRecord;
+    private final Function<T, ?> toRecord;
     private final List<Consumer<ObjectNode>> migrations;
 
-    private StoredFormat(Class<T> type, List<Consumer<ObjectNode>> migrations) {
+    private StoredFormat(
+            Class<?> type,
+            Function<Object, T> fromRecord,
+            Function<T, ?> toRecord,
+            List<Consumer<ObjectNode>> migrations) {
         this.type = type;
+        this.fromRecord = fromRecord;
+        this.toRecord = toRecord;
         this.migrations = migrations;
     }
 
     /** Returns version 1 of a format. */
     public static <T> StoredFormat<T> of(Class<T> type) {
-        return new StoredFormat<>(type, List.of());
+        return new StoredFormat<>(type, type::cast, record -> record, List.of());
     }
 
     /** Returns the next version of this format, given the edit that turns an object of this version into one of that. */
     public StoredFormat<T> then(Consumer<ObjectNode> migration) {
         return new StoredFormat<>(
-                type, Stream.concat(migrations.stream(), Stream.of(migration)).toList());
+                type,
+                fromRecord,
+                toRecord,
+                Stream.concat(migrations.stream(), Stream.of(migration)).toList());
+    }
+
+    /**
+     * Returns this format for the values that its records stand for.
+     *
+     * @param reader converts a record; any exception marks the record as invalid
+     * @param writer the inverse of the reader
+     */
+    public <V> StoredFormat<V> as(Function<T, V> reader, Function<V, T> writer) {
+        return new StoredFormat<>(type, fromRecord.andThen(reader), writer.andThen(toRecord), migrations);
     }
 
     /** Returns the version that is written. */
@@ -84,7 +106,7 @@ public final class StoredFormat<T> {
 
     /** Returns the JSON object of a record, whose first key is the version. */
     public ObjectNode write(T record) {
-        ObjectNode members = MAPPER.valueToTree(record);
+        ObjectNode members = MAPPER.valueToTree(toRecord.apply(record));
         return MAPPER.createObjectNode().put(VERSION_KEY, version()).setAll(members);
     }
 
@@ -108,7 +130,7 @@ public final class StoredFormat<T> {
         }
         migrations.stream().skip(found - 1).forEach(migration -> migration.accept(object));
         try {
-            return MAPPER.treeToValue(object, type);
+            return convert(MAPPER.treeToValue(object, type));
         } catch (UnrecognizedPropertyException e) {
             throw new FormatException("has the key " + key(e) + ", which format version " + found
                     + " does not have; restore the file, or upgrade Schism");
@@ -118,6 +140,16 @@ public final class StoredFormat<T> {
                         "lacks the key " + key(e) + ", which format version " + found + " requires; restore the file");
             }
             throw e;
+        }
+    }
+
+    private T convert(Object record) throws FormatException {
+        try {
+            return fromRecord.apply(record);
+        } catch (RuntimeException e) {
+            throw new FormatException("has an invalid value ("
+                    + String.valueOf(e.getMessage()).replaceAll("\\p{Cntrl}", " ")
+                    + "); restore the file, or upgrade Schism");
         }
     }
 

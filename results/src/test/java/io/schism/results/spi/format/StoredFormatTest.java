@@ -49,6 +49,20 @@ class StoredFormatTest {
         assertThat(JsonLines.read(file, FORMAT)).hasSize(3).containsOnly(new Sample("ab", 2, List.of(), false));
     }
 
+    @Test
+    void convertsRecordsAndNamesTheFileOfAnInvalidOne() throws IOException {
+        StoredFormat<Integer> numbers =
+                StoredFormat.of(Part.class).as(part -> Integer.valueOf(part.id()), id -> new Part(id.toString()));
+        Path file = Files.writeString(directory.resolve("number.json"), Json.line(numbers.write(7)));
+        assertThat(Json.readFile(file, numbers)).contains(7);
+
+        Files.writeString(file, "{\"id\":\"seven\"}");
+
+        assertThatThrownBy(() -> Json.readFile(file, numbers))
+                .isInstanceOf(RunStoreException.class)
+                .hasMessageContainingAll(file + " has an invalid value", "seven");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             {"formatVersion":4,"other":1}                               | has format version 4, but this Schism reads only up to version 3; upgrade Schism
