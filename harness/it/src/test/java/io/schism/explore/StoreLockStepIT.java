@@ -104,7 +104,7 @@ class StoreLockStepIT {
                 "test --system etcd --binary 3.7 --nodes 3 --workload store --set read=serializable --time-limit 60 --seed 1 --fail-fast");
 
         CommandRun shrink =
-                CommandRun.of("shrink", directory.resolve("store/latest").toString());
+                CommandRun.of("shrink", directory.resolve("store/latest").toString(), "--binary", "3.7");
 
         assertThat(shrink.exit()).as(shrink.out() + shrink.err()).isZero();
         assertThat(shrink.out()).contains("steps in lock-step: Stale read", ".schedule --binary 3.7");

@@ -41,9 +41,14 @@ public final class CommandLine {
      * program, because {@code schism replay} takes that only from its user.
      */
     public static String replay(RunInfo run, String path) {
-        Map<String, String> settings = new LinkedHashMap<>(run.settings());
+        return replayOnSameBuild(run.plugin(), run.test().with(TestKey.SET, run.settings()), path);
+    }
+
+    /** Like {@link #replay(Optional, TestSpec, String)}, without the settings that the path itself can supply. */
+    public static String replayOnSameBuild(Optional<String> plugin, TestSpec test, String path) {
+        Map<String, String> settings = new LinkedHashMap<>(test.get(TestKey.SET));
         settings.values().removeIf(CommandLine::isPlain);
-        return replay(run.plugin(), run.test().with(TestKey.SET, settings), path);
+        return replay(plugin, test.with(TestKey.SET, settings), path);
     }
 
     /**

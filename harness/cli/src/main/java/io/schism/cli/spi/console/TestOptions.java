@@ -38,6 +38,21 @@ public final class TestOptions {
                         command.addOption(option(key).hidden(!shown.test(key)).build()));
     }
 
+    /**
+     * Adds the options that a stored run cannot supply: settings, and whatever names a program, an image or a host. The
+     * help lists only {@code --set}. The caller adds {@code --binary}.
+     */
+    public static void addProgramsAndHosts(CommandSpec command) {
+        add(
+                command,
+                TestKey.SET,
+                "A setting that overrides the recorded one, or that could name a program; repeatable.");
+        TestKey.all().stream()
+                .filter(key -> key.section() == TestKey.Section.CLUSTER && key.is(TestKey.Trait.EXTERNAL))
+                .filter(key -> !key.equals(TestKey.BINARY))
+                .forEach(key -> command.addOption(option(key).hidden(true).build()));
+    }
+
     /** Adds the option of one key to a command. {@code help} replaces the key's own, if there is any. */
     public static void add(CommandSpec command, TestKey<?> key, String... help) {
         command.addOption((help.length == 0 ? option(key) : option(key).description(help)).build());

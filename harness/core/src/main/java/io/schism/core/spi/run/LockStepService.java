@@ -8,7 +8,6 @@ import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.results.spi.run.RecordedCall;
-import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.viewer.ViewerRecording;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -174,12 +173,21 @@ public interface LockStepService {
     /**
      * What is known about the failure of a real-time run.
      *
+     * @param binary the value of {@code --binary}
+     * @param settings those of the run, including the ones that it drew for itself
      * @param guarantee the violated guarantee, as {@code Fingerprint.guarantee} names it
      * @param known whether a known bug explains it; otherwise a failure that the reference build has too does not match
      * @param functions the kinds of request in the counterexample
      * @param faults the faults that preceded it
      */
-    record Clues(RunInfo run, String guarantee, boolean known, Set<String> functions, List<FaultPeriod> faults) {}
+    record Clues(
+            Optional<String> binary,
+            Map<String, String> settings,
+            long seed,
+            String guarantee,
+            boolean known,
+            Set<String> functions,
+            List<FaultPeriod> faults) {}
 
     /**
      * A shrunk schedule.

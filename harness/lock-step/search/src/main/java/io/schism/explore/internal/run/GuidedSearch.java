@@ -12,8 +12,6 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.explore.internal.search.SearchFocus;
 import io.schism.lockstep.spi.schedule.EpisodeWorkload;
 import io.schism.lockstep.spi.schedule.StepKind;
-import io.schism.results.spi.run.RunInfo;
-import io.schism.results.spi.spec.TestKey;
 import io.schism.workloads.spi.RequestSource.Family;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -56,11 +54,10 @@ public final class GuidedSearch {
     public static Optional<LockStepService.Found> search(
             DatabaseProvider system, Clues clues, Path runs, Duration limit, Jobs jobs, Consumer<Runnable> started)
             throws IOException {
-        RunInfo run = clues.run();
         LockStepTarget target = new LockStepTarget(
                 system,
-                run.test().find(TestKey.BINARY),
-                chosenSettings(system, run.settings()),
+                clues.binary(),
+                chosenSettings(system, clues.settings()),
                 Optional.empty(),
                 Baseline.EMPTY,
                 runs,
@@ -71,7 +68,7 @@ public final class GuidedSearch {
                         OptionalInt.empty(),
                         limit,
                         limit,
-                        run.seed(),
+                        clues.seed(),
                         focus(clues),
                         ReferenceOptions.of(Optional.empty(), true),
                         Optional.empty()),

@@ -128,7 +128,8 @@ final class CampaignShrinker {
     /** Searches for the smallest run that fails in the same way. */
     private void shrink(String id, CampaignRun run, Duration share) {
         if (share.compareTo(MIN_SHRINK_TIME) < 0) {
-            progress.accept("not enough time left to shrink " + run.directory() + "; run schism shrink on it later");
+            progress.accept("not enough time left to shrink " + run.directory()
+                    + "; run schism shrink on it later, with the options of its replay command");
             return;
         }
         try {

@@ -12,8 +12,8 @@ import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.Expectation;
 import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.AtomicFile;
-import io.schism.results.spi.store.RunDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,31 +30,32 @@ public final class LockStepShrinker {
     private static final int RECENT_FAULTS = 4;
 
     private final Plugins plugins;
-    private final RunDirectory run;
+    private final RecordedIncident incident;
+    private final Path run;
+    private final TestSpec cluster;
     private final Consumer<String> progress;
     private volatile Runnable stopSearch = () -> {};
     private volatile boolean stopped;
 
-    /**
-     * Prepares a search for an invalid run whose directory the user trusts. {@code progress} receives one-line
-     * messages.
-     */
-    public LockStepShrinker(Plugins plugins, RunDirectory run, Consumer<String> progress) {
+    /** Prepares a search with the binary and the settings of {@code cluster}, never those that the run has recorded. */
+    LockStepShrinker(
+            Plugins plugins, RecordedIncident incident, Path run, TestSpec cluster, Consumer<String> progress) {
         this.plugins = plugins;
+        this.incident = incident;
         this.run = run;
+        this.cluster = cluster;
         this.progress = progress;
     }
 
     /** Takes at most about half of a budget. Returns empty if it has found no schedule that replays exactly. */
     public Optional<RunShrinker.Result> run(Duration budget, Jobs jobs) throws IOException {
-        RecordedIncident incident = new RecordedIncident(plugins, run, Optional.empty());
         RunInfo info = incident.info();
         DatabaseProvider system = plugins.system(incident.system());
         Optional<LockStepService> search = LockStepService.installed().filter(lockStep -> lockStep.supports(system));
         // Lock-step cannot start the servers of an image or a remote host. If trials.jsonl exists, an earlier
         // command has begun to shrink in real time, and this one resumes it.
         if (search.isEmpty()
-                || Files.exists(run.path().resolve("shrunk/trials.jsonl"))
+                || Files.exists(run.resolve("shrunk/trials.jsonl"))
                 || info.test().has(TestKey.ENDPOINTS)
                 || plugins.environments().stream()
                         .noneMatch(environment -> environment.name().equals(info.environment())
@@ -66,7 +67,9 @@ public final class LockStepShrinker {
                 .map(InjectedFault::period)
                 .toList();
         LockStepService.Clues clues = new LockStepService.Clues(
-                info,
+                cluster.find(TestKey.BINARY),
+                cluster.get(TestKey.SET),
+                info.seed(),
                 expected.guarantee(),
                 !expected.bug().isEmpty(),
                 incident.functions(),
@@ -76,7 +79,7 @@ public final class LockStepShrinker {
                 + "), for up to " + Formats.duration(limit.toNanos()));
         Optional<LockStepService.Found> found;
         try {
-            found = search.get().search(system, clues, RunShrinker.trialsIn(run.path()), limit, jobs, this::started);
+            found = search.get().search(system, clues, RunShrinker.trialsIn(run), limit, jobs, this::started);
         } catch (UsageException e) {
             progress.accept("  skipped: " + e.getMessage());
             return Optional.empty();
@@ -89,7 +92,7 @@ public final class LockStepShrinker {
             return Optional.empty();
         }
         LockStepService.Found schedule = found.get();
-        Path file = run.path().resolve("shrunk/reproducer-" + incident.id() + ".schedule");
+        Path file = run.resolve("shrunk/reproducer-" + incident.id() + ".schedule");
         AtomicFile.write(file, Files.readString(schedule.file()));
         return Optional.of(new RunShrinker.Result(
                 Optional.of(file),
@@ -98,7 +101,7 @@ public final class LockStepShrinker {
                         "rate    failed in " + schedule.replays().size() + " of "
                                 + Formats.count(schedule.replays().size(), "replay"),
                         "file    " + file,
-                        "replay  " + CommandLine.replay(info, file.toString()),
+                        "replay  " + CommandLine.replayOnSameBuild(plugins.path(), cluster, file.toString()),
                         "If this violation has another cause than that of the run, shrink again with --real-time.")));
     }
 

@@ -7,7 +7,6 @@ import io.schism.nemesis.spi.input.InputValue;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestFile;
-import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
@@ -60,10 +59,5 @@ public final class RunReplayer implements Replayer {
             return Optional.of(TestNames.read(InputValue.parse(text), options.overrides(), plugins));
         }
         return text.stripLeading().startsWith("{") ? Optional.of(Replayer.testOfPlan(plugins, path)) : Optional.empty();
-    }
-
-    /** Returns the overrides that repeat the settings, hosts and images of a run whose directory the user trusts. */
-    public static TestSpec trusting(RunInfo run) {
-        return run.test().programsAndHosts().without(TestKey.BINARY).withSettings(run.settings());
     }
 }

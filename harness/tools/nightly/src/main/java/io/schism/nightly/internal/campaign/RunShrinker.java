@@ -13,7 +13,6 @@ import io.schism.core.spi.run.TrialSeries;
 import io.schism.nightly.internal.campaign.RecordedIncident.Selection;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.results.spi.report.CommandLine;
-import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
@@ -83,6 +82,7 @@ public final class RunShrinker {
     private final RecordedIncident incident;
     private final Options options;
     private final Optional<String> binary;
+    private final Path run;
     private final Path file;
     private final Consumer<String> progress;
     private final TrialRunner trials;
@@ -115,21 +115,25 @@ public final class RunShrinker {
     }
 
     /**
-     * Prepares to shrink a run whose directory the user trusts.
+     * Prepares to shrink a run.
      *
      * @param schism the command that starts Schism, without a subcommand
+     * @param given the user's options, which alone name programs and hosts
      * @param progress receives a line for each trial; must be thread-safe
-     * @throws UsageException if the run is not an invalid real-time run
+     * @throws UsageException if the run is not an invalid real-time run, or needs an option that was not given
      */
     public static RunShrinker of(
-            Plugins plugins, List<String> schism, RunDirectory run, Duration budget, Consumer<String> progress) {
-        RecordedIncident incident = new RecordedIncident(plugins, run, Optional.empty());
-        RunInfo info = incident.info();
+            Plugins plugins,
+            List<String> schism,
+            RunDirectory run,
+            TestSpec given,
+            Duration budget,
+            Consumer<String> progress) {
         return new RunShrinker(
-                incident,
+                new RecordedIncident(plugins, run, Optional.empty()),
                 run.path(),
-                new Options(plugins, schism, RunReplayer.trusting(info), trialsIn(run.path())),
-                info.test().find(TestKey.BINARY),
+                new Options(plugins, schism, given.without(TestKey.BINARY), trialsIn(run.path())),
+                given.find(TestKey.BINARY),
                 budget,
                 progress);
     }
@@ -146,9 +150,11 @@ public final class RunShrinker {
             throw new UsageException("it is not invalid, so there is nothing to shrink; specify an invalid run");
         }
         incident.whole().validate(options);
+        incident.whole().test().requireNeedsIn(options.overrides().withOptional(TestKey.BINARY, binary));
         this.incident = incident;
         this.options = options;
         this.binary = binary;
+        this.run = run;
         this.file = run.resolve(CampaignRun.shrunkFile(incident.id()));
         this.progress = progress;
         this.trials = new TrialRunner(progress, Optional.of(budget), Optional.of(file.resolveSibling("trials.jsonl")));
@@ -157,6 +163,19 @@ public final class RunShrinker {
     /** Returns the directory for the trials of a run. */
     static Path trialsIn(Path run) {
         return run.resolve(TRIALS);
+    }
+
+    /** Returns a search for the same failure in lock-step. */
+    public LockStepShrinker inLockStep() {
+        return new LockStepShrinker(options.plugins(), incident, run, programsAndSettings(), progress);
+    }
+
+    /** Returns the user's programs and hosts, with the settings that the constructor has checked. */
+    private TestSpec programsAndSettings() {
+        return TestSpec.EMPTY
+                .withSettings(incident.info().settings())
+                .overriddenBy(options.overrides())
+                .withOptional(TestKey.BINARY, binary);
     }
 
     /** Lets trials share the machine, unless they could cause each other's failure. Call this before {@link #run}. */
@@ -201,7 +220,9 @@ public final class RunShrinker {
                 "rate    failed in " + reproducer.expected().failed() + " of "
                         + Formats.count(reproducer.expected().runs(), "run"),
                 "file    " + file,
-                "replay  " + CommandLine.replay(incident.info(), file.toString())));
+                "replay  "
+                        + CommandLine.replayOnSameBuild(
+                                options.plugins().path(), programsAndSettings(), file.toString())));
         if (!finished) {
             lines.add(resume);
         }

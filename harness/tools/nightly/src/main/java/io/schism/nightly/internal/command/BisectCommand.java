@@ -7,12 +7,11 @@ import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
+import io.schism.cli.spi.console.TestOptions;
 import io.schism.core.spi.run.Replayer;
 import io.schism.nightly.internal.campaign.Bisect;
-import io.schism.nightly.internal.campaign.RunReplayer;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestKey;
-import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
@@ -20,14 +19,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
 
 /** {@code schism bisect}: finds the first version of a system that has a failure. */
 @Command(
@@ -35,7 +33,8 @@ import picocli.CommandLine.ParentCommand;
         description = {
             "Find the first version that has the failure of a run or a reproducer.",
             "Replays it on the given versions until the answer has 95 %% confidence. Run the same command"
-                    + " again to resume an interrupted search."
+                    + " again to resume an interrupted search.",
+            "As for replay, programs and hosts come only from your options."
         },
         footer = {"", "Exit codes: 0 found, 2 not found or interrupted, 64 usage error, 70 harness error."})
 @HelpPosition(group = HelpPosition.Group.INVESTIGATE, value = 70)
@@ -56,15 +55,14 @@ public final class BisectCommand extends Subcommand {
     @Option(names = "--budget", paramLabel = "TIME", description = "Start no run after this time (default: 1h).")
     private Duration budget = Duration.ofHours(1);
 
-    @Option(
-            names = "--set",
-            paramLabel = "KEY=VALUE",
-            description = "A setting that overrides the recorded one; repeatable.")
-    private Map<String, String> settings = new LinkedHashMap<>();
-
     @ParentCommand
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Main main;
+
+    @Spec
+    void addTestOptions(CommandSpec command) {
+        TestOptions.addProgramsAndHosts(command);
+    }
 
     @Override
     public Integer call() throws IOException {
@@ -90,15 +88,20 @@ public final class BisectCommand extends Subcommand {
             Path directory = run
                     ? real.resolve("bisect")
                     : Path.of("runs", "bisect-" + Sha256.of(real).substring(0, 8));
+            if (run) {
+                requireInvalidRun(real);
+            }
             Replayer.Recording recording = Replayer.open(
-                    real, options(run ? Optional.of(invalidRun(real)) : Optional.empty(), directory.resolve("runs")));
+                    real,
+                    new Replayer.Options(
+                            plugins(), main.relaunchCommand(), TestOptions.given(spec), directory.resolve("runs")));
             return new Bisect(plugins(), recording, directory, binaries, budget, out()::println);
         } catch (RunStoreException e) {
             throw new UsageException(e.getMessage() + "; specify the directory of an invalid run");
         }
     }
 
-    private static RunInfo invalidRun(Path directory) {
+    private static void requireInvalidRun(Path directory) {
         RunDirectory run = RunStore.open(directory);
         RunInfo info = run.readInfo()
                 .filter(found -> !run.readFailures().isEmpty())
@@ -108,13 +111,5 @@ public final class BisectCommand extends Subcommand {
             throw new UsageException(directory
                     + " took its version from --image or --compose; repeat it with --binary, and bisect that run");
         }
-        return info;
-    }
-
-    /** The settings and hosts of a run are trusted, unlike those of a reproducer. */
-    private Replayer.Options options(Optional<RunInfo> run, Path runs) {
-        TestSpec overrides =
-                run.map(RunReplayer::trusting).orElse(TestSpec.EMPTY).withSettings(settings);
-        return new Replayer.Options(plugins(), main.relaunchCommand(), overrides, runs);
     }
 }

@@ -6,10 +6,12 @@ import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
+import io.schism.cli.spi.console.TestOptions;
 import io.schism.core.spi.options.Jobs;
 import io.schism.nightly.internal.campaign.LockStepShrinker;
 import io.schism.nightly.internal.campaign.MachineCapacity;
 import io.schism.nightly.internal.campaign.RunShrinker;
+import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
 import java.io.IOException;
@@ -20,9 +22,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
 
 /** {@code schism shrink}: searches for a short run that reproduces a failure. */
 @Command(
@@ -30,7 +34,8 @@ import picocli.CommandLine.ParentCommand;
         description = {
             "Shrink a failing run to a short reproducer, which replay takes.",
             "Tries lock-step first, with the same kinds of request and fault. In real time, starts with the last fault of the failing node. Each candidate is run several times, because failures depend on timing. Run the same command"
-                    + " again to resume an interrupted search."
+                    + " again to resume an interrupted search.",
+            "As for replay, programs and hosts come only from your options: repeat those of the replay command in the run's report."
         },
         footer = {"", "Exit codes: 0 shrunk, 2 not reproduced or interrupted, 64 usage error, 70 harness error."})
 @HelpPosition(group = HelpPosition.Group.INVESTIGATE, value = 60)
@@ -54,6 +59,12 @@ public final class ShrinkCommand extends Subcommand {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Main main;
 
+    @Spec
+    void addTestOptions(CommandSpec command) {
+        TestOptions.add(command, TestKey.BINARY, "Program that nodes run; required if the run named one.");
+        TestOptions.addProgramsAndHosts(command);
+    }
+
     @Override
     public Integer call() throws IOException {
         Jobs allowed = Jobs.of(jobs);
@@ -62,7 +73,7 @@ public final class ShrinkCommand extends Subcommand {
         RunShrinker shrink = shrink(directory, budget);
         if (!realTime) {
             long start = System.nanoTime();
-            LockStepShrinker lockStep = new LockStepShrinker(plugins(), RunStore.open(directory), out()::println);
+            LockStepShrinker lockStep = shrink.inLockStep();
             try (Interrupts interrupts = Interrupts.handledBy(lockStep::stop)) {
                 Optional<RunShrinker.Result> found = lockStep.run(budget, allowed);
                 if (found.isPresent() || lockStep.stopped()) {
@@ -90,7 +101,13 @@ public final class ShrinkCommand extends Subcommand {
 
     private RunShrinker shrink(Path directory, Duration limit) {
         try {
-            return RunShrinker.of(plugins(), main.relaunchCommand(), RunStore.open(directory), limit, out()::println);
+            return RunShrinker.of(
+                    plugins(),
+                    main.relaunchCommand(),
+                    RunStore.open(directory),
+                    TestOptions.given(spec),
+                    limit,
+                    out()::println);
         } catch (RunStoreException e) {
             throw new UsageException(e.getMessage() + "; specify the directory of an invalid run");
         } catch (UsageException e) {

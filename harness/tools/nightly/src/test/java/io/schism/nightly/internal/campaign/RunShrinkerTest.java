@@ -10,6 +10,7 @@ import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("ci")
 class RunShrinkerTest {
     private static final String FAILS_WITH_PARTITION = "[ $partitions = 0 ] || anomaly=stale-read";
+    private static final TestSpec SAME_BUILD = TestSpec.EMPTY.with(TestKey.BINARY, "/builds/1/etcd");
 
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private ScriptedRuns scripted;
@@ -75,6 +77,7 @@ class RunShrinkerTest {
                 Plugins.installed(),
                 scripted.schism(FAILS_WITH_PARTITION),
                 RunStore.open(scripted.run),
+                SAME_BUILD,
                 Duration.ofMinutes(10),
                 lines::add);
         shrinker.useMachine(new MachineCapacity(new Jobs(3, 3), () -> 0, Duration.ZERO, InstantSource.system()));
@@ -297,7 +300,12 @@ class RunShrinkerTest {
 
     private RunShrinker.Result search(String behavior, Duration budget) throws IOException {
         return RunShrinker.of(
-                        Plugins.installed(), scripted.schism(behavior), RunStore.open(scripted.run), budget, lines::add)
+                        Plugins.installed(),
+                        scripted.schism(behavior),
+                        RunStore.open(scripted.run),
+                        SAME_BUILD,
+                        budget,
+                        lines::add)
                 .run();
     }
 }
