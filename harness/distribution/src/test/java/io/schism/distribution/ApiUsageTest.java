@@ -2,7 +2,6 @@ package io.schism.distribution;
 
 import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.groupingBy;
-import static java.util.stream.Collectors.toCollection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -10,18 +9,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -31,10 +25,6 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("ci")
 class ApiUsageTest {
-    private static final Path ROOT = Path.of("../..");
-    private static final Pattern IMPORT = Pattern.compile("import (?:static )?io\\.schism\\.[a-z.]+(\\w+)");
-    private static final Pattern CODE = Pattern.compile("(?s)(```java.*?```)|```.*?```|(`[^`\\n]+`)");
-    private static final Pattern TYPE = Pattern.compile("\\b([A-Z]\\w+)");
     private static final Pattern THROWS = Pattern.compile("@throws (?:[a-z]+\\.)*(\\w+)");
 
     /**
@@ -72,7 +62,7 @@ class ApiUsageTest {
         Map<String, Path> sources = mainSources();
 
         Set<String> unneeded = new TreeSet<>(api.keySet());
-        Deque<String> needed = new ArrayDeque<>(usedByGuidesAndExamples());
+        Deque<String> needed = new ArrayDeque<>(UserDocs.read().types());
         while (!needed.isEmpty()) {
             String name = needed.remove();
             if (unneeded.remove(name)) {
@@ -81,7 +71,7 @@ class ApiUsageTest {
                         .filter(type -> type.getPackageName().startsWith("io.schism."))
                         .forEach(type -> needed.add(topLevelName(type)));
                 Path source = requireNonNull(sources.get(name + ".java"));
-                matches(THROWS, Files.readString(source)).forEach(needed::add);
+                UserDocs.matches(THROWS, Files.readString(source)).forEach(needed::add);
             }
         }
 
@@ -90,46 +80,14 @@ class ApiUsageTest {
                 .containsExactlyInAnyOrderElementsOf(TIED_TO_THE_API);
     }
 
-    private static Set<String> usedByGuidesAndExamples() throws IOException {
-        Set<String> names = new HashSet<>();
-        for (Path example : files(".java", "examples")) {
-            matches(IMPORT, Files.readString(example)).forEach(names::add);
-        }
-        List<Path> guides = files(".md", "examples", "docs/how-to", "docs/reference");
-        Stream.of("README.md", "checkers/README.md", "docs/getting-started.md")
-                .forEach(page -> guides.add(ROOT.resolve(page)));
-        for (Path guide : guides) {
-            matches(CODE, Files.readString(guide))
-                    .flatMap(code -> matches(TYPE, code))
-                    .forEach(names::add);
-        }
-        return names;
-    }
-
     private static Map<String, Path> mainSources() throws IOException {
         Map<String, Path> byFileName = new HashMap<>();
-        for (Path file : files(".java", "checkers", "nemesis", "workloads", "results", "harness")) {
+        for (Path file : UserDocs.files(".java", "checkers", "nemesis", "workloads", "results", "harness")) {
             if (file.toString().contains("/src/main/java/")) {
                 byFileName.put(file.getFileName().toString(), file);
             }
         }
         return byFileName;
-    }
-
-    private static List<Path> files(String suffix, String... directories) throws IOException {
-        List<Path> files = new ArrayList<>();
-        for (String directory : directories) {
-            files.addAll(ModuleBoundariesTest.files(ROOT.resolve(directory)));
-        }
-        return files.stream().filter(file -> file.toString().endsWith(suffix)).collect(toCollection(ArrayList::new));
-    }
-
-    /** Returns every group that the pattern captures in the text. */
-    private static Stream<String> matches(Pattern pattern, String text) {
-        return pattern.matcher(text)
-                .results()
-                .flatMap(match -> IntStream.rangeClosed(1, match.groupCount()).mapToObj(match::group))
-                .filter(Objects::nonNull);
     }
 
     private static String topLevelName(JavaClass type) {

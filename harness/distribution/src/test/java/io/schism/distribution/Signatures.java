@@ -11,31 +11,47 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes the public and protected declarations of a type. The text is the same on every JDK: members are sorted,
- * and synthetic members and implicit modifiers are left out.
+ * Describes the public and protected declarations of a type. The text is the same on every JDK: synthetic
+ * members and implicit modifiers are left out.
  */
 final class Signatures {
     private static final Pattern FAMILIAR_PACKAGE = Pattern.compile("\\b(java|io\\.schism)\\.([a-z]\\w*\\.)+");
+    private static final Pattern MEMBER_NAME = Pattern.compile("(\\w+)(?:[(:]|$)");
     private static final int MODIFIERS = Modifier.PROTECTED | Modifier.ABSTRACT | Modifier.STATIC | Modifier.FINAL;
 
     private Signatures() {}
 
-    /** Returns one line for the type, followed by one indented line for each member. */
-    static Stream<String> of(Class<?> type) {
+    /** Returns the kind and each supertype in parentheses, and each member, including the inherited ones. */
+    static List<String> of(Class<?> type) {
         Stream<String> constructors = visible(type.getDeclaredConstructors())
                 .map(constructor -> modifiers(constructor.getModifiers()) + "new" + parameters(constructor));
-        return Stream.concat(
-                Stream.of(kind(type) + " " + type.getCanonicalName() + abbreviate(header(type))),
-                Stream.concat(constructors, members(type))
-                        .map(member -> "  " + abbreviate(member))
-                        .distinct()
-                        .sorted());
+        Map<String, String> members = new HashMap<>();
+        ancestry(type).forEach(owner -> addMembers(owner, members));
+        return Stream.of(
+                        Stream.of("(" + kind(type) + variables(type.getTypeParameters(), ">") + ")"),
+                        ancestry(type).flatMap(Signatures::supertypes),
+                        constructors,
+                        members.values().stream())
+                .flatMap(lines -> lines)
+                .map(Signatures::abbreviate)
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the name in the line of a member; {@code new} for a constructor. */
+    static Optional<String> memberName(String line) {
+        return line.startsWith("(")
+                ? Optional.empty()
+                : UserDocs.matches(MEMBER_NAME, line).findFirst();
     }
 
     private static String kind(Class<?> type) {
@@ -52,29 +68,30 @@ final class Signatures {
                 + (type.isInterface() ? "interface" : modifiers(type.getModifiers()) + "class");
     }
 
-    private static String header(Class<?> type) {
-        Stream<String> components = Stream.ofNullable(type.getRecordComponents())
-                .flatMap(Stream::of)
-                .map(component -> component.getName());
-        Stream<Type> superclass = Stream.ofNullable(type.getGenericSuperclass())
-                .filter(parent -> !parent.equals(Object.class) && !type.isEnum() && !type.isRecord());
-        return variables(type.getTypeParameters(), ">")
-                + list("(", components, ")")
-                + list(" extends ", superclass.map(Type::getTypeName), "")
-                + list(type.isInterface() ? " extends " : " implements ", names(type.getGenericInterfaces()), "");
+    /** Returns a type and its supertypes within Schism, classes before interfaces and the nearest first. */
+    private static Stream<Class<?>> ancestry(Class<?> type) {
+        return Stream.concat(
+                Stream.of(type),
+                Stream.<Class<?>>concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
+                        .filter(parent -> parent.getName().startsWith("io.schism."))
+                        .flatMap(Signatures::ancestry));
     }
 
-    /** Includes the members of supertypes that are not public, because those have no entry of their own. */
-    private static Stream<String> members(Class<?> type) {
-        Stream<String> fields = visible(type.getDeclaredFields()).map(Signatures::field);
-        Stream<String> methods = visible(type.getDeclaredMethods())
+    private static Stream<String> supertypes(Class<?> type) {
+        Stream<Type> superclass = Stream.ofNullable(type.getGenericSuperclass())
+                .filter(parent -> !parent.equals(Object.class) && !type.isEnum() && !type.isRecord());
+        return Stream.concat(superclass, Stream.of(type.getGenericInterfaces()))
+                .filter(parent -> !(parent instanceof Class<?> plain) || Modifier.isPublic(plain.getModifiers()))
+                .map(parent -> "(is " + parent.getTypeName() + ")");
+    }
+
+    /** Adds the members that none of those already added overrides. */
+    private static void addMembers(Class<?> type, Map<String, String> members) {
+        visible(type.getDeclaredFields()).forEach(field -> members.putIfAbsent(field.getName(), field(field)));
+        visible(type.getDeclaredMethods())
                 .filter(method -> !isUniversal(method))
-                .map(Signatures::method);
-        Stream<String> inherited = Stream.<Class<?>>concat(
-                        Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
-                .filter(parent -> !Modifier.isPublic(parent.getModifiers()))
-                .flatMap(Signatures::members);
-        return Stream.concat(Stream.concat(fields, methods), inherited);
+                .forEach(method ->
+                        members.putIfAbsent(method.getName() + List.of(method.getParameterTypes()), method(method)));
     }
 
     /** Returns whether every object, or every enum, has this method. */
