@@ -27,7 +27,7 @@ record ApiPromise(SortedMap<String, SortedSet<String>> types) {
     /**
      * A change that stops a user's code from compiling or linking.
      *
-     * @param name what the upgrade step must mention, such as {@code Application.verify}
+     * @param name what the upgrade step must mention, such as {@code io.schism.checkers.Checker.check}
      */
     record Break(String name, String description) {}
 
@@ -85,7 +85,7 @@ record ApiPromise(SortedMap<String, SortedSet<String>> types) {
         types.forEach((type, promised) -> {
             List<String> lines = current.get(type);
             if (lines == null) {
-                breaks.add(new Break(shortName(type), type + " is gone"));
+                breaks.add(new Break(type, type + " is gone"));
                 return;
             }
             promised.stream()
@@ -127,7 +127,7 @@ record ApiPromise(SortedMap<String, SortedSet<String>> types) {
                 .filter(name -> !name.equals("new"))
                 .map(name -> "." + name)
                 .orElse("");
-        return new Break(shortName(type) + member, type + verb + line);
+        return new Break(type + member, type + verb + line);
     }
 
     private static boolean isAbstract(String line) {

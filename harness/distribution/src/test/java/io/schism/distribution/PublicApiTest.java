@@ -91,7 +91,7 @@ class PublicApiTest {
                 .toList());
 
         assertThat(promised.brokenBy(SAMPLES))
-                .extracting(ApiPromise.Break::name)
+                .extracting(each -> each.name().replaceFirst("io\\.schism\\.\\w+\\.", ""))
                 .isEqualTo(broken.isEmpty() ? List.of() : List.of(broken));
     }
 
