@@ -1,7 +1,6 @@
 package io.schism.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import com.github.dockerjava.api.DockerClient;
 import io.schism.api.system.Database;
@@ -101,7 +100,7 @@ class ForeignImageIT {
     }
 
     @Test
-    void failsFastWhenRyukImageIsMissing() throws Exception {
+    void needsNoRyukImage() throws Exception {
         Path outputFile = runs.resolve("output.log");
         Process run = ForkedJvm.start(
                 outputFile,
@@ -115,10 +114,7 @@ class ForeignImageIT {
                 "list");
 
         assertThat(run.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        assertThat(run.exitValue()).isEqualTo(ExitCode.HARNESS.number());
-        assertThat(Files.readAllLines(outputFile))
-                .singleElement(STRING)
-                .contains("elsewhere/not-there:0", "TESTCONTAINERS_RYUK_DISABLED=true");
+        assertThat(run.exitValue()).as(Files.readString(outputFile)).isZero();
     }
 
     /** Returns the leftover containers that this JVM started to query an image. */

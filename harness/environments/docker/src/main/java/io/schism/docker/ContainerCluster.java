@@ -14,11 +14,13 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.TestDefaults;
 import io.schism.docker.internal.AttachedEnvironment;
 import io.schism.docker.internal.DockerCleanup;
+import io.schism.docker.internal.DockerEngine;
 import io.schism.docker.internal.MappedPorts;
 import io.schism.docker.internal.NodeDefinition;
 import io.schism.docker.internal.PreparedContainers;
 import io.schism.docker.internal.TestcontainersLibrary;
 import io.schism.docker.internal.UserContainers;
+import io.schism.docker.internal.owned.OwnedResources;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,7 +33,6 @@ import java.util.OptionalInt;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.lifecycle.Startables;
 
@@ -113,12 +114,10 @@ public class ContainerCluster implements Cluster, OwnEnvironment {
         return OptionalInt.empty();
     }
 
-    /** Returns a reason if no container engine is reachable. */
+    /** Returns why the container engine of Testcontainers is unusable, or empty if it is usable. */
     @Override
     public Optional<String> unsupportedReason() {
-        return DockerClientFactory.instance().isDockerAvailable()
-                ? Optional.empty()
-                : Optional.of("no container engine is reachable; start Docker or set DOCKER_HOST");
+        return DockerEngine.failureOf(DockerEngine::ofTestcontainers);
     }
 
     @Override
@@ -135,6 +134,7 @@ public class ContainerCluster implements Cluster, OwnEnvironment {
     @Override
     public void start() throws Exception {
         containers.forEach(ContainerCluster::requireIsolation);
+        var unused = DockerEngine.ofTestcontainers(); // no container may start on an engine that was not meant
         startedHere = containers.values().stream()
                 .filter(container -> container.getContainerId() == null)
                 .toList();
@@ -170,7 +170,7 @@ public class ContainerCluster implements Cluster, OwnEnvironment {
     @Override
     public void stop() {
         running = false;
-        startedHere.forEach(GenericContainer::stop);
+        startedHere.forEach(OwnedResources::stop);
     }
 
     /**
@@ -209,7 +209,8 @@ public class ContainerCluster implements Cluster, OwnEnvironment {
 
     @Override
     public final Environment createEnvironment(EnvironmentRequest request) {
-        AttachedEnvironment attached = AttachedEnvironment.create(request, new RunContainers());
+        AttachedEnvironment attached =
+                AttachedEnvironment.create(DockerEngine.ofTestcontainers(), request, new RunContainers());
         environment = Optional.of(attached);
         return attached;
     }

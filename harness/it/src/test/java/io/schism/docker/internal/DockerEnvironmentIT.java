@@ -14,6 +14,7 @@ import io.schism.api.system.ClientContext;
 import io.schism.api.system.Database;
 import io.schism.api.system.Leadership;
 import io.schism.docker.internal.image.LocalImages;
+import io.schism.docker.internal.owned.OwnedResources;
 import io.schism.linux.spi.image.ImageSpec;
 import io.schism.local.SharedCluster;
 import io.schism.nemesis.control.ClockControl;
@@ -324,7 +325,7 @@ class DockerEnvironmentIT {
     @Test
     void runsNodesUnprivilegedAndPublishesNoPorts() {
         for (var container : client().listContainersCmd()
-                .withLabelFilter(List.of(DockerEngine.RUN_LABEL + "=" + RUN))
+                .withLabelFilter(List.of(OwnedResources.RUN_LABEL + "=" + RUN))
                 .exec()) {
             HostConfig config =
                     client().inspectContainerCmd(container.getId()).exec().getHostConfig();
@@ -396,7 +397,7 @@ class DockerEnvironmentIT {
     }
 
     private static List<String> leftovers(String run) {
-        List<String> labels = List.of(DockerEngine.RUN_LABEL + "=" + run);
+        List<String> labels = List.of(OwnedResources.RUN_LABEL + "=" + run);
         List<String> left = new ArrayList<>();
         client().listContainersCmd()
                 .withShowAll(true)

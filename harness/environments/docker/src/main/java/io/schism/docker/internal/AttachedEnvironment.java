@@ -11,6 +11,7 @@ import io.schism.api.environment.provider.EnvironmentRequest;
 import io.schism.api.system.DataFiles;
 import io.schism.api.system.DataLayout;
 import io.schism.api.system.NodeRequirements;
+import io.schism.docker.internal.owned.OwnedResources;
 import io.schism.docker.internal.sidecar.Sidecar;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Polling;
@@ -49,7 +50,7 @@ public final class AttachedEnvironment extends ContainerEnvironment {
     private static final String RUNNING =
             "the containers were running already; let Schism start them, such as from a field that is not static";
 
-    final HealingWatchdog watchdog = new HealingWatchdog();
+    final HealingWatchdog watchdog = new HealingWatchdog(engine);
 
     private final String run;
     private final String helperImage;
@@ -94,8 +95,8 @@ public final class AttachedEnvironment extends ContainerEnvironment {
      *
      * @throws EnvironmentException if the setup fails; anything already created is removed
      */
-    public static AttachedEnvironment create(EnvironmentRequest request, UserContainers containers) {
-        DockerEngine engine = DockerEngine.connect();
+    public static AttachedEnvironment create(
+            DockerEngine engine, EnvironmentRequest request, UserContainers containers) {
         String run = DockerCleanup.name(request.directory().getFileName().toString());
         NodeRequirements system = NodeRequirements.of(request.database());
         Map<Node, NodeDefinition> definitions = containers.definitions();
@@ -365,7 +366,7 @@ public final class AttachedEnvironment extends ContainerEnvironment {
         }
         if (!previous.sidecarId().equals(clients.sidecarId())) {
             previous.shell().close();
-            OneShotContainers.removeIfExists(client, previous.sidecarId());
+            new OwnedResources(client).removeOwnContainer(previous.sidecarId());
         }
         return true;
     }
@@ -451,7 +452,7 @@ public final class AttachedEnvironment extends ContainerEnvironment {
         try {
             volumes.forEach(this::reportIfUnused);
             super.close();
-            suspendedPolicies.forEach(AttachedEnvironment::restorePolicy);
+            suspendedPolicies.forEach(this::restorePolicy);
         } finally {
             watchdog.close();
             containers.stop();
@@ -469,7 +470,7 @@ public final class AttachedEnvironment extends ContainerEnvironment {
         }
     }
 
-    private static void restorePolicy(String container, RestartPolicy policy) {
+    private void restorePolicy(String container, RestartPolicy policy) {
         try {
             setRestartPolicy(container, policy.getName(), policy.getMaximumRetryCount());
         } catch (NotFoundException removed) {
@@ -477,8 +478,8 @@ public final class AttachedEnvironment extends ContainerEnvironment {
         }
     }
 
-    private static void setRestartPolicy(String container, String name, int maximumRetries) {
+    private void setRestartPolicy(String container, String name, int maximumRetries) {
         ContainerUpdate.apply(
-                container, Map.of("RestartPolicy", Map.of("Name", name, "MaximumRetryCount", maximumRetries)));
+                engine, container, Map.of("RestartPolicy", Map.of("Name", name, "MaximumRetryCount", maximumRetries)));
     }
 }

@@ -18,8 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
-import java.util.stream.Stream;
-import org.testcontainers.DockerClientFactory;
 import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
@@ -27,6 +25,20 @@ import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 final class ComposeCommand {
     static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final String LABEL = "com.docker.compose.";
+
+    /** The commands that act on the engine. None removes anything, because Compose would go by names. */
+    enum Action {
+        BUILD("build"),
+        PULL("pull --quiet"),
+        CREATE("create --no-build --no-recreate"),
+        UP("up --detach --no-build --no-recreate");
+
+        private final String words;
+
+        Action(String words) {
+            this.words = words;
+        }
+    }
 
     private final Path file;
     private final String project = "schism-" + UUID.randomUUID().toString().substring(0, 8);
@@ -86,20 +98,11 @@ final class ComposeCommand {
         }
     }
 
-    /** Starts the given services, or all if none is given. Returns the error, or empty if there is none. */
-    Optional<String> up(ObjectNode model, Duration timeout, Collection<String> services) {
-        return run(
-                model,
-                timeout,
-                Stream.concat(Stream.of("up", "--detach", "--no-build", "--no-recreate"), services.stream())
-                        .toArray(String[]::new));
-    }
-
     /**
-     * Runs a command, and returns its error, or empty if there is none. The model may contain secrets, so it stays out
-     * of the run directory.
+     * Runs a command on the given services, or on all if none is given. Returns its error, or empty if there is none.
+     * The model may contain secrets, so it stays out of the run directory.
      */
-    Optional<String> run(ObjectNode model, Duration timeout, String... arguments) {
+    Optional<String> run(ObjectNode model, Duration timeout, Action action, Collection<String> services) {
         try {
             Path copy = ScratchFiles.file("compose", ".json");
             try {
@@ -111,8 +114,10 @@ final class ComposeCommand {
                         project,
                         "--project-directory",
                         String.valueOf(file.toAbsolutePath().getParent()));
-                command.command().addAll(List.of(arguments));
-                Subprocess.Result result = Subprocess.run(timeout, DockerEngine.selectFor(command));
+                command.command().addAll(List.of(action.words.split(" ")));
+                command.command().addAll(services);
+                Subprocess.Result result =
+                        Subprocess.run(timeout, DockerEngine.connect().selectFor(command));
                 return result.exitCode() == 0 ? Optional.empty() : Optional.of(lastLine(result));
             } finally {
                 Files.deleteIfExists(copy);
@@ -129,13 +134,14 @@ final class ComposeCommand {
         return "Compose did not finish within " + timeout.toSeconds() + " s";
     }
 
-    /** Returns the exception for an error of {@link #up}, with the log of the container that it names. */
+    /** Returns the exception for an error of {@link Action#UP}, with the log of the container that it names. */
     EnvironmentException cannotStart(String error) {
         return new EnvironmentException(file + ": cannot start the services: " + error
                 + list(Map.of(LABEL + "project", project)).stream()
                         .filter(container -> error.contains(container.getNames()[0].substring(1)))
                         .findFirst()
-                        .map(container -> ContainerLogs.forError(DockerClientFactory.lazyClient(), container.getId()))
+                        .map(container ->
+                                ContainerLogs.forError(DockerEngine.connect().client(), container.getId()))
                         .orElse(""));
     }
 
@@ -149,7 +155,8 @@ final class ComposeCommand {
     }
 
     private static List<Container> list(Map<String, String> labels) {
-        return DockerClientFactory.lazyClient()
+        return DockerEngine.connect()
+                .client()
                 .listContainersCmd()
                 .withShowAll(true)
                 .withLabelFilter(labels)

@@ -86,29 +86,26 @@ final class ComposeProject implements UserContainers {
 
     private static Environment createEnvironment(NodeSelection.Result selection, EnvironmentRequest request) {
         // The engine must not give one of the file's subnets to the network of the helpers, which is created first.
-        DockerClient client = DockerEngine.connect().client();
-        List<String> reserved = selection.model().subnets().stream()
-                .flatMap(subnet -> reserve(client, subnet).stream())
-                .toList();
+        DockerEngine engine = DockerEngine.connect();
+        String reservation = "reserved-" + UUID.randomUUID().toString().substring(0, 8);
         try {
+            selection.model().subnets().forEach(subnet -> reserve(engine.client(), reservation, subnet));
             return AttachedEnvironment.create(
-                    request, new ComposeProject(selection, request.nodes(), request.progress()));
+                    engine, request, new ComposeProject(selection, request.nodes(), request.progress()));
         } finally {
-            reserved.forEach(network -> client.removeNetworkCmd(network).exec());
+            new DockerCleanup(engine).removeOwn(reservation);
         }
     }
 
-    /** Returns the ID of a new network with a subnet, or empty if that is taken, which Compose will report. */
-    private static Optional<String> reserve(DockerClient client, String subnet) {
+    private static void reserve(DockerClient client, String reservation, String subnet) {
         try {
-            return Optional.of(client.createNetworkCmd()
+            client.createNetworkCmd()
                     .withName("schism-reserved-" + UUID.randomUUID())
                     .withIpam(new Network.Ipam().withConfig(new Network.Ipam.Config().withSubnet(subnet)))
-                    .withLabels(DockerCleanup.labels("reserved"))
-                    .exec()
-                    .getId());
+                    .withLabels(DockerCleanup.labels(reservation))
+                    .exec();
         } catch (DockerException taken) {
-            return Optional.empty();
+            return; // Compose reports it
         }
     }
 
@@ -218,9 +215,10 @@ final class ComposeProject implements UserContainers {
 
     /** Starts the given services, or all if none is given. */
     private void up(ObjectNode prepared, Collection<String> services) {
-        compose.up(prepared, ComposeCommand.TIMEOUT, services).ifPresent(error -> {
-            throw compose.cannotStart(error);
-        });
+        compose.run(prepared, ComposeCommand.TIMEOUT, ComposeCommand.Action.UP, services)
+                .ifPresent(error -> {
+                    throw compose.cannotStart(error);
+                });
     }
 
     private String container(String service) {

@@ -55,6 +55,7 @@ import java.util.stream.Stream;
  * {@code ./schism clean} use to remove it.
  */
 abstract class ContainerEnvironment implements Environment, Tappable, RunExtension, ContainerProcesses.Owner {
+    final DockerEngine engine;
     final DockerClient client;
     final Helpers helpers;
     final Map<Node, Sidecar> sidecars = new ConcurrentHashMap<>();
@@ -108,6 +109,7 @@ abstract class ContainerEnvironment implements Environment, Tappable, RunExtensi
             Instrumentation.Wanted wanted) {}
 
     ContainerEnvironment(DockerEngine engine, Setup setup, HostProcesses host) {
+        this.engine = engine;
         this.client = engine.client();
         this.setup = setup;
         this.nodes = setup.nodes();
@@ -142,7 +144,7 @@ abstract class ContainerEnvironment implements Environment, Tappable, RunExtensi
                 () -> noCgroups.or(() -> tracers.unsupportedReason(Node.CLIENTS)),
                 setup.monotonicUnsupportedReason());
         this.freezeControl = processes.freezer(noCgroups);
-        this.limits = new ContainerLimits(client, this::sidecar, noCgroups);
+        this.limits = new ContainerLimits(engine, this::sidecar, noCgroups);
         this.cpu = new CpuLimits(limits.quotas());
         this.network = new ContainerNetwork(nodes, this::sidecar, !setup.foreign(), LocalImages.shaper(), executor);
     }

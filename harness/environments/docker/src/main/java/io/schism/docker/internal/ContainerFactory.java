@@ -1,7 +1,6 @@
 package io.schism.docker.internal;
 
 import com.github.dockerjava.api.DockerClient;
-import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.Capability;
@@ -10,19 +9,21 @@ import com.github.dockerjava.api.model.Volume;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.checkers.spi.linkage.CauseChain;
+import io.schism.docker.internal.owned.OwnedResources;
 import io.schism.docker.internal.sidecar.Sidecar;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Node;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
-import org.testcontainers.containers.GenericContainer;
-import org.testcontainers.containers.wait.strategy.AbstractWaitStrategy;
-import org.testcontainers.images.builder.Transferable;
-import org.testcontainers.utility.DockerImageName;
+import shaded.schism.org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import shaded.schism.org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
 /**
  * Creates the node containers of {@code --env docker}. May be called concurrently for different nodes.
@@ -73,25 +74,41 @@ final class ContainerFactory {
      * @param beforeStart called between creating and starting the container
      */
     Sidecar launchNode(Sidecar sidecar, String image, LaunchSpec launch, Runnable beforeStart) {
-        String name = sidecar.node().name();
-        // Remove the previous container by name, because no ID is recorded for a container that failed to start.
-        OneShotContainers.removeIfExists(client, "schism-" + options.run() + "-" + name);
-        Bind dataMount = dataMount(sidecar.node());
-        GenericContainer<?> node = container(image, name, beforeStart, command -> {
-                    command.withEntrypoint(launch.command())
-                            .withCmd(List.of())
-                            .withEnv(launch.environment().entrySet().stream()
-                                    .map(entry -> entry.getKey() + "=" + entry.getValue())
-                                    .toList());
-                    hostConfig(command)
-                            .withCapDrop(Capability.ALL)
-                            .withSecurityOpts(List.of("no-new-privileges"))
-                            .withBinds(dataMount);
-                })
-                .withNetworkMode("container:" + sidecar.sidecarId());
-        launch.files().forEach(file -> node.withCopyToContainer(ownerOnlyCopy(file), file.toString()));
-        start(node);
-        return sidecar.withContainer(node.getContainerId());
+        String name = "schism-" + options.run() + "-" + sidecar.node().name();
+        // Look for the previous container by name, because no ID is recorded for a container that failed to start.
+        new OwnedResources(client).removeOwnContainer(name);
+        HostConfig config = HostConfig.newHostConfig()
+                .withNetworkMode("container:" + sidecar.sidecarId())
+                .withCapDrop(Capability.ALL)
+                .withSecurityOpts(List.of("no-new-privileges"))
+                .withBinds(dataMount(sidecar.node()));
+        try {
+            String id = client.createContainerCmd(image)
+                    .withName(name)
+                    .withLabels(DockerCleanup.labels(options.run()))
+                    .withEntrypoint(launch.command())
+                    .withCmd(List.of())
+                    .withEnv(launch.environment().entrySet().stream()
+                            .map(entry -> entry.getKey() + "=" + entry.getValue())
+                            .toList())
+                    .withHostConfig(config)
+                    .exec()
+                    .getId();
+            launch.files()
+                    .forEach(file -> client.copyArchiveToContainerCmd(id)
+                            .withTarInputStream(ownerOnlyArchive(file))
+                            .withRemotePath("/")
+                            .exec());
+            beforeStart.run();
+            client.startContainerCmd(id).exec();
+            return sidecar.withContainer(id);
+        } catch (RuntimeException e) {
+            // docker-java wraps a broken connection in a plain RuntimeException.
+            throw new EnvironmentException(
+                    "cannot start a container from image " + image + ": "
+                            + String.valueOf(CauseChain.root(e).getMessage()).strip(),
+                    e);
+        }
     }
 
     /**
@@ -108,67 +125,21 @@ final class ContainerFactory {
         return output;
     }
 
-    /**
-     * Reads a local file into memory for copying into a container, which also works with a remote engine. The copy has
-     * mode 0600 and is owned by the node's user.
-     */
-    private static Transferable ownerOnlyCopy(Path file) {
-        try {
-            return Transferable.of(Files.readAllBytes(file), OWNER_ONLY_MODE);
+    /** Returns a tar archive that puts a local file at the same path in a container, with mode 0600. */
+    private static InputStream ownerOnlyArchive(Path file) {
+        ByteArrayOutputStream archive = new ByteArrayOutputStream();
+        try (TarArchiveOutputStream tar = new TarArchiveOutputStream(archive, StandardCharsets.UTF_8.name())) {
+            tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
+            byte[] content = Files.readAllBytes(file);
+            TarArchiveEntry entry = new TarArchiveEntry(file.toString());
+            entry.setMode(OWNER_ONLY_MODE);
+            entry.setSize(content.length);
+            tar.putArchiveEntry(entry);
+            tar.write(content);
+            tar.closeArchiveEntry();
         } catch (IOException e) {
-            throw new EnvironmentException("cannot read " + file + ", which a node needs: " + e.getMessage(), e);
+            throw new EnvironmentException("cannot read " + file + ", which a node needs: " + e);
         }
-    }
-
-    private GenericContainer<?> container(
-            String image, String name, Runnable beforeStart, Consumer<CreateContainerCmd> customizer) {
-        return new HookedContainer(DockerImageName.parse(image), beforeStart)
-                .withLabels(DockerCleanup.labels(options.run()))
-                .withCreateContainerCmdModifier(command -> {
-                    command.withName("schism-" + options.run() + "-" + name);
-                    customizer.accept(command);
-                })
-                .waitingFor(new NoWaitStrategy());
-    }
-
-    private static void start(GenericContainer<?> container) {
-        try {
-            container.start();
-        } catch (RuntimeException e) {
-            // Testcontainers wraps every exception, so report the root cause.
-            Throwable root = CauseChain.root(e);
-            throw new EnvironmentException(
-                    "cannot start a container from image " + container.getDockerImageName() + ": " + root.getMessage(),
-                    e);
-        }
-    }
-
-    private static HostConfig hostConfig(CreateContainerCmd command) {
-        HostConfig config = command.getHostConfig();
-        if (config == null) {
-            throw new EnvironmentException("the Docker client returned no HostConfig");
-        }
-        return config;
-    }
-
-    /** A container that runs a hook between creation and start. */
-    private static final class HookedContainer extends GenericContainer<HookedContainer> {
-        private final Runnable beforeStart;
-
-        HookedContainer(DockerImageName image, Runnable beforeStart) {
-            super(image);
-            this.beforeStart = beforeStart;
-        }
-
-        @Override
-        protected void containerIsCreated(String id) {
-            beforeStart.run();
-        }
-    }
-
-    /** A wait strategy that does not wait. The harness checks the node's readiness later. */
-    static final class NoWaitStrategy extends AbstractWaitStrategy {
-        @Override
-        protected void waitUntilReady() {}
+        return new ByteArrayInputStream(archive.toByteArray());
     }
 }

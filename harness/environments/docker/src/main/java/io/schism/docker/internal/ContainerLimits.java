@@ -41,14 +41,16 @@ final class ContainerLimits implements MemoryControl {
     private static final long DEFAULT_PERIOD_MICROS = 100_000;
     private static final int STATS_TIMEOUT_SECONDS = 10;
 
+    private final DockerEngine engine;
     private final DockerClient client;
     private final Function<Node, Sidecar> sidecars;
     private final Optional<String> unsupportedReason;
     private final Map<Node, HostConfig> originals = new ConcurrentHashMap<>();
 
     /** Creates the control. {@code unsupportedReason} is why the engine cannot limit containers, or empty if it can. */
-    ContainerLimits(DockerClient client, Function<Node, Sidecar> sidecars, Optional<String> unsupportedReason) {
-        this.client = client;
+    ContainerLimits(DockerEngine engine, Function<Node, Sidecar> sidecars, Optional<String> unsupportedReason) {
+        this.engine = engine;
+        this.client = engine.client();
         this.sidecars = sidecars;
         this.unsupportedReason = unsupportedReason;
     }
@@ -174,7 +176,7 @@ final class ContainerLimits implements MemoryControl {
         @Override
         public void applyLimit(Node node, OptionalDouble cores) {
             try {
-                ContainerUpdate.apply(container(node), cpuSettings(original(node), cores));
+                ContainerUpdate.apply(engine, container(node), cpuSettings(original(node), cores));
             } catch (DockerException e) {
                 throw failed("set the CPU quota of " + node, e);
             }
@@ -230,7 +232,7 @@ final class ContainerLimits implements MemoryControl {
 
         private boolean trySetLimit(long bytes, long withSwap) {
             try {
-                ContainerUpdate.apply(container(node), Map.of("Memory", bytes, "MemorySwap", withSwap));
+                ContainerUpdate.apply(engine, container(node), Map.of("Memory", bytes, "MemorySwap", withSwap));
                 return true;
             } catch (DockerException e) {
                 String message = String.valueOf(e.getMessage());

@@ -11,7 +11,6 @@ import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import org.testcontainers.DockerClientFactory;
 import org.testcontainers.dockerclient.TransportConfig;
 import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 
@@ -30,10 +29,9 @@ final class ContainerUpdate {
      * @param settings the new values, by their names in the Docker Engine API
      * @throws DockerException if the engine refuses; a {@link NotFoundException} if the container does not exist
      */
-    static void apply(String container, Map<String, ?> settings) {
-        DockerClientFactory engine = DockerClientFactory.instance();
-        String path = "/v" + engine.getActiveApiVersion() + "/containers/" + container + "/update";
-        try (DockerHttpClient http = connect(engine.getTransportConfig());
+    static void apply(DockerEngine engine, String container, Map<String, ?> settings) {
+        String path = "/v" + engine.apiVersion() + "/containers/" + container + "/update";
+        try (DockerHttpClient http = connect(engine.transport());
                 Response response = http.execute(post(path, settings))) {
             String body = new String(response.getBody().readAllBytes(), StandardCharsets.UTF_8);
             if (response.getStatusCode() == HttpURLConnection.HTTP_NOT_FOUND) {

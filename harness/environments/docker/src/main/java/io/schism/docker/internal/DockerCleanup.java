@@ -1,28 +1,28 @@
 package io.schism.docker.internal;
 
 import com.github.dockerjava.api.DockerClient;
-import com.github.dockerjava.api.command.ListVolumesResponse;
-import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
-import com.github.dockerjava.api.model.Container;
-import com.github.dockerjava.api.model.Network;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.docker.internal.owned.OwnedResources;
+import io.schism.docker.internal.owned.OwnedResources.Resource;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.spi.thread.DaemonThread;
+import io.schism.results.spi.file.Owner;
+import io.schism.results.spi.report.CommandLine;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 
 /**
  * Removes the containers, networks and volumes of runs. Finds them by label, so it also works after the harness has
@@ -34,25 +34,19 @@ public final class DockerCleanup {
     static final String TRACER_SUFFIX = "-clock";
     static final String ATTACHED_SUFFIX = "-net";
 
-    /**
-     * The label that identifies the harness process. It distinguishes two processes whose runs share a name because
-     * they started in the same second with the same seed.
-     */
-    private static final String OWNER_LABEL = "io.schism.harness";
-
     /** The label of a {@linkplain #borrow marker volume}. Its value is the ID of the user's container. */
     private static final String BORROWED_LABEL = "io.schism.borrowed";
-
-    private static final String OWNER = UUID.randomUUID().toString();
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration GRACE = Duration.ofSeconds(5);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
     private final DockerClient client;
+    private final OwnedResources owned;
 
     public DockerCleanup(DockerEngine engine) {
         this.client = engine.client();
+        this.owned = new OwnedResources(client);
     }
 
     /** Converts the name of a run directory to the run name used in container names and labels. */
@@ -61,26 +55,26 @@ public final class DockerCleanup {
     }
 
     /**
-     * Removes the containers, networks and volumes of a run, regardless of which harness process created them.
+     * Removes the containers, networks and volumes of runs whose process has ended. Those of a process on another
+     * machine or in another PID namespace are removed only if their run is named.
      *
      * @param run the {@link #name} of the run, or empty for all runs
-     * @return a description of each removed resource
+     * @return a line for each removed resource, and for each run that was kept
      * @throws EnvironmentException if a resource could not be removed within a minute
      */
     public List<String> remove(Optional<String> run) {
-        return remove(
-                List.of(run.map(name -> DockerEngine.RUN_LABEL + "=" + name).orElse(DockerEngine.RUN_LABEL)));
+        return remove(run, resource -> true);
     }
 
-    /** Like {@link #remove(Optional)}, but removes only the resources that this process created. */
+    /** Removes the resources that this process created for a run. */
     void removeOwn(String run) {
-        var unused = remove(List.of(DockerEngine.RUN_LABEL + "=" + run, OWNER_LABEL + "=" + OWNER));
+        var unused = remove(Optional.of(run), Resource::isOwn);
     }
 
-    private List<String> remove(List<String> labels) {
+    private List<String> remove(Optional<String> run, Predicate<Resource> wanted) {
         CompletableFuture<List<String>> result = new CompletableFuture<>();
         // Use a separate thread: a hung engine never responds, and interrupting the caller must not abort cleanup.
-        Thread thread = DaemonThread.start("schism-cleanup", () -> removeWithRetries(TIMEOUT, labels, result));
+        Thread thread = DaemonThread.start("schism-cleanup", () -> removeWithRetries(run, wanted, result));
         boolean interrupted = false;
         try {
             while (true) {
@@ -110,13 +104,14 @@ public final class DockerCleanup {
                 cause);
     }
 
-    private void removeWithRetries(Duration timeout, List<String> labels, CompletableFuture<List<String>> result) {
-        List<String> removed = new ArrayList<>();
-        long deadline = System.nanoTime() + timeout.toNanos();
+    private void removeWithRetries(
+            Optional<String> run, Predicate<Resource> wanted, CompletableFuture<List<String>> result) {
+        Set<String> lines = new LinkedHashSet<>();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!result.isDone()) {
             try {
-                removeOnce(labels, removed);
-                result.complete(removed);
+                removeOnce(run, wanted, lines);
+                result.complete(List.copyOf(lines));
             } catch (RuntimeException e) {
                 // The engine may be restarting. docker-java wraps a refused connection in a plain RuntimeException.
                 if (System.nanoTime() > deadline || !Polling.sleep(RETRY_INTERVAL)) {
@@ -126,30 +121,29 @@ public final class DockerCleanup {
         }
     }
 
-    private void removeOnce(List<String> labels, List<String> removed) {
-        List<Container> containers = new ArrayList<>(client.listContainersCmd()
-                .withShowAll(true)
-                .withLabelFilter(labels)
-                .exec());
-        containers.sort(Comparator.comparingInt(container -> removalRank(String.join(",", container.getNames()))));
-        for (Container container : containers) {
-            ignoreIfMissing(() -> client.removeContainerCmd(container.getId())
-                    .withForce(true)
-                    .withRemoveVolumes(true)
-                    .exec());
-            removed.add("container " + String.join(",", container.getNames()));
+    private void removeOnce(Optional<String> run, Predicate<Resource> wanted, Set<String> lines) {
+        List<Resource> resources = owned.list(run).stream()
+                .filter(wanted)
+                .sorted(Comparator.comparing(Resource::kind).thenComparingInt(it -> removalRank(it.name())))
+                .toList();
+        for (Resource resource : resources) {
+            if (resource.isRemovable(run.isPresent())) {
+                resource.label(BORROWED_LABEL).ifPresent(this::thaw);
+                owned.remove(resource, run.isPresent());
+                lines.add("removed " + resource.kind().name().toLowerCase(Locale.ROOT) + " " + resource.name());
+            } else {
+                lines.add(whyKept(resource));
+            }
         }
-        for (Network network :
-                client.listNetworksCmd().withFilter("label", labels).exec()) {
-            ignoreIfMissing(() -> client.removeNetworkCmd(network.getId()).exec());
-            removed.add("network " + network.getName());
-        }
-        ListVolumesResponse volumes =
-                client.listVolumesCmd().withFilter("label", labels).exec();
-        for (var volume : Optional.ofNullable(volumes.getVolumes()).orElse(List.of())) {
-            removeVolume(volume.getName(), volume.getLabels().get(BORROWED_LABEL));
-            removed.add("volume " + volume.getName());
-        }
+    }
+
+    private static String whyKept(Resource resource) {
+        String run = name(resource.run());
+        return "kept the containers of run " + run
+                + (resource.ownerState() == Owner.State.ALIVE
+                        ? ", which is in progress"
+                        : ", whose process cannot be seen from here; if it has ended, run: " + CommandLine.launcher()
+                                + " clean --run " + run);
     }
 
     /**
@@ -162,18 +156,21 @@ public final class DockerCleanup {
         return client.createVolumeCmd().withLabels(labels).exec().getName();
     }
 
-    /** Removes a volume. If it is a {@linkplain #borrow marker}, first unpauses the container that it names. */
-    void removeVolume(String volume, @Nullable String borrowed) {
-        if (borrowed != null) {
-            ignoreIfMissing(() -> thaw(borrowed));
-        }
-        ignoreIfMissing(() -> client.removeVolumeCmd(volume).exec());
+    /** Unpauses the container that a {@linkplain #borrow marker} of a run names, and removes the marker. */
+    void giveBack(String run, String marker) {
+        var unused = remove(
+                Optional.of(run),
+                resource -> resource.isOwn() && resource.name().equals(marker));
     }
 
     private void thaw(String container) {
-        if (Boolean.TRUE.equals(
-                client.inspectContainerCmd(container).exec().getState().getPaused())) {
-            new Freezer(client).thaw(container);
+        try {
+            if (Boolean.TRUE.equals(
+                    client.inspectContainerCmd(container).exec().getState().getPaused())) {
+                new Freezer(client).thaw(container);
+            }
+        } catch (NotFoundException removed) {
+            return; // nothing is left to unpause
         }
     }
 
@@ -193,18 +190,6 @@ public final class DockerCleanup {
 
     /** Returns the labels that identify the resources of a run. */
     public static Map<String, String> labels(String run) {
-        return Map.of(DockerEngine.RUN_LABEL, run, OWNER_LABEL, OWNER);
-    }
-
-    private static void ignoreIfMissing(Runnable removal) {
-        try {
-            removal.run();
-        } catch (NotFoundException removed) {
-            return; // removed concurrently
-        } catch (DockerException e) {
-            if (!String.valueOf(e.getMessage()).contains("already in progress")) {
-                throw e;
-            }
-        }
+        return OwnedResources.labels(run);
     }
 }

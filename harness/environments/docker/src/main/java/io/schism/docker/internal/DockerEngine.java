@@ -2,89 +2,145 @@ package io.schism.docker.internal;
 
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.exception.BadRequestException;
-import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Capability;
 import com.github.dockerjava.api.model.HostConfig;
+import com.github.dockerjava.api.model.Version;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.checkers.spi.linkage.CauseChain;
 import io.schism.docker.internal.image.ImagePull;
 import io.schism.docker.internal.image.LocalImages;
 import io.schism.nemesis.FaultException;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.net.URI;
-import java.net.URISyntaxException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.schism.nemesis.spi.thread.DaemonThread;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
-import org.testcontainers.DockerClientFactory;
+import java.util.function.Supplier;
 import org.testcontainers.dockerclient.DockerClientProviderStrategy;
 import org.testcontainers.dockerclient.TransportConfig;
-import org.testcontainers.utility.TestcontainersConfiguration;
 
 /**
- * A connection to the container engine. Testcontainers locates the engine through {@code DOCKER_HOST}, the local socket
- * or a rootless socket. Thread-safe.
+ * A connection to one container engine. If the user has named an engine, no other is tried. Thread-safe.
+ *
+ * <p>The {@code schism} command chooses the engine as {@code docker} does. In any other JVM, such as that of a JUnit
+ * test, Schism is a guest: the configuration of Testcontainers comes first, and is never changed.
  */
 public final class DockerEngine {
-    /** The label whose value names the run that a container, network or volume belongs to. */
-    static final String RUN_LABEL = "io.schism.run";
+    /** The launcher sets this property, and the JVMs that a command starts inherit it. */
+    private static final boolean GUEST = System.getProperty("schism.launcher") == null;
 
-    private static final String RYUK_DISABLED = "TESTCONTAINERS_RYUK_DISABLED";
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
+    private static final Map<EngineAddress, DockerEngine> CONNECTED = new ConcurrentHashMap<>();
 
-    private static final int CONNECT_TIMEOUT_MILLIS = 3000;
-
+    private final EngineAddress address;
     private final DockerClient client;
+    private final Version version;
 
-    private DockerEngine(DockerClient client) {
-        this.client = client;
+    private DockerEngine(EngineAddress address) {
+        this.address = address;
+        this.client = DockerClientProviderStrategy.getClientForConfig(transport());
+        this.version = client.versionCmd().exec();
     }
 
     /**
-     * Connects to the engine.
+     * Connects to the engine for the containers that Schism and Compose create.
      *
-     * @throws EnvironmentException if no engine is available, or if Testcontainers would have to pull its Ryuk image
+     * @throws EnvironmentException if that engine is unusable
      */
     public static DockerEngine connect() {
-        Optional<String> unsupportedReason = unsupportedReason();
-        if (unsupportedReason.isPresent()) {
-            throw new EnvironmentException("--env docker: " + unsupportedReason.get());
-        }
-        return new DockerEngine(DockerClientFactory.lazyClient());
+        return connect(onlyAsGuest(TestcontainersEngine::configured)
+                .or(() -> EngineAddress.named(System.getenv()))
+                .or(() -> onlyAsGuest(TestcontainersEngine::found))
+                .orElse(EngineAddress.DEFAULT));
     }
 
-    /** Returns why no engine is usable, with a hint, or empty if one is. */
-    public static Optional<String> unsupportedReason() {
-        // Try the address first: Testcontainers retries an unreachable one for minutes.
-        Optional<String> remote =
-                Optional.ofNullable(System.getenv("DOCKER_HOST")).flatMap(EngineLimits::checkAddress);
-        if (remote.isPresent()) {
-            return remote;
+    private static Optional<EngineAddress> onlyAsGuest(Supplier<Optional<EngineAddress>> choice) {
+        return GUEST ? choice.get() : Optional.empty();
+    }
+
+    /**
+     * Connects to the engine on which Testcontainers runs the user's containers.
+     *
+     * @throws EnvironmentException if there is none, or if it is not the one that the user has named
+     */
+    public static DockerEngine ofTestcontainers() {
+        if (!GUEST) {
+            TestcontainersEngine.configure(connect().address);
         }
+        // If the named engine failed, Testcontainers would silently take the next.
+        Optional<DockerEngine> named = TestcontainersEngine.configured().map(DockerEngine::connect);
+        EngineAddress found = TestcontainersEngine.found()
+                .orElseThrow(() -> new EnvironmentException(unsupportedReason()
+                        .orElse("Testcontainers finds no container engine; name one with " + EngineAddress.HOST)));
+        DockerEngine engine = connect(found);
+        if (named.isPresent() && !named.get().isSameAs(engine)) {
+            throw new EnvironmentException("Testcontainers uses " + found.host() + " instead of " + named.get().address
+                    + "; start that engine before the tests");
+        }
+        return engine;
+    }
+
+    private boolean isSameAs(DockerEngine other) {
+        return address.host().equals(other.address.host())
+                || Objects.equals(
+                        client.infoCmd().exec().getId(),
+                        other.client.infoCmd().exec().getId());
+    }
+
+    /** Connects to the engine at an address, and otherwise throws an {@link EnvironmentException} with its answer. */
+    static DockerEngine connect(EngineAddress address) {
+        return CONNECTED.computeIfAbsent(address, DockerEngine::open);
+    }
+
+    private static DockerEngine open(EngineAddress address) {
+        address.socketProblem().ifPresent(problem -> {
+            throw new EnvironmentException(problem);
+        });
+        // docker-java waits for an answer without a time limit.
+        FutureTask<DockerEngine> attempt = new FutureTask<>(() -> new DockerEngine(address));
+        var unused = DaemonThread.start("schism-engine", attempt);
         try {
-            Optional<String> ryukProblem =
-                    ryukUnsupportedReason(System.getenv(RYUK_DISABLED), ryukImage(), DockerEngine::hasImage);
-            if (ryukProblem.isPresent()) {
-                return ryukProblem;
-            }
-            if (DockerClientFactory.instance().isDockerAvailable()) {
-                return Optional.empty();
-            }
-        } catch (IllegalStateException notFound) {
-            return Optional.of(noEngine(String.valueOf(notFound.getMessage())));
+            return attempt.get(CONNECT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        } catch (TimeoutException e) {
+            throw unusable(address, "no answer within " + CONNECT_TIMEOUT.toSeconds() + " s", e);
+        } catch (ExecutionException e) {
+            Throwable root = CauseChain.root(e);
+            throw unusable(address, Objects.requireNonNullElse(root.getMessage(), root.toString()), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new EnvironmentException("interrupted while connecting to " + address, e);
         }
-        return Optional.of(noEngine("the engine is not responding"));
     }
 
-    private static String noEngine(String reason) {
-        return "no container engine is available (" + reason.lines().findFirst().orElse("")
-                + "); start one (Debian: apt-get install docker.io; dockerd) or point DOCKER_HOST at it";
+    private static EnvironmentException unusable(EngineAddress address, String answer, Exception cause) {
+        String line = answer.replaceAll("[\\s\\p{Cntrl}]+", " ").strip();
+        return new EnvironmentException(
+                "cannot use the container engine at " + address + ": " + line.substring(0, Math.min(line.length(), 400))
+                        + "; start or repair it, or name another",
+                cause);
+    }
+
+    /** Returns why {@link #connect()} fails, with a hint, or empty if it does not. */
+    public static Optional<String> unsupportedReason() {
+        return failureOf(DockerEngine::connect);
+    }
+
+    /** Returns why a way to connect fails, with a hint, or empty if it does not. */
+    public static Optional<String> failureOf(Supplier<DockerEngine> connection) {
+        try {
+            var unused = connection.get();
+            return Optional.empty();
+        } catch (EnvironmentException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
     }
 
     /**
@@ -97,12 +153,18 @@ public final class DockerEngine {
         return base.map(images::sidecar).orElseGet(images::sidecar);
     }
 
-    /** Points a Docker command at the engine that Testcontainers has found, whatever the current Docker context is. */
-    static ProcessBuilder selectFor(ProcessBuilder command) {
-        URI host = DockerClientFactory.instance().getTransportConfig().getDockerHost();
-        command.environment().remove("DOCKER_CONTEXT");
-        command.environment().putIfAbsent("DOCKER_HOST", host.toString());
+    /** Points a Docker command at this engine. */
+    ProcessBuilder selectFor(ProcessBuilder command) {
+        address.selectIn(command.environment());
         return command;
+    }
+
+    TransportConfig transport() {
+        return TestcontainersEngine.transport(address);
+    }
+
+    String apiVersion() {
+        return version.getApiVersion();
     }
 
     /** Returns the docker-java client. */
@@ -119,7 +181,6 @@ public final class DockerEngine {
 
     /** Returns the engine, API and kernel versions, to be stored with the run. */
     public String description() {
-        var version = client.versionCmd().exec();
         return "Docker engine " + version.getVersion() + ", API " + version.getApiVersion() + ", kernel "
                 + version.getKernelVersion();
     }
@@ -182,42 +243,6 @@ public final class DockerEngine {
     }
 
     /**
-     * Returns an error message if Testcontainers would have to pull the image of its Ryuk reaper, or empty otherwise.
-     *
-     * <p>That pull happens silently on first use and can block for minutes. Only an environment variable disables it
-     * (see {@code ResourceReaper.instance}), so the harness cannot do so at run time.
-     *
-     * @param disabled the value of {@code TESTCONTAINERS_RYUK_DISABLED}
-     * @param image the Ryuk image
-     * @param hasImage tests whether the engine has an image
-     */
-    static Optional<String> ryukUnsupportedReason(@Nullable String disabled, String image, Predicate<String> hasImage) {
-        if (Boolean.parseBoolean(disabled) || hasImage.test(image)) {
-            return Optional.empty();
-        }
-        return Optional.of("Testcontainers needs the Ryuk image " + image + ", which the engine does not have; set "
-                + RYUK_DISABLED + "=true (the default of the schism command), since Schism does its own cleanup");
-    }
-
-    private static String ryukImage() {
-        return TestcontainersConfiguration.getInstance()
-                .getEnvVarOrProperty("ryuk.container.image", "testcontainers/ryuk:0.14.0");
-    }
-
-    /** Checks for an image with a separate client, because the Testcontainers client would start Ryuk first. */
-    private static boolean hasImage(String image) {
-        TransportConfig transport = DockerClientFactory.instance().getTransportConfig();
-        try (DockerClient separateClient = DockerClientProviderStrategy.getClientForConfig(transport)) {
-            separateClient.inspectImageCmd(image).exec();
-            return true;
-        } catch (NotFoundException e) {
-            return false;
-        } catch (DockerException | IOException e) {
-            throw new IllegalStateException("the engine is not responding: " + e.getMessage(), e);
-        }
-    }
-
-    /**
      * The limitations of an engine. Each component is a reason with a hint, or empty if the feature is supported.
      *
      * @param control why containers cannot be frozen or resource-limited
@@ -236,35 +261,6 @@ public final class DockerEngine {
                                             + " containers or limit their CPU and memory; use cgroup v2 with systemd, or an engine that"
                                             + " runs as root")
                             : Optional.empty());
-        }
-
-        /**
-         * Returns why a {@code DOCKER_HOST} address is malformed, unsupported or unreachable, or else empty.
-         */
-        static Optional<String> checkAddress(String address) {
-            try {
-                URI host = new URI(address);
-                if ("ssh".equals(host.getScheme())) {
-                    return Optional.of("DOCKER_HOST (" + address
-                            + ") uses SSH; forward the engine's socket with ssh -L, and use unix:///PATH");
-                }
-                // If the socket is missing, Testcontainers silently uses the default engine instead.
-                if ("unix".equals(host.getScheme())
-                        && (host.getPath() == null || !Files.exists(Path.of(host.getPath())))) {
-                    return Optional.of(noEngine(address + " does not exist"));
-                }
-                if ("tcp".equals(host.getScheme())) {
-                    try (Socket socket = new Socket()) {
-                        socket.connect(new InetSocketAddress(host.getHost(), host.getPort()), CONNECT_TIMEOUT_MILLIS);
-                    }
-                }
-                return Optional.empty();
-            } catch (IOException unreachable) {
-                return Optional.of(noEngine(address + ": " + unreachable.getMessage()));
-            } catch (IllegalArgumentException | URISyntaxException malformed) {
-                return Optional.of("DOCKER_HOST (" + address
-                        + ") is not a valid address; use unix:///PATH or tcp://127.0.0.1:PORT");
-            }
         }
     }
 }

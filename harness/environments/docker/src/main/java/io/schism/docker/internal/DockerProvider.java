@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Provides {@code --env docker}; see {@link DockerEnvironment}. Every run instantiates this class, so it must link
@@ -100,13 +101,13 @@ public final class DockerProvider implements EnvironmentProvider, ContainerImage
         }
         new DockerCleanup(DockerEngine.connect())
                 .remove(run.map(DockerCleanup::name))
-                .forEach(resource -> progress.accept("removed " + resource));
+                .forEach(progress);
         return Optional.empty();
     }
 
     /** Returns whether Docker is installed. An unreachable daemon may still hold leftovers of a run. */
     private static boolean isInstalled() {
-        return System.getenv("DOCKER_HOST") != null
+        return Stream.of("DOCKER_HOST", "DOCKER_CONTEXT").anyMatch(System.getenv()::containsKey)
                 || SearchPath.find("dockerd").isPresent()
                 || SearchPath.find("docker").isPresent();
     }

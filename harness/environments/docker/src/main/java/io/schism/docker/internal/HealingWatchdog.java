@@ -27,6 +27,11 @@ final class HealingWatchdog implements AutoCloseable {
             """;
 
     private final List<Process> shells = new CopyOnWriteArrayList<>();
+    private final DockerEngine engine;
+
+    HealingWatchdog(DockerEngine engine) {
+        this.engine = engine;
+    }
 
     /** Starts to guard a container, given its configuration before any fault. */
     void guard(String container, boolean node, HostConfig original) {
@@ -43,7 +48,7 @@ final class HealingWatchdog implements AutoCloseable {
                 restartPolicy(original),
                 ContainerLimits.restoringOptions(original));
         try {
-            shells.add(DockerEngine.selectFor(shell)
+            shells.add(engine.selectFor(shell)
                     .redirectErrorStream(true)
                     .redirectOutput(Redirect.DISCARD)
                     .start());

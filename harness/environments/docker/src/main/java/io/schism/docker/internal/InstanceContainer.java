@@ -6,6 +6,7 @@ import com.github.dockerjava.api.model.HostConfig;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.checkers.UsageException;
 import io.schism.docker.internal.image.LocalImages;
+import io.schism.docker.internal.owned.OwnedResources;
 import io.schism.docker.internal.sidecar.PortForwarder;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Polling;
@@ -36,7 +37,7 @@ public final class InstanceContainer implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private final DockerEngine engine = DockerEngine.connect();
+    private final DockerEngine engine = DockerEngine.ofTestcontainers();
     private final DockerClient client = engine.client();
     private final Freezer freezer = new Freezer(client);
     private final GenericContainer<?> container;
@@ -63,7 +64,7 @@ public final class InstanceContainer implements AutoCloseable {
         container.withExtraHost(GATEWAY, startGateway(ports));
         container.withLabels(DockerCleanup.labels(run));
         container.withLogConsumer(output);
-        resources.push(container::stop);
+        resources.push(() -> OwnedResources.stop(container));
         container.start();
     }
 
@@ -85,7 +86,7 @@ public final class InstanceContainer implements AutoCloseable {
                         .withCapDrop(Capability.ALL))
                 .exec()
                 .getId();
-        resources.push(() -> OneShotContainers.removeIfExists(client, id));
+        resources.push(() -> new OwnedResources(client).removeOwnContainer(id));
         client.startContainerCmd(id).exec();
         CompletableFuture<Boolean> exited = new CompletableFuture<>();
         PortForwarder tunnel = new PortForwarder(client, id, LocalImages.tunnel(), ports, () -> exited.complete(true));
@@ -106,8 +107,8 @@ public final class InstanceContainer implements AutoCloseable {
         requireRunning();
         String id = id();
         String marker = DockerCleanup.borrow(client, run, id);
-        resources.push(() -> new DockerCleanup(engine).removeVolume(marker, id));
-        HealingWatchdog watchdog = new HealingWatchdog();
+        resources.push(() -> new DockerCleanup(engine).giveBack(run, marker));
+        HealingWatchdog watchdog = new HealingWatchdog(engine);
         resources.push(watchdog);
         watchdog.guard(id(), false, container.getCurrentContainerInfo().getHostConfig());
         followOutput();

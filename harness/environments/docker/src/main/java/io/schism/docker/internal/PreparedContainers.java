@@ -19,6 +19,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
+import org.testcontainers.containers.wait.strategy.AbstractWaitStrategy;
 
 /** Adds Schism's side to Testcontainers containers that have not started yet, for one run at a time. Thread-safe. */
 public final class PreparedContainers {
@@ -112,7 +113,7 @@ public final class PreparedContainers {
             // Testcontainers would wait for ports that only the holder could map. The harness waits for the node.
             hiddenPorts.put(node, container.getExposedPorts());
             container.setExposedPorts(List.of());
-            container.setWaitStrategy(new ContainerFactory.NoWaitStrategy());
+            container.setWaitStrategy(new NoWaitStrategy());
         }
         Network network = Objects.requireNonNull(container.getNetwork());
         return preparation.startHolder(node, network.getId(), container.getNetworkAliases());
@@ -143,5 +144,11 @@ public final class PreparedContainers {
         changes.clear();
         hiddenPorts.forEach((node, ports) -> container(node).setExposedPorts(ports));
         hiddenPorts.clear();
+    }
+
+    /** A wait strategy that does not wait. The harness checks the node's readiness later. */
+    private static final class NoWaitStrategy extends AbstractWaitStrategy {
+        @Override
+        protected void waitUntilReady() {}
     }
 }

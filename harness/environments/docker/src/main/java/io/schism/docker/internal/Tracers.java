@@ -2,6 +2,7 @@ package io.schism.docker.internal;
 
 import com.github.dockerjava.api.DockerClient;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.docker.internal.owned.OwnedResources;
 import io.schism.docker.internal.sidecar.Sidecar;
 import io.schism.linux.spi.clock.TargetProcess;
 import io.schism.linux.spi.clock.VdsoClocks;
@@ -125,7 +126,7 @@ final class Tracers {
         @Override
         public void close() {
             shell.close();
-            OneShotContainers.removeIfExists(client, container);
+            new OwnedResources(client).removeOwnContainer(container);
         }
     }
 

@@ -8,7 +8,9 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.system.ClusterIdentity;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.TestDefaults;
+import io.schism.docker.internal.ComposeCommand.Action;
 import io.schism.docker.internal.TrialStartResult.Replica;
+import io.schism.docker.internal.owned.OwnedResources;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Polling;
 import java.time.Duration;
@@ -75,7 +77,7 @@ final class TrialStart {
         ComposeModel model = leftOut.rest();
         ObjectNode project = isolated();
         for (String service : model.services().stream().filter(model::isBuilt).toList()) {
-            compose.run(project, ComposeCommand.TIMEOUT, "build", service)
+            compose.run(project, ComposeCommand.TIMEOUT, Action.BUILD, List.of(service))
                     .ifPresent(error -> leftOut.add(service, "cannot be built (" + error + ")", ""));
         }
         Map<String, Optional<String>> pulls = new HashMap<>();
@@ -83,7 +85,8 @@ final class TrialStart {
             String image = model.image(service);
             if (!leftOut.contains(service) && !engine.contains(image)) {
                 pulls.computeIfAbsent(
-                                image, any -> compose.run(project, ComposeCommand.TIMEOUT, "pull", "--quiet", service))
+                                image,
+                                any -> compose.run(project, ComposeCommand.TIMEOUT, Action.PULL, List.of(service)))
                         .ifPresent(
                                 error -> leftOut.add(service, "cannot pull image " + image + " (" + error + ")", ""));
             }
@@ -132,7 +135,7 @@ final class TrialStart {
     /** Compose gives up at the first failure, so repeats the start without the services that have caused it. */
     private void startServices() {
         while (true) {
-            Optional<String> error = compose.up(isolated(), START_TIMEOUT, List.of());
+            Optional<String> error = compose.run(isolated(), START_TIMEOUT, Action.UP, List.of());
             if (error.isEmpty()) {
                 return;
             }
@@ -147,7 +150,7 @@ final class TrialStart {
             }
             failed.stream()
                     .flatMap(service -> compose.containers(service).stream())
-                    .forEach(container -> OneShotContainers.removeIfExists(client, container));
+                    .forEach(new OwnedResources(client)::removeOwnContainer);
         }
     }
 
@@ -158,7 +161,7 @@ final class TrialStart {
     private void leaveOutIfBlocked(ComposeModel model, ObjectNode project, String service, String error) {
         List<String> containers = compose.containers(service);
         if (containers.isEmpty() && model.replicas(service) > 0) {
-            compose.run(project, START_TIMEOUT, "create", "--no-build", "--no-recreate", service)
+            compose.run(project, START_TIMEOUT, Action.CREATE, List.of(service))
                     .ifPresent(reason -> leftOut.add(service, "cannot be created (" + reason + ")", ""));
         }
         boolean timedOut = error.equals(ComposeCommand.timeoutError(START_TIMEOUT));

@@ -9,6 +9,7 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.file.ScratchFiles;
 import io.schism.api.spi.image.ImageStore;
 import io.schism.api.system.Packaging;
+import io.schism.docker.internal.owned.OwnedResources;
 import io.schism.linux.spi.image.ImageSpec;
 import java.io.IOException;
 import java.io.InputStream;
@@ -126,8 +127,12 @@ public final class LocalImages implements ImageStore, NodeImages.Catalog {
         List<ImageInfo> removed = new ArrayList<>();
         for (ImageInfo image : list()) {
             try {
-                client.removeImageCmd(image.reference()).exec();
-                removed.add(image);
+                if (new OwnedResources(client).removeImage(image.reference())) {
+                    removed.add(image);
+                } else {
+                    progress.accept("kept " + image.reference()
+                            + ": it lacks Schism's label; to remove it, run: docker rmi " + image.reference());
+                }
             } catch (DockerException inUse) {
                 progress.accept("kept " + image.reference() + ": "
                         + String.valueOf(inUse.getMessage()).strip());
@@ -153,6 +158,7 @@ public final class LocalImages implements ImageStore, NodeImages.Catalog {
             try (InputStream in = Files.newInputStream(archive)) {
                 client.buildImageCmd(in)
                         .withTags(Set.of(spec.reference()))
+                        .withLabels(OwnedResources.imageLabels(spec.reference()))
                         .start()
                         .awaitImageId();
             }
