@@ -8,7 +8,7 @@ import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.run.KilledRuns;
-import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.OwnedRun;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
         description = {
             "Clean up after killed runs: remove their containers, networks, volumes, node data and temporary files.",
             "Also removes leftover mounts of local runs. Histories, verdicts and reports"
-                    + " are kept. Do not use it while another run is in progress."
+                    + " are kept, and so are runs in progress and files that Schism did not write."
         },
         footer = {
             "",
@@ -32,7 +32,10 @@ import picocli.CommandLine.Option;
         })
 @HelpPosition(group = HelpPosition.Group.SET_UP, value = 160)
 final class CleanCommand extends Subcommand {
-    @Option(names = "--run", paramLabel = "NAME", description = "Clean up only this run (default: all runs).")
+    @Option(
+            names = "--run",
+            paramLabel = "NAME",
+            description = "Clean up only this run, even if it ran on another machine (default: all killed runs).")
     private Optional<String> run = Optional.empty();
 
     @Option(
@@ -83,9 +86,9 @@ final class CleanCommand extends Subcommand {
 
     private List<String> nodeData() {
         List<String> lines = new ArrayList<>();
-        for (RunDirectory directory : KilledRuns.in(runs)) {
-            if (isSelected(directory.path().getFileName())) {
-                lines.addAll(KilledRuns.removeNodeData(directory.path()));
+        for (OwnedRun killed : KilledRuns.in(runs)) {
+            if (isSelected(killed.directory().path().getFileName())) {
+                lines.addAll(KilledRuns.removeNodeData(killed, run.isPresent()));
             }
         }
         return lines;

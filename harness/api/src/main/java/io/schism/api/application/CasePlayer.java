@@ -1,10 +1,9 @@
 package io.schism.api.application;
 
 import io.schism.api.application.ReferenceLog.Exchange;
-import io.schism.results.spi.file.DirectoryTree;
+import io.schism.api.spi.file.ScratchFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -190,11 +189,11 @@ final class CasePlayer implements AutoCloseable {
     private <T> T inScratch(InDirectory<T> action) {
         return watchdog.call(() -> {
             try {
-                Path home = Files.createTempDirectory(scratch, "case");
+                Path home = ScratchFiles.directory(scratch, "case");
                 try {
                     return action.run(home);
                 } finally {
-                    DirectoryTree.removeQuietly(home);
+                    ScratchFiles.removeQuietly(home);
                 }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);

@@ -4,6 +4,7 @@ import io.schism.api.application.ReferenceLog.Played;
 import io.schism.api.application.ReplicaFailure.Category;
 import io.schism.api.application.StandaloneReplica.SnapshotCopy;
 import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.file.Owned;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -214,7 +215,7 @@ final class FollowerRun implements AutoCloseable {
         }
         checker.step("the follower is killed and restarts");
         replica.close();
-        DirectoryTree.remove(data);
+        Owned.temporary(data).delete();
         Files.move(image, data);
         recover();
     }

@@ -1,7 +1,6 @@
 package io.schism.api.application;
 
 import io.schism.api.spi.file.ScratchFiles;
-import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -103,7 +102,7 @@ public final class ReferenceReplica implements AutoCloseable {
         } catch (Instance.Unsupported ignored) {
             // Its results are complete.
         } finally {
-            Optional.ofNullable(directory).ifPresent(DirectoryTree::removeQuietly);
+            Optional.ofNullable(directory).ifPresent(ScratchFiles::removeQuietly);
         }
     }
 }

@@ -3,7 +3,6 @@ package io.schism.api.application;
 import io.schism.api.spi.file.ScratchFiles;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
-import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -145,7 +144,7 @@ public final class StandaloneCheck {
         } catch (Instance.Unsupported e) {
             stopped = Optional.of(e);
         } finally {
-            DirectoryTree.removeQuietly(scratch);
+            ScratchFiles.removeQuietly(scratch);
         }
         return new StandaloneReport(instances, seed, search, stopped);
     }

@@ -2,12 +2,11 @@ package io.schism.local;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.spi.admin.Readiness;
+import io.schism.api.spi.file.ScratchFiles;
 import io.schism.api.system.Database;
 import io.schism.api.system.Lifecycle;
 import io.schism.nemesis.control.Node;
-import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
@@ -78,7 +77,7 @@ public final class SharedCluster<E extends Environment>
         }
         system = systemFactory.get();
         removeDirectory();
-        directory = Files.createTempDirectory("schism-cluster-");
+        directory = ScratchFiles.directory("cluster");
         try {
             environment = environmentFactory.apply(directory);
             Lifecycle.of(system).prepare(environment, directory);
@@ -121,7 +120,7 @@ public final class SharedCluster<E extends Environment>
 
     private void removeDirectory() throws IOException {
         if (directory != null) {
-            DirectoryTree.remove(directory);
+            ScratchFiles.remove(directory);
         }
     }
 }

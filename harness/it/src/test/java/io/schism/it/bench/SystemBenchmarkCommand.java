@@ -10,7 +10,6 @@ import io.schism.checkers.spi.Formats;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -109,7 +108,7 @@ final class SystemBenchmarkCommand extends Subcommand {
                 }
                 out.println();
             } finally {
-                DirectoryTree.remove(directory);
+                ScratchFiles.remove(directory);
             }
         }
         return ExitCode.VALID.number();

@@ -24,7 +24,6 @@ import io.schism.results.spi.verdict.BugLabel;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.RunVerdict;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
@@ -243,7 +242,10 @@ public final class RunDirectory {
     public void writeVerdict(RunVerdict verdict, List<String> notes) {
         AtomicFile.write(verdictFile(), Json.indented(VerdictFile.of(verdict, notes)) + "\n");
         try {
-            Files.deleteIfExists(interimFile());
+            Optional<OwnedRun> run = OwnedRun.of(path);
+            if (run.isPresent()) {
+                run.get().delete(interimFile());
+            }
         } catch (IOException e) {
             // Readers ignore the file once there is a verdict.
         }

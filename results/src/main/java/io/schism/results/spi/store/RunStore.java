@@ -1,9 +1,9 @@
 package io.schism.results.spi.store;
 
 import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.file.Owned;
 import io.schism.results.spi.run.RunInfo;
 import java.io.IOException;
-import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * A directory of runs, laid out as {@code <workload>/<timestamp>-<seed>/}, with a {@code latest} link per workload and
@@ -28,6 +29,7 @@ public final class RunStore {
     private static final DateTimeFormatter TIMESTAMP =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final String LATEST = "latest";
+    private static final Pattern LINK_TARGET = Pattern.compile("([^/]+/)?\\d{8}T\\d{6}Z-[-\\d]+");
     private static final int MAX_RUNS_PER_SECOND = 1000;
 
     private final Path root;
@@ -61,15 +63,36 @@ public final class RunStore {
         createParent(parent);
         String name = TIMESTAMP.format(info.started()) + "-" + info.seed();
         RunDirectory run = new RunDirectory(createUnique(parent, name));
+        OwnedRun.mark(run.path());
         run.writeInfo(info);
         Path runPath = run.path();
-        AtomicFile.link(parent.resolve(LATEST), runPath.getFileName());
-        AtomicFile.link(root.resolve(LATEST), root.relativize(runPath));
+        linkLatest(parent, runPath);
+        linkLatest(root, runPath);
         return run;
     }
 
+    private static void linkLatest(Path directory, Path run) {
+        Path link = directory.resolve(LATEST);
+        if (!Files.exists(link, LinkOption.NOFOLLOW_LINKS) || isLatestLink(link)) {
+            AtomicFile.link(link, directory.relativize(run));
+        }
+    }
+
+    /** Returns whether a file is a link as this class makes it, and not one of the user's with the same name. */
+    public static boolean isLatestLink(Path file) {
+        try {
+            return file.endsWith(LATEST)
+                    && Files.isSymbolicLink(file)
+                    && LINK_TARGET
+                            .matcher(Files.readSymbolicLink(file).toString())
+                            .matches();
+        } catch (IOException replaced) {
+            return false;
+        }
+    }
+
     /**
-     * Deletes a run that never started, and any parent directories left empty. Points the links back to the previous
+     * Deletes the files of a run that this process has made, and any directories left empty. Points the links back to the previous
      * run.
      *
      * @throws RunStoreException if a file cannot be deleted
@@ -77,26 +100,22 @@ public final class RunStore {
     public void discard(RunDirectory run) {
         Path parent = run.path().getParent();
         try {
-            DirectoryTree.remove(run.path());
+            Optional<OwnedRun> owned = OwnedRun.of(run.path());
+            if (owned.isPresent()) {
+                owned.get().reduce(name -> false);
+            }
             for (Path directory : List.of(Objects.requireNonNull(parent), root)) {
-                Files.deleteIfExists(directory.resolve(LATEST));
+                Owned.recognized(directory.resolve(LATEST), RunStore::isLatestLink)
+                        .delete();
                 Optional<Path> newest = list().stream()
                         .map(summary -> root.resolve(summary.id()))
                         .filter(path -> path.startsWith(directory))
                         .findFirst();
-                newest.ifPresent(path -> AtomicFile.link(directory.resolve(LATEST), directory.relativize(path)));
-                deleteWhenEmpty(directory);
+                newest.ifPresent(path -> linkLatest(directory, path));
+                Owned.deleteIfEmpty(directory);
             }
         } catch (IOException e) {
             throw new RunStoreException("cannot remove the run", run.path(), e);
-        }
-    }
-
-    private static void deleteWhenEmpty(Path directory) throws IOException {
-        try {
-            Files.delete(directory);
-        } catch (DirectoryNotEmptyException inUse) {
-            return; // it holds other runs
         }
     }
 

@@ -225,7 +225,7 @@ class RunStoreTest {
         assertThat(Files.readString(run.reportFile())).isEqualTo("second");
         try (var files = Files.list(run.path())) {
             assertThat(files.map(file -> file.getFileName().toString()))
-                    .containsExactlyInAnyOrder("run.json", "report.html");
+                    .containsExactlyInAnyOrder(".owner", "run.json", "report.html");
         }
     }
 }

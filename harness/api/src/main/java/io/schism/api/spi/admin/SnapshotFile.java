@@ -81,7 +81,7 @@ public final class SnapshotFile implements SnapshotControl.SavedSnapshot {
     @Override
     public void close() {
         try {
-            Files.deleteIfExists(path);
+            ScratchFiles.remove(path);
         } catch (IOException e) {
             throw new FaultException("cannot remove " + path + ": " + e, e);
         }

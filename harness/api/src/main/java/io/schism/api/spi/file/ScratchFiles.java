@@ -1,35 +1,53 @@
 package io.schism.api.spi.file;
 
 import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.file.Owned;
+import io.schism.results.spi.file.TemporaryDirectory;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Creates temporary files whose names contain the PID of the harness, such as {@code schism-snapshot-4711-…}. Each
- * process deletes its own files; the PID lets {@code ./schism clean} find those of killed processes.
+ * Creates and removes temporary files, each in a {@link TemporaryDirectory} of its own. A process removes its own; the
+ * marker lets {@code schism clean} remove those of killed processes. Thread-safe.
  */
 public final class ScratchFiles {
-    private static final Pattern NAME = Pattern.compile("schism-[a-z]+-(\\d+)-.*");
-
     private static final Path MEMORY = Path.of("/dev/shm");
 
     private ScratchFiles() {}
 
-    /** Creates an empty file. {@code kind} must consist of lowercase letters. */
+    /** Creates an empty file with a unique name. */
     public static Path file(String kind, String suffix) throws IOException {
-        return Files.createTempFile(prefix(kind), suffix);
+        return Files.createTempFile(directory(kind), "schism-" + kind + "-", suffix);
     }
 
-    /** Creates an empty directory. {@code kind} must consist of lowercase letters. */
+    /** Like {@link #file}, for a file that is removed when the JVM exits. */
+    public static Path fileUntilExit(String kind, String suffix) throws IOException {
+        Path file = file(kind, suffix);
+        AtExit.FILES.add(file);
+        return file;
+    }
+
+    private static final class AtExit {
+        static final Queue<Path> FILES = new ConcurrentLinkedQueue<>();
+
+        static {
+            Runtime.getRuntime()
+                    .addShutdownHook(new Thread(() -> FILES.forEach(ScratchFiles::removeQuietly), "schism-scratch"));
+        }
+
+        private AtExit() {}
+    }
+
+    /** Creates an empty directory. */
     public static Path directory(String kind) throws IOException {
-        return Files.createTempDirectory(prefix(kind));
+        return directory(temporaryFiles(), kind);
     }
 
     /** Like {@link #directory(String)}, on a tmpfs if there is one. */
@@ -44,7 +62,31 @@ public final class ScratchFiles {
 
     /** Like {@link #directory(String)}, in another parent directory. */
     public static Path directory(Path parent, String kind) throws IOException {
-        return Files.createTempDirectory(parent, prefix(kind));
+        return TemporaryDirectory.create(parent, kind).content();
+    }
+
+    /**
+     * Removes a file or directory that this class has created in this process. Idempotent. To remove only a part of a
+     * directory, use {@link Owned#temporary}.
+     *
+     * @throws IOException if the path is any other, or cannot be deleted
+     */
+    public static void remove(Path created) throws IOException {
+        Owned.temporary(created).delete();
+        Optional<TemporaryDirectory> directory = TemporaryDirectory.around(created);
+        if (directory.isPresent()
+                && DirectoryTree.entries(directory.get().content()).isEmpty()) {
+            var unused = directory.get().delete();
+        }
+    }
+
+    /** Like {@link #remove}, for a directory that another thread may still write to. Leaves what it cannot delete. */
+    public static void removeQuietly(Path created) {
+        try {
+            remove(created);
+        } catch (IOException ignored) {
+            // It becomes an orphan when this process ends.
+        }
     }
 
     /**
@@ -53,7 +95,7 @@ public final class ScratchFiles {
      * @return one message per removal or failure
      */
     public static List<String> removeOrphans() {
-        List<String> lines = new ArrayList<>(removeOrphans(Path.of(System.getProperty("java.io.tmpdir", "/tmp"))));
+        List<String> lines = new ArrayList<>(removeOrphans(temporaryFiles()));
         if (Files.isWritable(MEMORY)) {
             lines.addAll(removeOrphans(MEMORY));
         }
@@ -61,40 +103,38 @@ public final class ScratchFiles {
     }
 
     /** Like {@link #removeOrphans()}, for another parent directory. */
-    public static List<String> removeOrphans(Path tempDirectory) {
+    public static List<String> removeOrphans(Path parent) {
         List<String> lines = new ArrayList<>();
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(tempDirectory, "schism-*")) {
-            for (Path entry : entries) {
-                if (creatorIsDead(entry) && ownedByCurrentUser(entry)) {
-                    lines.add(remove(entry));
+        try {
+            for (Path entry : DirectoryTree.entries(parent)) {
+                // The name only saves a look into the directories of other programs.
+                if (String.valueOf(entry.getFileName()).startsWith("schism-")) {
+                    TemporaryDirectory.at(entry)
+                            .filter(directory -> directory.owner().isGone(false))
+                            .flatMap(ScratchFiles::removeOrphan)
+                            .ifPresent(lines::add);
                 }
             }
         } catch (IOException e) {
-            lines.add("cannot scan " + tempDirectory + " for temporary files (" + e + ")");
+            lines.add("cannot scan " + parent + " for temporary files (" + e + ")");
         }
         return lines;
     }
 
-    private static String prefix(String kind) {
-        return "schism-" + kind + "-" + ProcessHandle.current().pid() + "-";
-    }
-
-    private static boolean creatorIsDead(Path entry) {
-        Matcher name = NAME.matcher(String.valueOf(entry.getFileName()));
-        return name.matches() && ProcessHandle.of(Long.parseLong(name.group(1))).isEmpty();
-    }
-
-    /** Returns whether the current user owns the file, since the temporary directory is shared with other users. */
-    private static boolean ownedByCurrentUser(Path entry) throws IOException {
-        return Files.getOwner(entry, LinkOption.NOFOLLOW_LINKS).getName().equals(System.getProperty("user.name"));
-    }
-
-    private static String remove(Path entry) {
+    private static Optional<String> removeOrphan(TemporaryDirectory orphan) {
         try {
-            DirectoryTree.remove(entry);
-            return "removed " + entry;
+            // The parent is shared with other users.
+            String user =
+                    Files.getOwner(orphan.path(), LinkOption.NOFOLLOW_LINKS).getName();
+            return user.equals(System.getProperty("user.name")) && orphan.delete()
+                    ? Optional.of("removed " + (Files.exists(orphan.path()) ? orphan.content() : orphan.path()))
+                    : Optional.empty();
         } catch (IOException e) {
-            return "could not remove " + entry + " (" + e + "); remove it manually";
+            return Optional.of("could not remove " + orphan.path() + " (" + e + "); remove it manually");
         }
+    }
+
+    private static Path temporaryFiles() {
+        return Path.of(System.getProperty("java.io.tmpdir", "/tmp"));
     }
 }

@@ -4,6 +4,7 @@ import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.client.UserWorkload;
 import io.schism.api.spi.contract.Contract;
+import io.schism.api.spi.file.ScratchFiles;
 import io.schism.api.system.ContractReport;
 import io.schism.api.system.Database;
 import io.schism.api.system.Lifecycle;
@@ -13,11 +14,9 @@ import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunFacts;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.nemesis.control.Control;
-import io.schism.results.spi.file.DirectoryTree;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.workloads.Workload;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -103,7 +102,7 @@ final class ContractRun {
 
     private static Path createDirectory() {
         try {
-            return Files.createTempDirectory("schism-contract-");
+            return ScratchFiles.directory("contract");
         } catch (IOException e) {
             throw new EnvironmentException("cannot create a temporary directory: " + e.getMessage(), e);
         }
@@ -111,7 +110,7 @@ final class ContractRun {
 
     private static void remove(Path directory, Consumer<String> progress) {
         try {
-            DirectoryTree.remove(directory);
+            ScratchFiles.remove(directory);
         } catch (IOException e) {
             progress.accept("cannot remove " + directory + ": " + e.getMessage());
         }

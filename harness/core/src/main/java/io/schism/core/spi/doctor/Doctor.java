@@ -22,7 +22,6 @@ import io.schism.core.spi.run.LockStepService;
 import io.schism.core.spi.run.TestRun;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.plan.FaultLabel;
-import io.schism.results.spi.file.DirectoryTree;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestKey;
 import java.io.IOException;
@@ -218,7 +217,7 @@ public final class Doctor {
             return;
         }
         try {
-            DirectoryTree.remove(directory);
+            ScratchFiles.remove(directory);
         } catch (IOException e) {
             throw new EnvironmentException("cannot remove " + directory + ": " + e.getMessage(), e);
         }

@@ -3,10 +3,12 @@ package io.schism.core.spi.protocol;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftEvent.Gap;
 import io.schism.checkers.spi.raft.RaftTraceWriter;
+import io.schism.results.spi.file.Owned;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.zip.Deflater;
@@ -19,6 +21,7 @@ final class StoredTrace implements Consumer<RaftEvent>, AutoCloseable {
     private final AtomicLong budget;
     private final Consumer<String> notes;
     private @Nullable RaftTraceWriter writer;
+    private Optional<Owned> written = Optional.empty();
     private boolean closed;
 
     private final class FastGzip extends GZIPOutputStream {
@@ -56,6 +59,7 @@ final class StoredTrace implements Consumer<RaftEvent>, AutoCloseable {
         }
         try {
             if (writer == null) {
+                written = Optional.of(Owned.reserve(file));
                 writer = new RaftTraceWriter(new FastGzip(Files.newOutputStream(file)));
             }
             if (budget.get() > 0) {
@@ -86,7 +90,9 @@ final class StoredTrace implements Consumer<RaftEvent>, AutoCloseable {
     void delete() {
         close();
         try {
-            Files.deleteIfExists(file);
+            if (written.isPresent()) {
+                written.get().delete();
+            }
         } catch (IOException e) {
             note(e);
         }

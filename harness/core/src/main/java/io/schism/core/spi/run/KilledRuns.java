@@ -1,12 +1,10 @@
 package io.schism.core.spi.run;
 
-import io.schism.results.spi.file.DirectoryTree;
-import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.OwnedRun;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Finds the runs whose process died before their teardown, and removes their nodes' data. Stateless. */
@@ -16,40 +14,44 @@ public final class KilledRuns {
     private KilledRuns() {}
 
     /**
-     * Returns the directories of the runs without a verdict, which includes those in progress. A run with a verdict has
-     * already removed its data, or was asked to keep it.
+     * Returns Schism's runs without a verdict, which includes those in progress. A run with a verdict has already removed
+     * its data, or was asked to keep it.
      */
-    public static List<RunDirectory> in(Path runs) {
+    public static List<OwnedRun> in(Path runs) {
         return RunStore.at(runs).runs().stream()
-                .filter(run -> !Files.exists(run.verdictFile()))
+                .flatMap(run -> OwnedRun.of(run.path()).stream())
+                .filter(run -> !run.isConcluded())
                 .toList();
     }
 
-    /** Removes the data and the mount points of a run, unless it is in use. Returns a message for each. */
-    public static List<String> removeNodeData(Path run) {
-        List<String> lines = new ArrayList<>();
+    /**
+     * Removes what the nodes of a run wrote, and their mount points, unless the run may be live. Returns a message for each.
+     *
+     * @param named see {@link OwnedRun#isLive}
+     */
+    public static List<String> removeNodeData(OwnedRun run, boolean named) {
+        Path path = run.directory().path();
         List<Path> leftovers =
-                NODE_DATA.stream().map(run::resolve).filter(Files::isDirectory).toList();
-        if (!leftovers.isEmpty() && inUse(run)) {
-            return List.of("kept the data of " + run + ": processes of this run are still alive");
+                NODE_DATA.stream().map(path::resolve).filter(Files::isDirectory).toList();
+        if (leftovers.isEmpty()) {
+            return List.of();
         }
-        for (Path directory : leftovers) {
-            try {
-                DirectoryTree.remove(directory);
-                lines.add("removed " + directory);
-            } catch (IOException e) {
-                lines.add("cannot remove " + directory + " (" + e + "); remove it manually");
-            }
+        if (run.isLive(named)) {
+            return List.of(
+                    "kept the data of " + path + ": "
+                            + (run.isLive(true)
+                                    ? "the run is in progress"
+                                    : "the run may be in progress on another machine or in a container; if it has ended, name it with --run"));
         }
-        return lines;
-    }
-
-    /** Returns whether a process of the run is alive. Every such process has the run directory on its command line. */
-    public static boolean inUse(Path run) {
-        return ProcessHandle.allProcesses()
-                .anyMatch(process -> process.info()
-                        .commandLine()
-                        .filter(line -> line.contains(run + "/"))
-                        .isPresent());
+        try {
+            run.deleteNodeData();
+        } catch (IOException e) {
+            return List.of("cannot remove the data of " + path + " (" + e + "); remove it manually");
+        }
+        return leftovers.stream()
+                .map(directory -> Files.exists(directory)
+                        ? "kept the files in " + directory + " that no node is known to have written"
+                        : "removed " + directory)
+                .toList();
     }
 }

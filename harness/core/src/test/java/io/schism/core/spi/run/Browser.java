@@ -1,6 +1,6 @@
 package io.schism.core.spi.run;
 
-import io.schism.results.spi.file.DirectoryTree;
+import io.schism.api.spi.file.ScratchFiles;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -37,7 +37,7 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
     private final List<String> consoleErrors = new CopyOnWriteArrayList<>();
 
     Browser() throws IOException, InterruptedException {
-        profile = Files.createTempDirectory("schism-browser-");
+        profile = ScratchFiles.directory("browser");
         process = new ProcessBuilder(
                         "chromium",
                         "--headless",
@@ -245,6 +245,6 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
         socket.abort();
         process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly().waitFor();
-        DirectoryTree.remove(profile);
+        ScratchFiles.remove(profile);
     }
 }

@@ -3,17 +3,19 @@ package io.schism.local.internal;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.nemesis.control.Node;
-import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.file.Owned;
+import io.schism.results.spi.store.NodeData;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** The log and data directories of the nodes of one run. Thread-safe if each node has one operation at a time. */
@@ -21,25 +23,34 @@ final class Directories {
     private static final int TAIL_BYTES = 64 * 1024;
 
     private final LocalLayout layout;
-    private final Set<Node> nodes = new ConcurrentSkipListSet<>();
+    private final Map<Node, Data> nodes = new ConcurrentHashMap<>();
+    private final Owned inventory;
     private final Optional<NodeDisks> disks;
     private volatile boolean keepData;
+
+    /** The data directory of a node, and the same as its process sees it. */
+    private record Data(Owned stored, Owned visible) {}
 
     /** Creates the directories of all nodes in the layout. */
     Directories(LocalLayout layout, Optional<NodeDisks> disks) {
         this.layout = layout;
         this.disks = disks;
         this.keepData = layout.keepData();
-        layout.nodes().forEach(node -> requireNoOldData(data(node)));
+        layout.nodes().forEach(node -> reserve(data(node)));
+        inventory = reserve(layout.dataDirectory().resolve(NodeData.INVENTORY).toAbsolutePath());
         layout.nodes().forEach(this::add);
     }
 
     /** Creates the directories of an additional node, and its disk if the others have one. Idempotent. */
     void add(Node node) {
+        if (nodes.containsKey(node)) {
+            return;
+        }
+        Owned stored = reserve(data(node));
         create(logs(node));
         create(data(node));
-        nodes.add(node);
         disks.ifPresent(all -> all.add(node));
+        nodes.put(node, new Data(stored, reserve(visibleData(node))));
     }
 
     /**
@@ -48,16 +59,7 @@ final class Directories {
      * @return the total size of the deleted files, in bytes
      */
     long wipe(Node node) throws IOException {
-        Path directory = visibleData(node);
-        long bytes = 0;
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : (Iterable<Path>) files.sorted(Comparator.reverseOrder())::iterator) {
-                bytes += Files.isRegularFile(file) ? Files.size(file) : 0;
-                if (!file.equals(directory)) {
-                    Files.deleteIfExists(file);
-                }
-            }
-        }
+        long bytes = visible(node).clear();
         disks.ifPresent(all -> all.commit(node));
         return bytes;
     }
@@ -69,13 +71,13 @@ final class Directories {
         List<Path> content = entries(replacement);
         for (Path entry : entries(directory)) {
             if (!entry.equals(replacement)) {
-                DirectoryTree.remove(entry);
+                visible(node).entry(String.valueOf(entry.getFileName())).delete();
             }
         }
         for (Path entry : content) {
             Files.move(entry, directory.resolve(replacement.relativize(entry)));
         }
-        Files.delete(replacement);
+        Owned.deleteIfEmpty(replacement);
         disks.ifPresent(all -> all.commit(node));
     }
 
@@ -83,6 +85,16 @@ final class Directories {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.toList();
         }
+    }
+
+    private Owned visible(Node node) {
+        return Objects.requireNonNull(nodes.get(node), "the node has no directories")
+                .visible();
+    }
+
+    /** Returns the file in which the {@link Reaper} lists what the nodes have written. */
+    Path inventory() {
+        return inventory.path();
     }
 
     Path logs(Node node) {
@@ -111,12 +123,14 @@ final class Directories {
         }
     }
 
-    private static void requireNoOldData(Path directory) {
+    private static Owned reserve(Path directory) {
         try {
-            if (!DirectoryTree.entries(directory).isEmpty()) {
-                throw new EnvironmentException("data directory " + directory
-                        + " is not empty, but a new cluster must start without data; delete it or choose another");
-            }
+            return Owned.reserve(directory);
+        } catch (FileAlreadyExistsException e) {
+            throw new EnvironmentException(
+                    "data directory " + directory
+                            + " is not empty, but a new cluster must start without data; delete it or choose another",
+                    e);
         } catch (IOException e) {
             throw new EnvironmentException("cannot read directory " + directory + " (" + e + "); choose another", e);
         }
@@ -131,16 +145,11 @@ final class Directories {
         if (keepData) {
             return;
         }
-        for (Node node : nodes) {
-            DirectoryTree.remove(data(node));
+        for (Data data : nodes.values()) {
+            data.stored().delete();
         }
-        if (isEmpty(layout.dataDirectory())) {
-            Files.deleteIfExists(layout.dataDirectory());
-        }
-    }
-
-    private static boolean isEmpty(Path directory) throws IOException {
-        return Files.isDirectory(directory) && entries(directory).isEmpty();
+        inventory.delete();
+        Owned.deleteIfEmpty(layout.dataDirectory());
     }
 
     /** Returns the last lines of a file, reading at most 64 KiB. Returns an empty string if the file is missing. */

@@ -81,7 +81,7 @@ public final class LocalEnvironment implements Environment, Tappable {
             siteAllocator = new NodeConfigAllocator(directories, ports, proxy, layout.peerPorts(), this::running);
             sites = siteAllocator.open(layout.nodes());
             Shell shell = Shell.ofThisMachine();
-            reaper = new Reaper(shell, layout.nodesDirectory().toString());
+            reaper = new Reaper(shell, directories.inventory());
             processes = new LocalProcesses(sites, proxy, ports.reservesPorts(), shell, reaper, this::started);
             provisioning = new LocalProvisioning(siteAllocator, directories, processes);
             cycles = new DutyCycles(processes::of, shell);

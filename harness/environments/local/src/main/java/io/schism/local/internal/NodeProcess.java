@@ -13,7 +13,7 @@ import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl.State;
 import io.schism.nemesis.spi.thread.Uninterrupted;
-import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.file.Owned;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -69,6 +69,7 @@ final class NodeProcess {
     private final Deque<Spare> spares = new ArrayDeque<>();
 
     private int sparesStarted;
+    private @Nullable Owned spareFiles;
 
     // Facts about the latest start, for termination().
     private long logOffset;
@@ -188,11 +189,20 @@ final class NodeProcess {
             Subprocess.kill(waiting);
             await(10 * SECOND, () -> !waiting.isAlive());
         }
-        DirectoryTree.remove(scratch());
+        if (spareFiles != null) {
+            spareFiles.delete();
+        }
     }
 
     private Path scratch() {
-        return log.resolveSibling("spares");
+        if (spareFiles == null) {
+            try {
+                spareFiles = Owned.reserve(log.resolveSibling("spares"));
+            } catch (IOException e) {
+                throw new FaultException("cannot prepare a spare for " + node + " (" + e.getMessage() + ")", e);
+            }
+        }
+        return spareFiles.path();
     }
 
     /**

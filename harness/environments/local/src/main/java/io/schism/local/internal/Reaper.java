@@ -4,13 +4,15 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.process.LineProcess;
 import io.schism.api.spi.process.Shell;
 import io.schism.results.spi.file.ResourceText;
+import io.schism.results.spi.store.NodeData;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
 /**
  * A shell process that cleans up after the harness dies, even from {@code kill -9}. When its stdin closes, it kills the
- * registered processes. Nodes cannot clean up after themselves, because a stopped process runs no code.
+ * registered processes, and takes the {@linkplain NodeData#INVENTORY inventory} of their data. Nodes cannot clean up after themselves, because a stopped process runs no code.
  * Thread-safe.
  */
 final class Reaper implements AutoCloseable {
@@ -18,10 +20,11 @@ final class Reaper implements AutoCloseable {
 
     private final LineProcess process;
 
-    Reaper(Shell shell, String runName) {
+    Reaper(Shell shell, Path inventory) {
         try {
             // Pass the script in a variable, so that ps shows one short line.
-            ProcessBuilder builder = shell.prepare("eval \"$SCHISM_GUARD\"", List.of("schism-guard", runName));
+            ProcessBuilder builder =
+                    shell.prepare("eval \"$SCHISM_GUARD\"", List.of("schism-guard", inventory.toString()));
             builder.environment().put("SCHISM_GUARD", ResourceText.read(Reaper.class, "guard.sh"));
             process = new LineProcess(builder.redirectError(ProcessBuilder.Redirect.DISCARD));
         } catch (IOException e) {

@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Kills the node processes of one run when stdin closes, which happens when the harness exits.
 # "+ PID" and "- PID" register and unregister a process. Its start time is recorded, because the PID may be reused.
+# Then lists the nodes' files in the inventory $1, so that a later cleanup can tell them from the user's.
 trap '' INT HUP TERM QUIT TSTP
 start_time() {
   if [ -r "/proc/$1/stat" ]; then
@@ -30,3 +31,4 @@ for entry in $watched; do
     kill -KILL "$pid" 2>/dev/null
   fi
 done
+cd "${1%/*}" && find . -xdev -print0 >"$1"

@@ -66,13 +66,13 @@ final class ReaperIT {
     void killsOnlyRegisteredProcesses() throws IOException, InterruptedException {
         Shell shell = Shell.ofThisMachine();
         Process sleeper = new ProcessBuilder("sleep", "600").start();
-        try (Reaper reaper = new Reaper(shell, "test")) {
+        try (Reaper reaper = new Reaper(shell, Path.of("/nonexistent/inventory"))) {
             reaper.watch(sleeper.pid());
             reaper.forget(sleeper.pid());
         }
         assertThat(sleeper.isAlive()).isTrue();
 
-        try (Reaper reaper = new Reaper(shell, "test")) {
+        try (Reaper reaper = new Reaper(shell, Path.of("/nonexistent/inventory"))) {
             reaper.watch(sleeper.pid());
         }
         assertThat(sleeper.waitFor(60, TimeUnit.SECONDS)).isTrue();

@@ -63,7 +63,7 @@ final class RootDirectories implements AutoCloseable {
     public void close() {
         for (Upload upload : uploads.values()) {
             try {
-                Files.deleteIfExists(upload.archive);
+                ScratchFiles.remove(upload.archive);
             } catch (IOException e) {
                 progress.accept("could not remove " + upload.archive + ": " + e.getMessage());
             }

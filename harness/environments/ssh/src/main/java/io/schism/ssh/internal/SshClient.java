@@ -2,7 +2,6 @@ package io.schism.ssh.internal;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.file.ScratchFiles;
-import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,7 +74,7 @@ final class SshClient implements AutoCloseable {
     public void close() {
         try {
             if (Files.exists(socketDirectory)) {
-                DirectoryTree.remove(socketDirectory);
+                ScratchFiles.remove(socketDirectory);
             }
         } catch (IOException e) {
             throw new EnvironmentException("cannot remove " + socketDirectory + ": " + e.getMessage(), e);

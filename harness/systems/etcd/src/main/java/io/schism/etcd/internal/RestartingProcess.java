@@ -1,12 +1,12 @@
 package io.schism.etcd.internal;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.file.ScratchFiles;
 import io.schism.api.spi.process.ExitWatch;
 import io.schism.api.spi.process.LineProcess;
 import io.schism.api.spi.process.Shell;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessExit;
-import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -48,6 +48,7 @@ public final class RestartingProcess implements AutoCloseable {
             """;
 
     private final LineProcess process;
+    private final Path directory;
     private final Path log;
 
     /** Has one line per exit: the status, and the size of the log at that time. */
@@ -61,17 +62,18 @@ public final class RestartingProcess implements AutoCloseable {
      * Starts the program.
      *
      * @param name the name of the supervising shell in {@code ps}
-     * @param directory a temporary directory, which is deleted with the process
+     * @param directory a {@linkplain ScratchFiles#directory temporary directory}, which is deleted with the process
      * @param log the file that output is appended to
      * @throws EnvironmentException if this machine cannot start process groups
      */
     public RestartingProcess(String name, List<String> command, Path directory, Path log) throws IOException {
         Shell shell = Shell.ofThisMachine();
         if (!shell.usesProcessGroups()) {
-            DirectoryTree.remove(directory);
+            ScratchFiles.remove(directory);
             throw new EnvironmentException(
                     "running " + command.get(0) + " needs setsid (Debian: apt-get install util-linux)");
         }
+        this.directory = directory;
         this.log = log;
 
         this.exitsFile = directory.resolve("exits");
@@ -121,5 +123,6 @@ public final class RestartingProcess implements AutoCloseable {
     @Override
     public void close() {
         process.stop(STOP_TIMEOUT);
+        ScratchFiles.removeQuietly(directory);
     }
 }

@@ -36,7 +36,7 @@ import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.NetworkControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
-import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.file.Owned;
 import io.schism.workloads.client.Session;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -63,6 +63,7 @@ final class MaelstromSystem
     private final SystemOptions options;
     private final MessageBus bus;
     private final RaftVocabulary vocabulary;
+    private final Map<Path, Owned> cleared = new ConcurrentHashMap<>();
     private final Set<Path> dataDirectories = ConcurrentHashMap.newKeySet();
     private final Map<Node, NodeStreams> running = new ConcurrentHashMap<>();
     /** Number of messages that each node had sent at the previous call to {@link #leader}. */
@@ -157,10 +158,12 @@ final class MaelstromSystem
         return options.program().map(name -> Scripts.resolve(name, Path.of(".")));
     }
 
-    private static void clearDirectory(Path directory) {
+    private void clearDirectory(Path directory) {
         try {
-            DirectoryTree.remove(directory);
-            Files.createDirectories(directory);
+            if (!cleared.containsKey(directory)) {
+                cleared.put(directory, Owned.reserve(Files.createDirectories(directory)));
+            }
+            var unused = cleared.get(directory).clear();
         } catch (IOException e) {
             throw new FaultException("cannot clear " + directory + ": " + e.getMessage(), e);
         }

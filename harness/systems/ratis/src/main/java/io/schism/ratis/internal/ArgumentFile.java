@@ -2,6 +2,7 @@ package io.schism.ratis.internal;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.LaunchSpec;
+import io.schism.api.spi.file.ScratchFiles;
 import io.schism.ratis.spi.node.NodeOptions;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,9 +27,7 @@ final class ArgumentFile {
         }
         try {
             if (file == null) {
-                file = Files.write(
-                        Files.createTempFile("schism-ratis", ".arguments").toAbsolutePath(), hidden);
-                file.toFile().deleteOnExit();
+                file = Files.write(ScratchFiles.fileUntilExit("ratis", ".arguments"), hidden);
             }
         } catch (IOException e) {
             throw new EnvironmentException("cannot write a temporary file (" + e + "); check java.io.tmpdir", e);

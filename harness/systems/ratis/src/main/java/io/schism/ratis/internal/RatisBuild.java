@@ -2,6 +2,7 @@ package io.schism.ratis.internal;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.admin.NodeLinkage;
+import io.schism.api.spi.file.ScratchFiles;
 import io.schism.api.spi.process.JvmOptions;
 import io.schism.api.spi.process.Sha256;
 import io.schism.api.spi.process.Subprocess;
@@ -35,7 +36,6 @@ import java.util.jar.JarFile;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.util.FileUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -236,9 +236,8 @@ record RatisBuild(String version, String sha256, boolean isRelease, List<Path> j
     /** A node that cannot link would crash, which must not count against the build. Returns a class-data archive. */
     private Path link(String subject) {
         try {
-            Path archive = Files.createTempFile("schism-ratis", ".jsa");
-            archive.toFile().deleteOnExit();
-            Path scratch = Files.createTempDirectory("schism-ratis");
+            Path archive = ScratchFiles.fileUntilExit("ratis", ".jsa");
+            Path scratch = ScratchFiles.directory("ratis");
             try {
                 List<String> command = new ArrayList<>(RatisSystem.JVM);
                 command.addAll(List.of("-XX:ArchiveClassesAtExit=" + archive, "-Xlog:cds*=off"));
@@ -256,7 +255,7 @@ record RatisBuild(String version, String sha256, boolean isRelease, List<Path> j
             } catch (Subprocess.TimedOutException e) {
                 // It has linked far enough to hang, which the run will show.
             } finally {
-                FileUtils.deleteFully(scratch);
+                ScratchFiles.remove(scratch);
             }
             return archive;
         } catch (IOException e) {

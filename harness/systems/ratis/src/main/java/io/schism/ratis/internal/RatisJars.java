@@ -1,6 +1,7 @@
 package io.schism.ratis.internal;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.file.ScratchFiles;
 import io.schism.api.spi.process.SearchPath;
 import io.schism.api.system.BuildFiles;
 import io.schism.checkers.UsageException;
@@ -21,7 +22,6 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.apache.ratis.util.FileUtils;
 
 /**
  * The jars that {@code --binary} selects: those below a directory, or those of a release.
@@ -197,8 +197,9 @@ record RatisJars(String version, Map<String, Path> files, boolean downloaded) {
     private static void download(String version, Path directory) {
         Path home = Path.of(System.getProperty("user.home"));
         try {
-            Path staging = Files.createTempDirectory(
-                    Files.createDirectories(directory.resolve("..").normalize()), ".new");
+            Path cache = Files.createDirectories(directory.resolve("..").normalize());
+            var unused = ScratchFiles.removeOrphans(cache);
+            Path staging = ScratchFiles.directory(cache, "fetch");
             try (MavenRepositories maven =
                     MavenRepositories.open(home, System.getenv(), Optional.empty(), staging.resolve("downloads"))) {
                 Path jars = Files.createDirectory(staging.resolve("jars"));
@@ -209,7 +210,7 @@ record RatisJars(String version, Map<String, Path> files, boolean downloaded) {
                     Files.move(jars, directory, StandardCopyOption.ATOMIC_MOVE);
                 }
             } finally {
-                FileUtils.deleteFully(staging);
+                ScratchFiles.remove(staging);
             }
         } catch (IOException e) {
             throw new EnvironmentException(

@@ -6,6 +6,7 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.application.ApplicationProvider;
+import io.schism.api.spi.file.ScratchFiles;
 import io.schism.workloads.SessionWorkload;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -99,8 +100,7 @@ final class JraftApplicationCluster extends JraftCluster implements ApplicationP
 
     private static Path write(Application<?> configured) {
         try {
-            Path file = Files.createTempFile("schism-sofajraft", ".application").toAbsolutePath();
-            file.toFile().deleteOnExit();
+            Path file = ScratchFiles.fileUntilExit("sofajraft", ".application");
             return Files.writeString(file, ApplicationCodec.encode(configured));
         } catch (IOException e) {
             throw new EnvironmentException("cannot write a temporary file (" + e + "); check java.io.tmpdir", e);

@@ -7,6 +7,7 @@ import io.schism.nemesis.control.DiskControl.FileOperation;
 import io.schism.nemesis.control.DiskControl.Interest;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.spi.thread.DaemonThread;
+import io.schism.results.spi.file.Owned;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -124,8 +125,8 @@ final class FeedReceiver implements AutoCloseable {
     /** Removes a socket and its directory. The disk server calls this too, in case the harness was killed. */
     static void remove(Path socket) {
         try {
-            Files.deleteIfExists(socket);
-            Files.deleteIfExists(Objects.requireNonNull(socket.getParent()));
+            Owned.deleteIfSocket(socket);
+            Owned.deleteIfEmpty(Objects.requireNonNull(socket.getParent()));
         } catch (IOException e) {
             System.getLogger("disks").log(System.Logger.Level.WARNING, "cannot remove " + socket, e);
         }

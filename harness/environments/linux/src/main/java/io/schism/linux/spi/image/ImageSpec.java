@@ -8,7 +8,6 @@ import io.schism.api.spi.process.Subprocess;
 import io.schism.api.system.Database;
 import io.schism.api.system.Packaged;
 import io.schism.api.system.Packaging;
-import io.schism.results.spi.file.DirectoryTree;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -238,7 +237,7 @@ public final class ImageSpec {
 
     private static void delete(Path directory) {
         try {
-            DirectoryTree.remove(directory);
+            ScratchFiles.remove(directory);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -12,13 +12,13 @@ import io.schism.lockstep.LockStep.Response;
 import io.schism.lockstep.SteppedStore;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
+import io.schism.results.spi.file.Owned;
 import io.schism.wire.spi.etcd.EtcdDecoder;
 import io.schism.wire.spi.etcd.RaftPb;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -144,7 +144,7 @@ public final class EtcdDriver implements LockStep.Driver {
             return false;
         }
         // etcd 3.4 does not replace the socket of a killed process.
-        Files.deleteIfExists(socket("client", node));
+        Owned.temporary(socket("client", node)).delete();
         Collection<Node> cluster = joined.containsKey(node) ? joined.get(node) : voters;
         List<String> arguments = new ArrayList<>(program.launch().command());
         arguments.addAll(List.of(

@@ -93,7 +93,7 @@ final class GoMetadata {
             }
             return Optional.empty();
         } finally {
-            DirectoryTree.remove(directory);
+            ScratchFiles.remove(directory);
         }
     }
 

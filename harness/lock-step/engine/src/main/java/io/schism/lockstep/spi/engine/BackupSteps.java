@@ -1,7 +1,7 @@
 package io.schism.lockstep.spi.engine;
 
 import io.schism.nemesis.control.Node;
-import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.file.Owned;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,7 +67,7 @@ final class BackupSteps {
     }
 
     private static void replace(Path target, Path source) throws IOException {
-        DirectoryTree.remove(Files.createDirectories(target));
+        Owned.temporary(Files.createDirectories(target)).delete();
         try (Stream<Path> files = Files.walk(source)) {
             for (Path file : files.toList()) {
                 Files.copy(file, target.resolve(source.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES);

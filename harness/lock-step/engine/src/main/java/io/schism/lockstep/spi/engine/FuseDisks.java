@@ -11,7 +11,7 @@ import io.schism.nemesis.control.DiskControl.Interest;
 import io.schism.nemesis.control.DiskControl.Loss;
 import io.schism.nemesis.control.DiskControl.Subscription;
 import io.schism.nemesis.control.Node;
-import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.file.Owned;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -119,9 +119,7 @@ final class FuseDisks implements Disks {
         processes.clear();
         watched.clear();
         for (Node node : nodes) {
-            for (Path entry : DirectoryTree.entries(data(node))) {
-                DirectoryTree.remove(entry);
-            }
+            var unused = Owned.temporary(data(node)).clear();
             disks.commit(node);
         }
         var unused = journal.readTo(journal.position(), (age, operation) -> {});

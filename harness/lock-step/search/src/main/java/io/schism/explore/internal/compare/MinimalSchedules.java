@@ -184,7 +184,7 @@ public final class MinimalSchedules {
                 try {
                     schedules.add(new Stored(ScheduleFile.parse(Files.readString(file)), name.endsWith(SHRUNK)));
                 } catch (UsageException | CharacterCodingException damaged) {
-                    Files.deleteIfExists(file);
+                    // Shrinking starts afresh, and replaces it.
                 }
             }
         }

@@ -1,7 +1,6 @@
 package io.schism.etcd.internal.release;
 
 import io.schism.api.spi.file.ScratchFiles;
-import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,11 +29,7 @@ public final class Staging implements AutoCloseable {
     }
 
     private void remove() {
-        try {
-            DirectoryTree.remove(directory);
-        } catch (IOException e) {
-            // The next fetch removes it.
-        }
+        ScratchFiles.removeQuietly(directory);
     }
 
     @Override

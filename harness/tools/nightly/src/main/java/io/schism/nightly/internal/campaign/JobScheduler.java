@@ -12,6 +12,7 @@ import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Gate;
 import io.schism.nightly.internal.report.Purpose;
 import io.schism.results.spi.run.RunInfo;
+import io.schism.results.spi.store.OwnedRun;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStoreException;
 import java.nio.file.Files;
@@ -170,8 +171,8 @@ final class JobScheduler {
      */
     void cleanKilledRuns(Consumer<String> progress) {
         try {
-            for (RunDirectory run : KilledRuns.in(campaignDirectory.path().resolve("runs"))) {
-                if (!KilledRuns.inUse(run.path())) {
+            for (OwnedRun run : KilledRuns.in(campaignDirectory.path().resolve("runs"))) {
+                if (!run.isLive(true)) {
                     clean(run, progress);
                 }
             }
@@ -180,7 +181,8 @@ final class JobScheduler {
         }
     }
 
-    private void clean(RunDirectory run, Consumer<String> progress) {
+    private void clean(OwnedRun killed, Consumer<String> progress) {
+        RunDirectory run = killed.directory();
         String name = String.valueOf(run.path().getFileName());
         String used = run.readInfo().map(RunInfo::environment).orElse("");
         for (EnvironmentProvider environment : plugins.environments()) {
@@ -192,7 +194,7 @@ final class JobScheduler {
                 .flatMap(each -> each.trustedDirectory().stream())
                 .anyMatch(directory -> directory.endsWith(name));
         if (!recorded) {
-            KilledRuns.removeNodeData(run.path()).forEach(progress);
+            KilledRuns.removeNodeData(killed, true).forEach(progress);
         }
     }
 

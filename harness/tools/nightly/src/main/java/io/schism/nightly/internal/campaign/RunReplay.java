@@ -13,7 +13,6 @@ import io.schism.core.spi.run.Replayer.Trial;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nightly.internal.campaign.RunProcess.ProcessOutcome;
 import io.schism.nightly.internal.report.CampaignRun;
-import io.schism.results.spi.file.DirectoryTree;
 import io.schism.results.spi.spec.Expectation;
 import io.schism.results.spi.spec.FaultPlan;
 import io.schism.results.spi.spec.TestFile;
@@ -107,7 +106,7 @@ final class RunReplay implements Replayer.Recording {
                 Optional.ofNullable(outcome.directory()).ifPresent(this::storeAsReproducer);
                 return assess(outcome);
             } finally {
-                DirectoryTree.remove(scratch);
+                ScratchFiles.remove(scratch);
             }
         } catch (IOException e) {
             throw new EnvironmentException("cannot use the temporary directory: " + e.getMessage(), e);

@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.kubernetes;
 
+import io.schism.results.spi.file.Owned;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
@@ -20,6 +21,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 
 /**
  * The messages between the caller and a pod, over the standard streams of {@code kubectl exec}. After the pod's
@@ -204,7 +206,8 @@ final class PodProtocol {
             throw new IOException("received a file with a negative size");
         }
         Files.createDirectories(Objects.requireNonNull(file.getParent()));
-        Path partial = file.resolveSibling("." + file.getFileName() + ".part");
+        Owned reserved = Owned.reserve(file.resolveSibling("." + UUID.randomUUID() + ".part"));
+        Path partial = reserved.path();
         try {
             try (OutputStream content = Files.newOutputStream(partial);
                     InputStream start = kept > 0 ? Files.newInputStream(file) : InputStream.nullInputStream()) {
@@ -214,7 +217,7 @@ final class PodProtocol {
             Files.setLastModifiedTime(partial, FileTime.fromMillis(header.number(2)));
             Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } finally {
-            Files.deleteIfExists(partial);
+            reserved.delete();
         }
     }
 

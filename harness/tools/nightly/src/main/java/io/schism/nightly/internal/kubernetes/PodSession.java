@@ -12,6 +12,7 @@ import io.schism.nightly.internal.kubernetes.PodProtocol.Kind;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Message;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Stamp;
 import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.results.spi.file.Owned;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.Json;
 import java.io.EOFException;
@@ -81,7 +82,7 @@ public final class PodSession {
         } catch (IOException e) {
             throw new EnvironmentException("cannot serve the caller: " + e, e);
         } finally {
-            var unused = directory.heartbeat().toFile().delete();
+            var unused = directory.heartbeat().toFile().setLastModified(0);
         }
     }
 
@@ -163,7 +164,10 @@ public final class PodSession {
                     && deliveredRuns.equals(Prefix.of(content, deliveredRuns.length));
             if (isRuns && !grown) {
                 // Until the caller confirms this version, a later connection cannot know which one it has.
-                Files.deleteIfExists(directory.delivered());
+                Owned.recognized(
+                                directory.delivered(),
+                                own -> Json.readFile(own, Delivered.class).isPresent())
+                        .delete();
             }
             wire.sendFile(record.getKey(), content, grown ? deliveredRuns.length : 0);
             deliveredRuns = isRuns ? Prefix.of(content, content.length) : deliveredRuns;

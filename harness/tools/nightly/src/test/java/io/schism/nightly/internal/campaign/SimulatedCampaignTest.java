@@ -116,7 +116,7 @@ class SimulatedCampaignTest {
                         .run(call -> when(random.nextDouble() < rates.get(call.kind()), LOST));
                 results.merge(report.status(), 1, Integer::sum);
             } finally {
-                DirectoryTree.remove(scratch);
+                ScratchFiles.remove(scratch);
             }
         }
         System.out.println("simulated campaigns with seed " + SEED + ": " + results);

@@ -1,0 +1,170 @@
+package io.schism.results.spi.store;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import io.schism.results.spi.file.Owned;
+import io.schism.results.spi.file.Owner;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A run directory whose {@code run.json} proves that Schism wrote it. That accounts for the files of the run's format,
+ * and for {@linkplain NodeData what the nodes wrote}. Anything else in the directory is the user's. Immutable.
+ */
+public final class OwnedRun {
+    private static final String INFO = "run.json";
+    private static final String OWNER = ".owner";
+
+    /** The files of the format, apart from {@code run.json}, the reproducers and the nodes' files. */
+    private static final Pattern FORMAT = Pattern.compile(String.join(
+            "|",
+            "\\.owner|\\.[^/]+\\.part|test\\.yaml|report\\.html|picture\\.svg|adapter-error\\.txt",
+            "(verdict|interim|cards|steps|comparison|change)\\.json",
+            "(history|faults|replicas|incidents|probe|roles|resources|crash-points|messages)\\.jsonl",
+            "(group-[^/]+\\.)?raft\\.jsonl(\\.gz)?",
+            "history(/\\d{12}(-\\d{12})?\\.jsonl(\\.gz(\\.tmp)?)?)?",
+            "(client|fault-gaps|nodes/disks)\\.log(\\.times)?",
+            "(inconclusive-\\d+/)?(nodes|application)(/[^/]+/(output|container|grpc-proxy)\\.log(\\.times)?)?",
+            "inconclusive-\\d+/threads\\.txt",
+            "tls/(ca|client|[^/]+-(server|peer))(-key)?\\.pem|auth/jwt\\.key"));
+
+    private final RunDirectory directory;
+    private final Identity identity;
+
+    /** The keys that every {@code run.json} has had. */
+    private record Identity(
+            int formatVersion,
+            @Nullable String workload,
+            @Nullable Long seed,
+            @Nullable Instant started,
+            @Nullable List<String> nodes) {
+        boolean isComplete() {
+            return formatVersion >= 1 && workload != null && seed != null && started != null && nodes != null;
+        }
+    }
+
+    private OwnedRun(RunDirectory directory, Identity identity) {
+        this.directory = directory;
+        this.identity = identity;
+    }
+
+    /** Returns the run in a directory; empty if it is a link, another program's, damaged, or of a newer format. */
+    public static Optional<OwnedRun> of(Path path) {
+        RunDirectory directory = new RunDirectory(path);
+        if (!Files.isDirectory(path, NOFOLLOW_LINKS) || !Files.isRegularFile(directory.infoFile(), NOFOLLOW_LINKS)) {
+            return Optional.empty();
+        }
+        try {
+            directory.requireSupportedFormat();
+            return Json.readFile(directory.infoFile(), Identity.class)
+                    .filter(Identity::isComplete)
+                    .map(identity -> new OwnedRun(directory, identity));
+        } catch (RunStoreException noProof) {
+            return Optional.empty();
+        }
+    }
+
+    /** Records that this process writes the run in a new directory. */
+    static void mark(Path path) {
+        AtomicFile.write(path.resolve(OWNER), Owner.current() + "\n");
+    }
+
+    /** Returns the process that made the run in a directory; empty if that was not recorded. */
+    public static Optional<Owner> ownerOf(Path path) {
+        try {
+            return Owner.parse(Files.readString(path.resolve(OWNER)).strip());
+        } catch (IOException unrecorded) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns whether a process has a path below the directory on its command line, as those of a local run do. */
+    public static boolean hasProcesses(Path path) {
+        String below = path.toAbsolutePath().normalize() + "/";
+        return ProcessHandle.allProcesses()
+                .filter(process -> !process.equals(ProcessHandle.current()))
+                .anyMatch(process -> process.info()
+                        .commandLine()
+                        .filter(line -> line.contains(below))
+                        .isPresent());
+    }
+
+    public RunDirectory directory() {
+        return directory;
+    }
+
+    /** Returns whether the run has a verdict, which it writes after its teardown. */
+    public boolean isConcluded() {
+        return Files.exists(directory.verdictFile());
+    }
+
+    /**
+     * Returns whether the run may still be in progress.
+     *
+     * @param named see {@link Owner#isGone}
+     */
+    public boolean isLive(boolean named) {
+        Path path = directory.path();
+        return !isConcluded()
+                && (ownerOf(path).filter(owner -> !owner.isGone(named)).isPresent() || hasProcesses(path));
+    }
+
+    /** Returns whether a path, relative to the directory, is a file of the run's format. */
+    public boolean defines(Path file) {
+        return file.equals(Path.of(INFO))
+                || FORMAT.matcher(file.toString()).matches()
+                || isScannedLog(file)
+                || isLogDirectory(file);
+    }
+
+    private boolean isLogDirectory(Path file) {
+        return nodes().stream().anyMatch(node -> file.toString().equals("nodes/" + node));
+    }
+
+    private List<String> nodes() {
+        return Objects.requireNonNull(identity.nodes);
+    }
+
+    /** A node may write further logs. Schism has recorded when each of them grew. */
+    private boolean isScannedLog(Path file) {
+        Path log = directory.path().resolve(file.toString().replaceFirst("\\.times$", ""));
+        return file.startsWith("nodes")
+                && file.getNameCount() == 3
+                && Files.exists(log.resolveSibling(log.getFileName() + ".times"));
+    }
+
+    /** Deletes what the nodes wrote, and their mount points. The run must not be {@linkplain #isLive live}. */
+    public void deleteNodeData() throws IOException {
+        new NodeData(directory, nodes(), Objects.requireNonNull(identity.started)).delete();
+    }
+
+    /** Deletes one file if it is {@linkplain #defines of the run's format}. */
+    public void delete(Path file) throws IOException {
+        Owned.recognized(file, any -> defines(directory.path().relativize(file)))
+                .delete();
+    }
+
+    /**
+     * Deletes the nodes' data and the files of the format, and the directory if nothing else is in it. The run must not
+     * be {@linkplain #isLive live} in another process.
+     *
+     * @param kept selects the entries of the directory that stay, by name
+     */
+    public void reduce(Predicate<String> kept) throws IOException {
+        deleteNodeData();
+        Predicate<Path> removed = file -> !kept.test(file.getName(0).toString());
+        // The proof goes last, so that a failed attempt can be repeated.
+        Path proof = Path.of(INFO);
+        Owned.listed(directory.path(), removed.and(this::defines).and(file -> !file.equals(proof)))
+                .delete();
+        Owned.listed(directory.path(), removed.and(proof::equals)).delete();
+    }
+}
