@@ -1,50 +1,65 @@
 package io.schism.api.spi.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.file.Owner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(30)
 final class ScratchFilesTest {
+    private final Owner self = Owner.current();
+    private final Owner dead = new Owner(self.machine(), self.boot(), self.namespace(), self.pid(), 0);
+
     @TempDir
-    Path tempDirectory;
+    Path parent;
 
     @Test
-    void removesOnlyFilesOfDeadProcesses() throws IOException, InterruptedException {
-        Process dead = new ProcessBuilder("true").start();
-        dead.waitFor();
-        Path orphan = Files.createDirectory(tempDirectory.resolve("schism-image-" + dead.pid() + "-1"));
-        Files.createDirectory(orphan.resolve("runtime"));
-        Files.writeString(orphan.resolve("runtime").resolve("modules"), "x");
-        Path inUse = Files.createFile(tempDirectory.resolve(
-                "schism-snapshot-" + ProcessHandle.current().pid() + "-1.db"));
-        Path unrelated = Files.createFile(tempDirectory.resolve("schism-notes.txt"));
+    void removesOnlyTheFilesOfDeadProcesses() throws IOException {
+        Path orphan = createdBy(dead);
+        Path inUse = createdBy(self);
+        Path inAContainer = createdBy(new Owner(self.machine(), self.boot(), "other", self.pid(), 0));
 
-        assertThat(ScratchFiles.removeOrphans(tempDirectory)).containsExactly("removed " + orphan);
+        assertThat(ScratchFiles.removeOrphans(parent)).containsExactly("removed " + orphan);
 
-        assertThat(orphan).doesNotExist();
-        assertThat(inUse).exists();
-        assertThat(unrelated).exists();
+        assertThat(DirectoryTree.entries(parent)).containsExactlyInAnyOrder(inUse, inAContainer);
     }
 
     @Test
-    void includesPidInFileNames() throws IOException {
-        Path file = ScratchFiles.file("output", ".log");
-        Path directory = ScratchFiles.directory("image");
-        try {
-            String pid = "-" + ProcessHandle.current().pid() + "-";
-            assertThat(file.getFileName().toString())
-                    .startsWith("schism-output" + pid)
-                    .endsWith(".log");
-            assertThat(directory.getFileName().toString()).startsWith("schism-image" + pid);
-        } finally {
-            Files.delete(file);
-            Files.delete(directory);
+    void keepsDirectoriesThatOnlyResembleItsOwn() throws IOException {
+        for (String name : List.of("schism-runs-2027-01-05", "schism-backup-20270105-x")) {
+            Files.writeString(Files.createDirectory(parent.resolve(name)).resolve("results.csv"), "x");
         }
+        Files.move(createdBy(dead), parent.resolve("schism-saved-1"));
+
+        assertThat(ScratchFiles.removeOrphans(parent)).isEmpty();
+
+        assertThat(DirectoryTree.entries(parent)).hasSize(3);
+    }
+
+    @Test
+    void removesWhatItCreatedAndNothingElse() throws IOException {
+        Path foreign = Files.createFile(parent.resolve("schism-image-1.tar"));
+        Path file = ScratchFiles.file("output", ".log");
+
+        ScratchFiles.remove(file);
+        ScratchFiles.remove(file);
+
+        assertThat(file.resolve("../..").normalize()).doesNotExist();
+        assertThatThrownBy(() -> ScratchFiles.remove(foreign)).isInstanceOf(IOException.class);
+        assertThat(foreign).exists();
+    }
+
+    private Path createdBy(Owner owner) throws IOException {
+        Path content = ScratchFiles.directory(parent, "image");
+        Files.writeString(content.resolve("modules"), "x");
+        Path marker = content.resolveSibling(".schism-temporary");
+        Files.writeString(marker, Files.readString(marker).replace(self.toString(), owner.toString()));
+        return content.resolveSibling("");
     }
 }

@@ -120,7 +120,7 @@ final class ComposeCommand {
                         Subprocess.run(timeout, DockerEngine.connect().selectFor(command));
                 return result.exitCode() == 0 ? Optional.empty() : Optional.of(lastLine(result));
             } finally {
-                Files.deleteIfExists(copy);
+                ScratchFiles.remove(copy);
             }
         } catch (Subprocess.TimedOutException e) {
             return Optional.of(timeoutError(timeout));

@@ -290,7 +290,7 @@ clean_up() {
   done
   erase "$run.over"
   # After the rename, a node that is still starting cannot write its pidfile, and exits.
-  mv -T "$run" "$run.over" 2>/dev/null
+  [ ! -f "$run/name" ] || mv -T "$run" "$run.over" 2>/dev/null
   erase "$run.over"
 }
 

@@ -20,6 +20,7 @@ import io.schism.api.application.StandaloneReplica;
 import io.schism.api.application.StandaloneReplica.SnapshotCopy;
 import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.file.Owned;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ref.Reference;
@@ -115,7 +116,7 @@ final class JraftSnapshots {
 
     /** Stores and loads a leader's snapshot, and returns its last entry. */
     LogId install(SnapshotCopy snapshot) throws IOException {
-        DirectoryTree.remove(temporary());
+        Owned.temporary(temporary()).delete();
         snapshot.writeTo(temporary());
         publish(snapshot.index());
         try {
@@ -148,7 +149,7 @@ final class JraftSnapshots {
     private void publish(long index) throws IOException {
         Optional<Path> previous = latest();
         if (previous.isPresent()) {
-            DirectoryTree.remove(previous.get());
+            Owned.temporary(previous.get()).delete();
         }
         Files.move(temporary(), directory(index));
     }
@@ -182,7 +183,7 @@ final class JraftSnapshots {
 
     private Writer writer(LogId applied) {
         try {
-            DirectoryTree.remove(temporary());
+            Owned.temporary(temporary()).delete();
             Files.createDirectory(temporary());
         } catch (IOException e) {
             throw new UncheckedIOException(e);

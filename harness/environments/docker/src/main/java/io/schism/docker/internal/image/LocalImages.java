@@ -173,7 +173,7 @@ public final class LocalImages implements ImageStore, NodeImages.Catalog {
     private void deleteArchive(@Nullable Path archive) {
         try {
             if (archive != null) {
-                Files.deleteIfExists(archive);
+                ScratchFiles.remove(archive);
             }
         } catch (IOException e) {
             progress.accept("could not remove " + archive + ": " + e.getMessage());

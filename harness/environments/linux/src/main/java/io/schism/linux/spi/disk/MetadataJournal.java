@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
@@ -143,13 +144,23 @@ final class MetadataJournal {
         return undoFrom(entries.size() - (int) Math.round(share * entries.size()));
     }
 
+    /** Deletes what the node has created, with everything in it. */
+    private static void deleteTree(Path path) throws IOException {
+        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            for (Path entry : DirectoryTree.entries(path)) {
+                deleteTree(entry);
+            }
+        }
+        Files.deleteIfExists(path);
+    }
+
     private List<String> undoFrom(int end) throws IOException {
         commit(entries.subList(0, end));
         List<String> undone = new ArrayList<>();
         while (!entries.isEmpty()) {
             Entry entry = entries.remove(entries.size() - 1);
             if (entry instanceof Created created) {
-                unlink(created.path(), () -> DirectoryTree.remove(created.path()));
+                unlink(created.path(), () -> deleteTree(created.path()));
             } else if (entry instanceof Removed removed) {
                 restore(removed);
                 undone.add(0, "removal of " + root.relativize(removed.path()));

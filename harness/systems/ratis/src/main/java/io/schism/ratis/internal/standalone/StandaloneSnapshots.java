@@ -5,7 +5,7 @@ import io.schism.api.application.Payload;
 import io.schism.api.application.StandaloneReplica.SnapshotCopy;
 import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.ratis.spi.node.SnapshotRules;
-import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.file.Owned;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -113,7 +113,7 @@ final class StandaloneSnapshots {
         stateMachine.pause();
         throwIfPresent(SnapshotRules.afterPause(stateMachine));
         Path directory = directory();
-        DirectoryTree.remove(directory);
+        Owned.temporary(directory).delete(); // the state machine may name any directory
         snapshot.writeTo(directory);
         for (Map.Entry<String, Payload> file : snapshot.files().entrySet()) {
             // Ratis stores each received file's digest beside it, in the format of md5sum.

@@ -7,19 +7,25 @@ import io.schism.nightly.internal.report.Gate;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.file.Owned;
 import io.schism.results.spi.spec.TestFile;
+import io.schism.results.spi.store.OwnedRun;
+import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.verdict.Decision;
+import io.schism.results.spi.verdict.Status;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,6 +36,9 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the disk usage of a campaign and of the earlier ones in its runs directory. It frees space in this order, and
@@ -41,7 +50,8 @@ import java.util.function.Predicate;
  *   <li>It reduces the rejected runs of earlier campaigns.
  * </ol>
  *
- * <p>A rejected run of this campaign is kept in full, and so are the records and reports of all campaigns. Not thread-safe.
+ * <p>It keeps in full the rejected runs of this campaign, one run for each failure that the baseline does not accept,
+ * and the records and reports of all campaigns. It deletes only the files of an {@link OwnedRun}. Not thread-safe.
  */
 final class DiskBudget {
     private static final Set<String> SUMMARY = Set.of(
@@ -64,6 +74,9 @@ final class DiskBudget {
 
     /** The steps that have been taken in earlier campaigns, which would free nothing more. */
     private final Set<List<Object>> done = new HashSet<>();
+
+    /** A run in full for each open failure of the earlier campaigns; null until one of them has to be pruned. */
+    private @Nullable Map<String, Path> earlierEvidence;
 
     private boolean coversEarlier;
     private boolean warned;
@@ -109,7 +122,10 @@ final class DiskBudget {
         if (coversEarlier && earlier.isEmpty()) {
             List<CampaignDirectory> newestFirst = campaignDirectory.earlier();
             for (int i = newestFirst.size() - 1; i >= 0; i--) {
-                earlier.put(newestFirst.get(i).path(), size(newestFirst.get(i).path()));
+                Path night = newestFirst.get(i).path();
+                if (!Files.isSymbolicLink(night)) { // the user has archived it elsewhere
+                    earlier.put(night, size(night));
+                }
             }
         }
         return earlier.values().stream().mapToLong(Long::longValue).sum();
@@ -119,8 +135,14 @@ final class DiskBudget {
         long excess = earlierBytes() - goal;
         for (Map.Entry<Path, Long> night : earlier.entrySet()) {
             CampaignDirectory campaign = CampaignDirectory.at(night.getKey());
-            List<Object> step = List.of(night.getKey(), rejected, kept.test(CampaignRun.REPORT));
-            if (excess <= 0 || !done.add(step)) {
+            if (excess <= 0) {
+                return;
+            }
+            List<Path> spared = evidence().stream()
+                    .filter(run -> run.startsWith(night.getKey()))
+                    .sorted()
+                    .toList();
+            if (!done.add(List.of(night.getKey(), rejected, kept.test(CampaignRun.REPORT), spared))) {
                 continue;
             }
             try (CampaignDirectory.Lock lock = campaign.lock()) {
@@ -137,6 +159,51 @@ final class DiskBudget {
         }
     }
 
+    /** Returns one run in full for each open failure: the first of the latest campaign that has one. */
+    private Set<Path> evidence() {
+        if (earlierEvidence == null) {
+            earlierEvidence = new HashMap<>();
+            for (Path night : earlier.keySet()) {
+                try {
+                    earlierEvidence.putAll(evidenceIn(CampaignDirectory.at(night)));
+                } catch (RunStoreException damaged) {
+                    // None of its runs is pruned.
+                }
+            }
+        }
+        Map<String, Path> byFailure = new HashMap<>(earlierEvidence);
+        byFailure.putAll(evidenceIn(campaignDirectory));
+        return Set.copyOf(byFailure.values());
+    }
+
+    private Map<String, Path> evidenceIn(CampaignDirectory campaign) {
+        Map<String, Path> byFailure = new HashMap<>();
+        for (CampaignRun run : campaign.runs()) {
+            List<String> open = Stream.concat(
+                            gate.decide(run).stream()
+                                    .filter(decision -> decision.status() != Status.ACCEPTED)
+                                    .map(Decision::id),
+                            run.undecidedFindings().stream().map(finding -> finding.anomaly() + " " + finding.bug()))
+                    .filter(id -> !byFailure.containsKey(id))
+                    .toList();
+            if (!open.isEmpty()) {
+                owned(campaign, run)
+                        .map(OwnedRun::directory)
+                        .filter(directory -> directory.history().exists())
+                        .ifPresent(directory -> open.forEach(id -> byFailure.put(id, directory.path())));
+            }
+        }
+        return byFailure;
+    }
+
+    /** Returns the directory of a recorded run, unless it is not Schism's or lies behind a symbolic link. */
+    private static Optional<OwnedRun> owned(CampaignDirectory campaign, CampaignRun run) {
+        return run.trustedDirectory()
+                .filter(path -> IntStream.range(1, path.getNameCount())
+                        .noneMatch(names -> Files.isSymbolicLink(campaign.path().resolve(path.subpath(0, names)))))
+                .flatMap(path -> OwnedRun.of(campaign.path().resolve(path)));
+    }
+
     /** Prunes the passing or the rejected runs until some bytes are freed, and returns how many were. */
     private long prune(CampaignDirectory campaign, boolean rejected, Predicate<String> kept, long wanted)
             throws IOException {
@@ -150,11 +217,11 @@ final class DiskBudget {
             }
         }
         long freed = 0;
+        Set<Path> spared = byWorth.isEmpty() ? Set.of() : evidence();
         for (CampaignRun run : byWorth.values().stream().flatMap(List::stream).toList()) {
-            Optional<Path> directory =
-                    run.trustedDirectory().map(campaign.path()::resolve).filter(Files::isDirectory);
-            if (freed < wanted && directory.isPresent()) {
-                freed += prune(directory.get(), kept);
+            Optional<OwnedRun> owned = freed < wanted ? owned(campaign, run) : Optional.empty();
+            if (owned.isPresent() && !spared.contains(owned.get().directory().path())) {
+                freed += prune(owned.get(), kept);
             }
         }
         return freed;
@@ -168,29 +235,36 @@ final class DiskBudget {
                     .filter(decision -> !decision.passes())
                     .map(Decision::id)
                     .toList());
-            Optional<Path> data = run.trustedDirectory()
-                    .map(path -> campaignDirectory.path().resolve(path).resolve(CampaignRun.DATA));
-            if (!first && data.isPresent()) {
-                remove(data.get());
+            if (!first) {
+                releaseData(run);
             }
+        }
+    }
+
+    /** Deletes the nodes' data of a run that has ended, or says why it cannot. */
+    void releaseData(CampaignRun run) {
+        Optional<OwnedRun> owned = run.trustedDirectory()
+                .filter(path ->
+                        Files.exists(campaignDirectory.path().resolve(path).resolve(CampaignRun.DATA)))
+                .flatMap(path -> owned(campaignDirectory, run));
+        try {
+            if (owned.isPresent() && !owned.get().isLive(true)) {
+                owned.get().deleteNodeData();
+            }
+        } catch (IOException e) {
+            progress.accept("cannot remove the data of " + run.directory() + ": " + e.getMessage());
         }
     }
 
     /** Deletes all but the summary of a run, or says why it cannot. */
     void reduceToSummary(Path run) {
         try {
-            var unused = prune(run, DiskBudget::isSummary);
+            Optional<OwnedRun> owned = OwnedRun.of(run);
+            if (owned.isPresent()) {
+                var unused = prune(owned.get(), DiskBudget::isSummary);
+            }
         } catch (IOException | UncheckedIOException e) {
             progress.accept("cannot free disk space in " + run + ": " + e.getMessage());
-        }
-    }
-
-    /** Deletes a directory, or says why it cannot. */
-    void remove(Path directory) {
-        try {
-            DirectoryTree.remove(directory);
-        } catch (IOException e) {
-            progress.accept("cannot remove " + directory + ": " + e.getMessage());
         }
     }
 
@@ -223,15 +297,43 @@ final class DiskBudget {
         return name.equals("shrunk") || name.endsWith(".schedule");
     }
 
-    private static long prune(Path run, Predicate<String> kept) throws IOException {
-        long before = size(run);
-        DirectoryTree.remove(RunShrinker.trialsIn(run));
-        for (Path file : DirectoryTree.entries(run)) {
-            if (!kept.test(String.valueOf(file.getFileName()))) {
-                DirectoryTree.remove(file);
-            }
+    private static long prune(OwnedRun run, Predicate<String> kept) throws IOException {
+        if (run.isLive(true)) {
+            return 0;
         }
-        return before - size(run);
+        Path path = run.directory().path();
+        long before = size(path);
+        pruneTrials(RunShrinker.trialsIn(path));
+        pruneTrials(path.resolve(Triage.TRIALS));
+        run.reduce(kept);
+        return before - size(path);
+    }
+
+    /** Deletes the runs below a directory, and the links to them. */
+    private static void pruneTrials(Path directory) throws IOException {
+        if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)
+                || Files.isSymbolicLink(directory.resolve("..").normalize())) {
+            return;
+        }
+        Optional<OwnedRun> trial = OwnedRun.of(directory);
+        if (trial.isPresent()) {
+            // Unlike a recorded run, it may belong to a shrink that is in progress anywhere.
+            if (!trial.get().isLive(false)) {
+                trial.get().reduce(name -> false);
+            }
+            return;
+        }
+        List<Path> entries = DirectoryTree.entries(directory);
+        for (Path entry : entries) {
+            pruneTrials(entry);
+        }
+        for (Path entry : entries) {
+            Owned.recognized(entry, link -> RunStore.isLatestLink(link) && !Files.exists(link))
+                    .delete();
+        }
+        if (!entries.isEmpty()) {
+            Owned.deleteIfEmpty(directory);
+        }
     }
 
     /** Tolerates the files that runs in progress delete meanwhile. */

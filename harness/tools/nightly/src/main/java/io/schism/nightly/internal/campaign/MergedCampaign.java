@@ -1,6 +1,5 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.api.environment.EnvironmentException;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
@@ -9,22 +8,17 @@ import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.EarlierCampaigns;
 import io.schism.nightly.internal.report.Gate;
-import io.schism.results.spi.file.DirectoryTree;
 import io.schism.results.spi.report.PathAliases;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.store.AtomicFile;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -33,7 +27,6 @@ import java.util.stream.Stream;
 
 /** Merges the shards of a campaign that ran on several machines. Does not modify the shards. */
 public final class MergedCampaign {
-    private static final String RUNS = "runs";
 
     private MergedCampaign() {}
 
@@ -41,7 +34,7 @@ public final class MergedCampaign {
      * Merges the shards and writes the report, with the baseline that the first shard used.
      *
      * @param shardDirectories the shard directories, each with a {@code campaign.jsonl}
-     * @param campaign the destination; replaced only if the shards contain all of its runs, so a merge can be repeated
+     * @param campaign the destination. It may hold an earlier merge of some of the shards, whose notes and reproducers stay.
      * @throws UsageException if the shards do not belong to one campaign
      */
     public static CampaignReport of(Plugins plugins, List<Path> shardDirectories, CampaignDirectory campaign) {
@@ -70,6 +63,7 @@ public final class MergedCampaign {
             CampaignDirectory campaign,
             Baseline baseline,
             Circumstances known) {
+        MergeDestination destination = new MergeDestination(campaign, shardDirectories);
         Map<String, CampaignTarget> targets = new LinkedHashMap<>();
         Set<String> seen = new HashSet<>();
         List<CampaignRun> runs = new ArrayList<>();
@@ -78,11 +72,11 @@ public final class MergedCampaign {
             CampaignTarget.read(part)
                     .forEach(target -> targets.merge(target.name(), target, CampaignTarget::mergedWith));
             for (CampaignRun run : CampaignDirectory.at(part).runs()) {
-                if (!seen.add(identity(run))) {
+                if (!seen.add(MergeDestination.identity(run))) {
                     throw new UsageException(
                             part + " contains runs that are also in another shard; specify each shard only once");
                 }
-                runs.add(relocate(run.with(known.paths), name(i)));
+                runs.add(relocate(run.with(known.paths), destination.partName(i)));
             }
         }
         Matrix matrix = matrix(plugins, shardDirectories);
@@ -90,40 +84,39 @@ public final class MergedCampaign {
         Optional<StoredPlan> plan = StoredPlan.in(shardDirectories.get(0));
         Optional<String> missing = Stream.concat(known.losses.stream(), missing(shardDirectories).stream())
                 .reduce((some, next) -> some + "; " + next);
-        clear(campaign, shardDirectories, seen);
-        for (int i = 0; i < shardDirectories.size(); i++) {
-            copy(shardDirectories.get(i), partOf(campaign, i));
+        try (CampaignDirectory.Lock lock = destination.lock(seen)) {
+            destination.copyShards();
+            Gate gate = matrix.gate(baseline);
+            CampaignFindings findings = CampaignFindings.of(runs, gate);
+            RunReports reports = new RunReports(plugins, campaign, stale -> {});
+            runs.replaceAll(run -> {
+                CampaignRun decided = findings.appliedTo(run, gate);
+                reports.reviseIfChanged(run, decided, gate);
+                translateTest(run, campaign, known.paths);
+                return decided;
+            });
+            campaign.replace(runs);
+            List<CampaignTarget> all = List.copyOf(targets.values());
+            CampaignTarget.write(all, campaign);
+            matrix.file().write(campaign);
+            plan.ifPresent(stored -> campaign.write(StoredPlan.FILE, stored.json()));
+            boolean isShort = shardDirectories.stream()
+                    .allMatch(part -> CampaignShard.read(part)
+                            .filter(CampaignShard::shortBudget)
+                            .isPresent());
+            CampaignReport report = new CampaignReport(
+                    campaign,
+                    EarlierCampaigns.before(campaign),
+                    CampaignTarget.scope(
+                                    all,
+                                    missing.orElseGet(() -> matrix.untested(all, runs, isShort)),
+                                    isShort ? matrix.omitted(all, runs) : List.of())
+                            .withLostNodes(known.lostNodes),
+                    gate);
+            BaselineFile.store(baseline, campaign);
+            campaign.write(report);
+            return report;
         }
-        Gate gate = matrix.gate(baseline);
-        CampaignFindings findings = CampaignFindings.of(runs, gate);
-        RunReports reports = new RunReports(plugins, campaign, stale -> {});
-        runs.replaceAll(run -> {
-            CampaignRun decided = findings.appliedTo(run, gate);
-            reports.reviseIfChanged(run, decided, gate);
-            translateTest(run, campaign, known.paths);
-            return decided;
-        });
-        runs.forEach(campaign::add);
-        List<CampaignTarget> all = List.copyOf(targets.values());
-        CampaignTarget.write(all, campaign);
-        matrix.file().write(campaign);
-        plan.ifPresent(stored -> campaign.write(StoredPlan.FILE, stored.json()));
-        boolean isShort = shardDirectories.stream()
-                .allMatch(part -> CampaignShard.read(part)
-                        .filter(CampaignShard::shortBudget)
-                        .isPresent());
-        CampaignReport report = new CampaignReport(
-                campaign,
-                EarlierCampaigns.before(campaign),
-                CampaignTarget.scope(
-                                all,
-                                missing.orElseGet(() -> matrix.untested(all, runs, isShort)),
-                                isShort ? matrix.omitted(all, runs) : List.of())
-                        .withLostNodes(known.lostNodes),
-                gate);
-        BaselineFile.store(baseline, campaign);
-        campaign.write(report);
-        return report;
     }
 
     /**
@@ -213,31 +206,7 @@ public final class MergedCampaign {
 
     /** Returns the directory of the files of a shard, which is counted from 0. */
     static Path partOf(CampaignDirectory campaign, int part) {
-        return campaign.path().resolve(name(part));
-    }
-
-    private static String name(int part) {
-        return "part-" + (part + 1);
-    }
-
-    private static String identity(CampaignRun run) {
-        return run.started() + " " + run.purpose() + " " + run.request().arguments();
-    }
-
-    /** Removes the destination directory. Throws if it contains a shard, or a run that is in no shard. */
-    private static void clear(CampaignDirectory campaign, List<Path> shardDirectories, Set<String> shardRuns) {
-        boolean containsShard = shardDirectories.stream()
-                .anyMatch(part -> CampaignDirectory.at(part).path().startsWith(campaign.path()));
-        if (containsShard
-                || !campaign.runs().stream().map(MergedCampaign::identity).allMatch(shardRuns::contains)) {
-            throw new UsageException(
-                    campaign.path() + " already holds a campaign; choose another destination with --runs");
-        }
-        try {
-            DirectoryTree.remove(campaign.path());
-        } catch (IOException e) {
-            throw new EnvironmentException("cannot replace " + campaign.path() + ": " + e.getMessage(), e);
-        }
+        return campaign.path().resolve(MergeDestination.name(part));
     }
 
     /**
@@ -247,35 +216,5 @@ public final class MergedCampaign {
     private static CampaignRun relocate(CampaignRun run, String part) {
         String directory = run.trustedDirectory().map(path -> part + "/" + path).orElse("");
         return run.at(run.canary() ? run.target() + ", " + part : run.target(), directory);
-    }
-
-    /**
-     * Copies the runs of a shard and the baselines that their commands name, as hard links where possible. Skips
-     * symbolic links, such as the one to the latest run.
-     */
-    private static void copy(Path from, Path to) {
-        if (!Files.isDirectory(from)) {
-            return;
-        }
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : (Iterable<Path>) files::iterator) {
-                Path target = to.resolve(from.relativize(file).toString());
-                if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
-                        && (file.startsWith(from.resolve(RUNS)) || file.endsWith(BaselineFile.EXPORT))) {
-                    Files.createDirectories(Objects.requireNonNull(target.getParent()));
-                    copyFile(file, target);
-                }
-            }
-        } catch (IOException | UncheckedIOException e) {
-            throw new EnvironmentException("cannot copy " + from + " to " + to + ": " + e.getMessage(), e);
-        }
-    }
-
-    private static void copyFile(Path file, Path target) throws IOException {
-        try {
-            Files.createLink(target, file);
-        } catch (UnsupportedOperationException | FileSystemException linkUnsupported) {
-            Files.copy(file, target);
-        }
     }
 }

@@ -304,9 +304,7 @@ final class RunExecutor {
 
     private void discard(CampaignJob job, CampaignRun run) {
         job.release();
-        run.trustedDirectory()
-                .ifPresent(path ->
-                        disk.remove(campaignDirectory.path().resolve(path).resolve(CampaignRun.DATA)));
+        disk.releaseData(run);
     }
 
     /**

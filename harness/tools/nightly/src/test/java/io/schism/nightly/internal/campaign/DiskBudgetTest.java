@@ -7,6 +7,7 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.Gate;
 import io.schism.nightly.internal.report.SampleRuns;
+import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import java.io.IOException;
@@ -63,6 +64,8 @@ class DiskBudgetTest {
     @Test
     void reducesValidRunsFirstThenOldFailuresAndNeverANewOne() throws IOException {
         Failure lost = new Failure("replay", Anomaly.LOST_WRITE, "", 1, "Lost write.");
+        campaign.add(SampleRuns.run(5, "", lost.withComparison(new ReferenceEvidence.SameBuild())));
+        Path example = write("runs/5", "history.jsonl", 1);
         campaign.add(SampleRuns.run(2, "", lost.withComparison(new ReferenceEvidence.SameBuild())));
         campaign.add(SampleRuns.run(3, ""));
         Path old = write("runs/2", "history.jsonl", BUDGET_BYTES / 2);
@@ -81,12 +84,12 @@ class DiskBudgetTest {
         budget.enforce();
 
         assertThat(List.of(old, trial)).noneMatch(Files::exists);
-        assertThat(List.of(reproducer, rejected)).allMatch(Files::exists);
+        assertThat(List.of(reproducer, example, rejected)).allMatch(Files::exists);
         assertThat(warnings).singleElement().asString().contains("more than --keep");
     }
 
     @Test
-    void boundsAllNightsTogetherAndGivesUpTheOldestRejectedRunLast() throws IOException {
+    void boundsAllNightsTogetherAndGivesUpARejectedRunOnlyForALaterOneWithItsFailure() throws IOException {
         Failure lost = new Failure("replay", Anomaly.LOST_WRITE, "", 1, "Lost write.");
         CampaignDirectory yesterday = CampaignDirectory.named(directory, "2027-01-04");
         yesterday.add(SampleRuns.run(1, "").at("etcd", "part-1/runs/1"));
@@ -114,7 +117,41 @@ class DiskBudgetTest {
         assertThat(warnings).hasSize(3).allMatch(line -> line.contains("campaign 2027-01-04, because of --keep"));
     }
 
+    @Test
+    void keepsOneFullRunOfEachOpenFailureOfEarlierNights() throws IOException {
+        Failure lost = new Failure("replay", Anomaly.LOST_WRITE, "", 1, "Lost write.");
+        Failure stale = new Failure("replay", Anomaly.STALE_READ, "", 1, "Stale read.");
+        Failure known = new Failure("replay", Anomaly.LEASE_EXPIRED_EARLY, "lease-bug", 1, "Lease expired.");
+        Path superseded = failing("2027-01-03", 1, lost);
+        Path onlyStale = failing("2027-01-03", 2, stale);
+        Path latestLost = failing("2027-01-04", 1, lost);
+        Path repeated = failing("2027-01-04", 2, lost);
+        Path accepted = failing("2027-01-04", 3, known);
+        // As from a shard that has delivered only the summary.
+        Files.delete(failing("2027-01-04", 4, stale));
+        CampaignDirectory tonight = CampaignDirectory.named(directory, "2027-01-05");
+        tonight.add(SampleRuns.run(1, ""));
+        Gate gate = new Gate(new Baseline(KnownBug.parse("- {id: lease-bug, reason: known}")), LocalDate.EPOCH, 0);
+
+        DiskBudget.withEarlier(tonight, 0, gate, warnings::add).enforce();
+
+        assertThat(Stream.of(superseded, onlyStale, latestLost, repeated, accepted)
+                        .filter(Files::exists))
+                .containsExactly(onlyStale, latestLost);
+        assertThat(List.of(onlyStale, latestLost))
+                .allMatch(history -> Files.exists(history.resolveSibling("run.json")));
+    }
+
+    /** Returns the history of the run. */
+    private Path failing(String night, int number, Failure failure) throws IOException {
+        CampaignDirectory.named(directory, night).add(SampleRuns.run(number, "", failure));
+        return write("campaigns/" + night + "/runs/" + number, "history.jsonl", 1);
+    }
+
     private Path write(String parent, String name, int bytes) throws IOException {
+        if (name.equals("history.jsonl")) {
+            StoredRuns.concluded(directory.resolve(parent));
+        }
         return Files.write(Files.createDirectories(directory.resolve(parent)).resolve(name), new byte[bytes]);
     }
 }

@@ -15,6 +15,7 @@ import io.schism.nightly.internal.report.RunExecution;
 import io.schism.nightly.internal.report.RunFindings;
 import io.schism.nightly.internal.report.RunRequest;
 import io.schism.results.spi.spec.TestSpec;
+import io.schism.results.spi.store.AtomicFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -144,11 +145,11 @@ class MergedCampaignTest {
     @Test
     void prunesOnlyRunsInsideShard() throws IOException {
         Path outside =
-                Files.writeString(Files.createDirectory(root.resolve("other")).resolve("history.jsonl"), "x");
+                Files.writeString(StoredRuns.concluded(root.resolve("other")).resolve("history.jsonl"), "x");
         Path one = shard("one", Verdict.INVALID, run(1, "runs/../../other", Verdict.VALID));
         CampaignDirectory.at(one).add(run(2, "runs/set/a", Verdict.VALID));
         Path inside = Files.writeString(
-                Files.createDirectories(one.resolve("runs/set/a")).resolve("history.jsonl"), "x");
+                StoredRuns.concluded(one.resolve("runs/set/a")).resolve("history.jsonl"), "x");
 
         new DiskBudget(CampaignDirectory.at(one), 0, new Gate(Baseline.EMPTY, LocalDate.EPOCH, 0), line -> {})
                 .enforce();
@@ -181,6 +182,30 @@ class MergedCampaignTest {
         assertThatThrownBy(() -> MergedCampaign.of(Plugins.installed(), List.of(one), CampaignDirectory.at(one)))
                 .hasMessageContaining("already holds a campaign");
         assertThat(CampaignDirectory.at(one).runs()).hasSize(2);
+    }
+
+    @Test
+    void keepsWhatTheDestinationHoldsAndWhatWasAddedSinceTheLastMerge() throws IOException {
+        Path one = shard("one", Verdict.INVALID, run(1, "runs/set/a", Verdict.VALID));
+        Path two = shard("two", Verdict.INVALID, run(2, "runs/set/b", Verdict.VALID));
+        Path ofShard = StoredRuns.concluded(two.resolve("runs/set/b"));
+        StoredRuns.write(ofShard.resolve("report.html"), "of the shard");
+        StoredRuns.write(ofShard.resolve("shrunk/reproducer-1.yaml"), "long");
+        Path plan = StoredRuns.write(merged().path().resolve("plan.txt"), "mine");
+        MergedCampaign.of(Plugins.installed(), List.of(two), merged());
+        Path run = merged().path().resolve("part-1/runs/set/b");
+        Path notes = StoredRuns.write(run.resolve("NOTES.md"), "mine");
+        AtomicFile.write(run.resolve("shrunk/reproducer-1.yaml"), "short");
+        AtomicFile.write(run.resolve("report.html"), "under another baseline");
+
+        MergedCampaign.of(Plugins.installed(), List.of(one, two), merged());
+
+        assertThat(List.of(plan, notes)).allMatch(Files::exists);
+        assertThat(run.resolve("shrunk/reproducer-1.yaml")).hasContent("short");
+        assertThat(run.resolve("report.html")).hasContent("of the shard");
+        assertThat(merged().runs())
+                .map(CampaignRun::directory)
+                .containsExactly("", "part-2/runs/set/a", "", "part-1/runs/set/b");
     }
 
     private CampaignDirectory merged() {
