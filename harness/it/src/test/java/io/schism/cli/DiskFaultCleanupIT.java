@@ -124,7 +124,9 @@ final class DiskFaultCleanupIT {
                 "no process of the run is left",
                 CLEANUP_TIMEOUT,
                 () -> processes().isEmpty() ? Optional.of(true) : Optional.empty());
-        assertThat(mounts()).isNotEmpty();
+        if (environment.equals("local")) {
+            assertThat(mounts()).isNotEmpty(); // in containers, the engine unmounts
+        }
         assertCleanRemovesLeftovers(environment);
     }
 

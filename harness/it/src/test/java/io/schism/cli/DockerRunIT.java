@@ -3,11 +3,15 @@ package io.schism.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.model.Container;
+import com.github.dockerjava.api.model.HostConfig;
 import io.schism.api.Await;
 import io.schism.cli.spi.console.ExitCode;
+import io.schism.docker.internal.DockerCleanup;
 import io.schism.docker.internal.DockerEngine;
 import io.schism.docker.internal.RequiresDocker;
 import io.schism.linux.Requires;
+import io.schism.linux.spi.disk.FuseMounts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -25,8 +30,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests that interrupting a Docker run leaves nothing behind. */
+/** Tests that a Docker run keeps no privileged container, and leaves nothing behind if it is interrupted. */
 @Timeout(600)
 class DockerRunIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -84,6 +91,83 @@ class DockerRunIT {
         assertThat(Path.of("/proc/mounts")).content(StandardCharsets.UTF_8).doesNotContain(name);
     }
 
+    @ParameterizedTest
+    @CsvSource({"partition, false", "disk, true"})
+    void servesDisksWithoutPrivilegesAndUnmountsThemWhenKilled(String faults, boolean watched) throws Exception {
+        Process run = startAndAwaitLine("running ", faults);
+        String name = name();
+        try {
+            DockerClient client = DockerEngine.connect().client();
+            List<String> seeingHost = new ArrayList<>();
+            List<String> helpers = new ArrayList<>();
+            for (Container container : client.listContainersCmd()
+                    .withShowAll(true)
+                    .withLabelFilter(List.of(LABEL + "=" + name))
+                    .exec()) {
+                HostConfig config =
+                        client.inspectContainerCmd(container.getId()).exec().getHostConfig();
+                assertThat(config.getPrivileged()).isFalse();
+                assertThat(config.getDevices()).isNullOrEmpty();
+                assertThat(String.valueOf(config.getSecurityOpts())).doesNotContain("unconfined");
+                assertThat(Arrays.toString(config.getCapAdd())).doesNotContain("SYS_ADMIN");
+                assertThat(container.getMounts()).allMatch(mount -> mount.getName() != null, "is a volume");
+                if (container.getNames()[0].endsWith("-agent")) {
+                    List<String> threads = threadStatuses(client, container.getId());
+                    ("host".equals(config.getPidMode()) ? seeingHost : helpers).addAll(threads);
+                } else {
+                    assertThat(config.getPidMode()).isNotEqualTo("host");
+                }
+            }
+
+            // CHOWN, DAC_OVERRIDE and FOWNER. The bounding set limits every other set, also after an exec.
+            assertThat(helpers)
+                    .isNotEmpty()
+                    .allSatisfy(status ->
+                            assertThat(status).contains("CapBnd:\t000000000000000b", "NoNewPrivs:\t1", "Seccomp:\t2"));
+            assertThat(seeingHost)
+                    .allSatisfy(status -> assertThat(status)
+                            .contains(
+                                    "CapBnd:\t0000000000000000",
+                                    "NoNewPrivs:\t1",
+                                    "Seccomp:\t2",
+                                    "Uid:\t65534\t65534"));
+            assertThat(!seeingHost.isEmpty()).isEqualTo(watched);
+            assertThat(Files.readString(runs.resolve("output.log")).contains("host PIDs"))
+                    .isEqualTo(watched);
+            assertThat(FuseMounts.all()).anyMatch(mount -> mount.endsWith("schism-" + name + "-mounts/_data/n1"));
+
+            run.destroyForcibly().waitFor();
+
+            Await.until(
+                    "the engine unmounts the disks",
+                    () -> FuseMounts.all().stream()
+                            .noneMatch(mount -> mount.toString().contains(name + "-mounts")));
+        } finally {
+            run.destroyForcibly().waitFor();
+            new DockerCleanup(DockerEngine.connect()).remove(Optional.of(name));
+        }
+        assertThat(leftovers(name)).isEmpty();
+        assertThat(Path.of("/proc/mounts")).content(StandardCharsets.UTF_8).doesNotContain(name);
+    }
+
+    /** Returns {@code /proc/PID/task/TID/status} of every thread of a container. */
+    private static List<String> threadStatuses(DockerClient client, String container) throws IOException {
+        List<String> statuses = new ArrayList<>();
+        for (String[] process :
+                client.topContainerCmd(container).withPsArgs("-o pid").exec().getProcesses()) {
+            try (Stream<Path> threads = Files.list(Path.of("/proc", process[0], "task"))) {
+                for (Path thread : threads.toList()) {
+                    try {
+                        statuses.add(Files.readString(thread.resolve("status")));
+                    } catch (IOException exited) {
+                        assertThat(thread).doesNotExist();
+                    }
+                }
+            }
+        }
+        return statuses;
+    }
+
     @Test
     void removesRunDirectoryWhenStoppedDuringStartup() throws Exception {
         Process run = startAndAwaitLine("starting ");
@@ -121,6 +205,10 @@ class DockerRunIT {
 
     /** Starts a run in a separate JVM and waits for an output line with the given prefix. */
     private Process startAndAwaitLine(String line) throws IOException {
+        return startAndAwaitLine(line, "partition,pause,clock");
+    }
+
+    private Process startAndAwaitLine(String line, String faults) throws IOException {
         Path outputFile = runs.resolve("output.log");
         Process run = ForkedJvm.start(
                 outputFile,
@@ -128,7 +216,7 @@ class DockerRunIT {
                 "--env=docker",
                 "--system=etcd",
                 "--nodes=3",
-                "--faults=partition,pause,clock",
+                "--faults=" + faults,
                 "--fault-interval=1s",
                 "--keep-quorum", // so that operations keep succeeding
                 "--time-limit=90s",

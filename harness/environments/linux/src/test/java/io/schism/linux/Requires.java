@@ -33,7 +33,7 @@ public final class Requires {
         private static Optional<String> unsupportedReason() {
             try {
                 Path directory = Files.createTempDirectory("schism-fuse-");
-                try (NodeDisks disks = NodeDisks.create(List.of(new Node("n1")), directory, false)) {
+                try (NodeDisks disks = NodeDisks.create(List.of(new Node("n1")), directory)) {
                     return disks.lossUnsupportedReason();
                 } finally {
                     DirectoryTree.remove(directory);

@@ -1,16 +1,9 @@
 package io.schism.docker.internal;
 
 import com.github.dockerjava.api.DockerClient;
-import com.github.dockerjava.api.async.ResultCallback;
-import com.github.dockerjava.api.model.AccessMode;
 import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.Capability;
-import com.github.dockerjava.api.model.Device;
 import com.github.dockerjava.api.model.HostConfig;
-import com.github.dockerjava.api.model.PropagationMode;
-import com.github.dockerjava.api.model.SELContext;
-import com.github.dockerjava.api.model.Volume;
-import com.github.dockerjava.api.model.WaitResponse;
 import io.schism.api.environment.InternalFailure;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.docker.internal.agent.AgentChannel;
@@ -41,6 +34,9 @@ import java.util.regex.Pattern;
  * {@code docker exec}, so only those who control the engine can command the agent. Thread-safe.
  */
 final class AgentContainer implements AutoCloseable {
+    /** The main process of the container. It ends with the agent, so that the engine unmounts the disks. */
+    static final String IDLE = "trap exit TERM; sleep infinity & wait";
+
     private static final Duration CALL_TIMEOUT = Duration.ofMinutes(1);
 
     /** Eight times the default weight, because all nodes wait for the agent in every message and every sync. */
@@ -56,28 +52,16 @@ final class AgentContainer implements AutoCloseable {
     private final CompletableFuture<InternalFailure> failure = new CompletableFuture<>();
 
     /**
-     * Starts the agent in a running container, without waiting for it.
+     * Starts the agent in a container that runs {@link #IDLE}, without waiting for it.
      *
      * @param errors receives the standard error of the agent and of its disk server
      * @param onExit called when the agent exits for any reason
      */
     AgentContainer(DockerClient client, String container, String command, Consumer<String> errors, Runnable onExit) {
-        streams = new ExecStreams(client, container, command, errors);
+        streams = new ExecStreams(client, container, "(" + command + "); kill 1", errors);
         channel = new AgentChannel(streams.stdout(), streams.stdin(), "Schism's agent on the container engine");
         control = channel.remote(AgentControl.class, CALL_TIMEOUT);
         trace = new TraceReceiver(channel::post, this::catchUp);
-        // If a container in the host's PID namespace is killed, the engine may leave the streams of its execs open.
-        client.waitContainerCmd(container).exec(new ResultCallback.Adapter<WaitResponse>() {
-            @Override
-            public void onNext(WaitResponse exit) {
-                streams.close();
-            }
-
-            @Override
-            public void onError(Throwable error) {
-                // If the engine is gone, the streams end too.
-            }
-        });
         var unused = DaemonThread.start("schism-agent", () -> {
             try {
                 channel.serve(AgentControl.Listeners.class, this::dispatch, trace);
@@ -97,27 +81,12 @@ final class AgentContainer implements AutoCloseable {
                 .withCapDrop(Capability.ALL);
     }
 
-    /** Returns the settings of an agent whose mounts appear in a volume; see {@link AgentDisks#createMounts}. */
-    static HostConfig mounting(String sidecarId, AgentDisks.Mounts mounts, Privileges privileges) {
-        HostConfig config = confined(sidecarId)
+    /** Returns the settings of an agent that serves disks. Its capabilities let it store the files of any user. */
+    static HostConfig serving(String sidecarId, List<Bind> volumes) {
+        return confined(sidecarId)
                 .withCpuShares(CPU_SHARES)
-                .withCapAdd(Capability.SYS_ADMIN, Capability.CHOWN, Capability.DAC_OVERRIDE, Capability.FOWNER)
-                .withDevices(new Device("rw", "/dev/fuse", "/dev/fuse"))
-                // The default profile forbids mount(2).
-                .withSecurityOpts(List.of("no-new-privileges", "apparmor=unconfined"))
-                // The first keeps the volume mounted. Only the second, a bind mount, can propagate mounts.
-                // Neither may lie in another volume, to which it would propagate and stay.
-                .withBinds(
-                        new Bind(mounts.volume(), new Volume("/mounts")),
-                        new Bind(
-                                mounts.path(),
-                                new Volume(AgentControl.MOUNTS),
-                                AccessMode.rw,
-                                SELContext.none,
-                                null,
-                                PropagationMode.RSHARED));
-        // A node cannot die while its file operation is held, so the disk must see that it is being killed.
-        return privileges == Privileges.DISK_FAULTS ? config.withPidMode("host") : config;
+                .withCapAdd(Capability.CHOWN, Capability.DAC_OVERRIDE, Capability.FOWNER)
+                .withBinds(volumes);
     }
 
     /** See {@link Tappable#tap}. */

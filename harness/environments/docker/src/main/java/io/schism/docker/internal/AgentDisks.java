@@ -15,10 +15,11 @@ import io.schism.nemesis.control.Node;
 import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
 /**
@@ -26,15 +27,11 @@ import java.util.function.BiConsumer;
  * Thread-safe.
  */
 final class AgentDisks implements DiskControl {
-    /** The volume in which the disks are mounted, and its path on the engine's machine. */
-    record Mounts(String volume, String path) {}
-
     private final AgentContainer agent;
-    private final Helpers helpers;
-    private final Mounts mounts;
+    private final DiskMounts mounts;
     private final List<PathMatcher> logFiles;
     private final BiConsumer<Node, Tappable.NodeChange> changes;
-    private final Map<Node, String> volumes = new ConcurrentHashMap<>();
+    private final Map<Node, String> volumes = new HashMap<>();
 
     /**
      * Mounts the disks, and checks that other containers see them.
@@ -45,41 +42,38 @@ final class AgentDisks implements DiskControl {
     AgentDisks(
             AgentContainer agent,
             Helpers helpers,
-            Mounts mounts,
+            DiskMounts mounts,
             List<Node> nodes,
             DataFiles files,
             BiConsumer<Node, Tappable.NodeChange> changes) {
         this.agent = agent;
-        this.helpers = helpers;
         this.mounts = mounts;
         this.changes = changes;
         this.logFiles = files.log().stream()
                 .map(FileSystems.getDefault()::getPathMatcher)
                 .toList();
-        agent.control.mount(nodes, files);
+        mount(nodes);
+        agent.control.files(files);
         if (!helpers.mountTable(new Bind(volume(nodes.get(0)), new Volume("/disk")))
                 .contains(" /disk fuse")) {
             throw new FaultException("its mounts do not reach other containers");
         }
     }
 
-    /**
-     * Creates the volume for the mount points. It is a file system of its own, which the engine detaches, with all
-     * disks in it, as soon as the agent's container stops. So not even a killed agent leaves a mount behind.
-     */
-    static Mounts createMounts(Helpers helpers) {
-        var volume = helpers.volume("mounts", Map.of("type", "tmpfs", "device", "tmpfs", "o", "size=1m,mode=0700"));
-        return new Mounts(volume.getName(), volume.getMountpoint());
+    private void mount(List<Node> nodes) {
+        mounts.mount(nodes);
+        for (Node node : nodes) {
+            agent.control.addDisk(node);
+            volumes.put(node, mounts.volume(node));
+        }
     }
 
     /** Returns the name of the volume that shows a node's disk. A node that joins later gets its disk now. */
-    String volume(Node node) {
-        return volumes.computeIfAbsent(node, any -> {
-            agent.control.addDisk(node);
-            return helpers.volume(
-                            node + "-disk", Map.of("type", "none", "o", "bind", "device", mounts.path + "/" + node))
-                    .getName();
-        });
+    synchronized String volume(Node node) {
+        if (!volumes.containsKey(node)) {
+            mount(List.of(node));
+        }
+        return Objects.requireNonNull(volumes.get(node));
     }
 
     /** Makes the directory changes on a node's disk durable, so that no power failure undoes those of the harness. */

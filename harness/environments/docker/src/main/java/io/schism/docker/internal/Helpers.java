@@ -99,11 +99,23 @@ final class Helpers {
                         .withCapAdd(Capability.SYS_PTRACE, Capability.KILL, Capability.DAC_OVERRIDE)));
     }
 
-    /** Starts the container of the agent, and returns its ID. */
-    String agent(AgentImage layer, HostConfig config, Consumer<String> progress) {
-        String agentImage = new LocalImages(client, progress).buildIfMissing(layer.on(image));
+    /** Builds the image of the agent if the engine lacks it, and returns its name. */
+    String agentImage(AgentImage layer, Consumer<String> progress) {
+        return new LocalImages(client, progress).buildIfMissing(layer.on(image));
+    }
+
+    /** Starts a container of the agent's image with a shell command, and returns its ID. It is removed after the nodes. */
+    String agent(String agentImage, HostConfig config, String user, String command) {
         return start(create(attachments.incrementAndGet() + DockerCleanup.AGENT_SUFFIX, config)
-                .withImage(agentImage));
+                .withImage(agentImage)
+                .withUser(user)
+                .withEntrypoint("bash", "-c", command));
+    }
+
+    /** Runs a shell command to completion in a temporary container; see {@link OneShotContainers#run}. */
+    void runOnce(String label, String onceImage, HostConfig config, String command) {
+        var unused = new OneShotContainers(client, run)
+                .run(label, onceImage, List.of("bash", "-c", command), () -> config, List.of());
     }
 
     /** Creates a volume of the run, with the given options of the local driver. */

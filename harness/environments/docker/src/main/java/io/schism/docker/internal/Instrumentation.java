@@ -97,15 +97,17 @@ final class Instrumentation {
                 ? wanted.noProxy.or(() -> PeerProxy.unsupportedReason(clients))
                 : Optional.of("peer traffic bypasses the proxy if packets are lost, duplicated, reordered or corrupted,"
                         + " or if memory is limited; omit those faults");
-        Function<HostConfig, AgentContainer> start = config -> {
-            AgentImage image = new AgentImage(PeerProxy.lender());
-            return new AgentContainer(
-                    clients.client(), helpers.agent(image, config, wanted.progress), image.command(), errors, onExit);
-        };
+        AgentImage image = new AgentImage(PeerProxy.lender());
+        Function<HostConfig, AgentContainer> start = config -> new AgentContainer(
+                clients.client(),
+                helpers.agent(helpers.agentImage(image, wanted.progress), config, "0", AgentContainer.IDLE),
+                image.command(),
+                errors,
+                onExit);
         privileges = wanted.privileges(noProxy.isEmpty());
         wanted.progress.accept(privileges.notice());
         if (privileges != Privileges.CONFINED) {
-            noDisks = mount(nodes, helpers, clients, start);
+            noDisks = mount(nodes, helpers, clients, image, errors, start);
         } else if (wanted.disks || noProxy.isEmpty()) {
             noDisks = wanted.noDisks;
         }
@@ -114,7 +116,7 @@ final class Instrumentation {
         }
     }
 
-    /** Returns whether {@code --confine} or {@code SCHISM_CONFINE} forbids a root-equivalent agent. */
+    /** Returns whether {@code --confine} or {@code SCHISM_CONFINE} forbids the root-equivalent mounter. */
     static boolean isConfined(EnvironmentRequest request) {
         return isConfined(request.containers().confined(), System.getenv("SCHISM_CONFINE"));
     }
@@ -126,10 +128,16 @@ final class Instrumentation {
 
     /** Starts an agent with disks. Returns why that failed, or empty if it did not. */
     private Optional<String> mount(
-            List<Node> nodes, Helpers helpers, Sidecar clients, Function<HostConfig, AgentContainer> start) {
+            List<Node> nodes,
+            Helpers helpers,
+            Sidecar clients,
+            AgentImage image,
+            Consumer<String> errors,
+            Function<HostConfig, AgentContainer> start) {
         try {
-            AgentDisks.Mounts mounts = AgentDisks.createMounts(helpers);
-            AgentContainer started = start.apply(AgentContainer.mounting(clients.sidecarId(), mounts, privileges));
+            DiskMounts mounts =
+                    new DiskMounts(helpers, image, helpers.agentImage(image, wanted.progress), privileges, errors);
+            AgentContainer started = start.apply(AgentContainer.serving(clients.sidecarId(), mounts.agentVolumes()));
             agent = Optional.of(started);
             disks = Optional.of(new AgentDisks(started, helpers, mounts, nodes, wanted.files, this::changed));
             return Optional.empty();

@@ -10,6 +10,7 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.nemesis.FaultException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -31,7 +32,8 @@ final class OneShotContainers {
      * Runs a program to completion.
      *
      * @param label a label, such as the node name, used in the container name and in messages
-     * @param hostConfig supplies the container's mounts and capabilities; networking is always disabled
+     * @param hostConfig supplies the container's mounts and capabilities; networking is always disabled, and without
+     *     security options it gets {@code no-new-privileges}
      * @param files local files to copy into the container's root directory
      * @return the program's output
      * @throws FaultException if the program fails or times out
@@ -39,13 +41,15 @@ final class OneShotContainers {
     String run(String label, String image, List<String> command, Supplier<HostConfig> hostConfig, List<Path> files) {
         String container = "";
         String description = "one-shot container for " + label + " (" + String.join(" ", command) + ")";
+        HostConfig config = hostConfig.get();
+        List<String> securityOptions =
+                Objects.requireNonNullElse(config.getSecurityOpts(), List.of("no-new-privileges"));
         try {
             container = client.createContainerCmd(image)
                     .withName("schism-" + run + "-" + label + "-once-" + count.incrementAndGet())
                     .withLabels(DockerCleanup.labels(run))
                     .withEntrypoint(command)
-                    .withHostConfig(
-                            hostConfig.get().withNetworkMode("none").withSecurityOpts(List.of("no-new-privileges")))
+                    .withHostConfig(config.withNetworkMode("none").withSecurityOpts(securityOptions))
                     .exec()
                     .getId();
             for (Path file : files) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.github.dockerjava.api.model.Capability;
 import com.github.dockerjava.api.model.HostConfig;
 import io.schism.api.system.DataFiles;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,12 +48,14 @@ class PrivilegesTest {
         assertThat(agent.getSecurityOpts()).containsExactly("no-new-privileges");
     }
 
-    @ParameterizedTest
-    @CsvSource({"MOUNTS, false", "DISK_FAULTS, true"})
-    void sharesAndAnnouncesHostPidsOnlyForDiskFaults(Privileges privileges, boolean shared) {
-        HostConfig agent = AgentContainer.mounting("sidecar", new AgentDisks.Mounts("volume", "/path"), privileges);
+    @Test
+    void agentWithDisksOnlyGainsAccessToTheFilesOfAllUsers() {
+        HostConfig agent = AgentContainer.serving("sidecar", List.of());
 
-        assertThat(agent.getPidMode()).isEqualTo(shared ? "host" : null);
-        assertThat(privileges.notice().contains("host PIDs")).isEqualTo(shared);
+        assertThat(agent.getCapAdd()).containsOnly(Capability.CHOWN, Capability.DAC_OVERRIDE, Capability.FOWNER);
+        assertThat(agent)
+                .usingRecursiveComparison()
+                .ignoringFields("capAdd", "cpuShares", "binds")
+                .isEqualTo(AgentContainer.confined("sidecar"));
     }
 }

@@ -40,7 +40,7 @@ public final class LocalProvider implements EnvironmentProvider, ImpairmentProbe
                 .withPeerPorts(requirements.tcpPeerPorts())
                 .withUdpPeers(requirements.peersUseUdp());
         Optional<NodeDisks> disks = request.disks()
-                ? Optional.of(NodeDisks.create(layout.nodes(), request.directory(), false))
+                ? Optional.of(NodeDisks.create(layout.nodes(), request.directory()))
                 : Optional.empty();
         // Knowing the kinds of data files now rejects a fault that would corrupt another kind before the run.
         disks.ifPresent(all -> all.files(DataLayout.of(request.database())));
@@ -77,7 +77,7 @@ public final class LocalProvider implements EnvironmentProvider, ImpairmentProbe
     private static Optional<String> disksUnsupportedReason() {
         try {
             Path directory = ScratchFiles.directory("doctor");
-            try (NodeDisks disks = NodeDisks.create(List.of(new Node("n1")), directory, false)) {
+            try (NodeDisks disks = NodeDisks.create(List.of(new Node("n1")), directory)) {
                 return disks.lossUnsupportedReason();
             } finally {
                 DirectoryTree.remove(directory);

@@ -3,7 +3,6 @@ package io.schism.docker.internal.agent;
 import io.schism.api.spi.tap.Tappable.Relay;
 import io.schism.api.system.DataFiles;
 import io.schism.linux.spi.disk.NodeDisks;
-import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Damage;
 import io.schism.nemesis.control.DiskControl.Interest;
 import io.schism.nemesis.control.DiskControl.Loss;
@@ -35,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The program that runs the proxy and the disks of one run in a container on the engine. It takes commands only from
- * standard input. When that ends, for example because the harness was killed, it exits, and its disks are unmounted.
+ * standard input. When that ends, for example because the harness was killed, it exits.
  */
 public final class Agent implements AgentControl {
 
@@ -52,10 +51,11 @@ public final class Agent implements AgentControl {
     private final Map<String, Relay.Sender> senders = new ConcurrentHashMap<>();
     private final Map<Long, Handle> handles = new ConcurrentHashMap<>();
     private final AtomicLong lastHandle = new AtomicLong();
-    private volatile NodeDisks disks = NodeDisks.unsupported("there are no disks in this run");
+    private final NodeDisks disks;
 
-    private Agent(Optional<Relay> relay, AgentChannel channel) {
+    private Agent(Optional<Relay> relay, NodeDisks disks, AgentChannel channel) {
         this.relay = relay;
+        this.disks = disks;
         this.trace = new TraceSender(channel::post, TRACE_BYTES);
         this.listeners = channel.remote(Listeners.class, MAX_HOLD);
     }
@@ -69,6 +69,9 @@ public final class Agent implements AgentControl {
         });
         Files.createSymbolicLink(
                 Files.createDirectories(Path.of(DIRECTORY, "nodes")).resolve("disks.log"), Path.of("/dev/stderr"));
+        NodeDisks disks = Files.isDirectory(Path.of(SOCKETS))
+                ? NodeDisks.handedOver(Path.of(DIRECTORY), Path.of(SOCKETS))
+                : NodeDisks.unsupported("there are no disks in this run");
         Optional<Relay> relay = arguments.length == 0
                 ? Optional.empty()
                 : Optional.of(Class.forName(arguments[0])
@@ -77,7 +80,7 @@ public final class Agent implements AgentControl {
                         .newInstance()
                         .relay());
         AgentChannel channel = new AgentChannel(System.in, new FileOutputStream(FileDescriptor.out), "the harness");
-        Agent agent = new Agent(relay, channel);
+        Agent agent = new Agent(relay, disks, channel);
         channel.serve(AgentControl.class, agent, agent.trace);
     }
 
@@ -125,14 +128,7 @@ public final class Agent implements AgentControl {
     }
 
     @Override
-    public void mount(List<Node> nodes, DataFiles files) {
-        disks = NodeDisks.create(nodes, Path.of(DIRECTORY), true);
-        Optional<String> problem = disks.lossUnsupportedReason();
-        if (problem.isPresent()) {
-            // Only log the reason, because its hint, such as installing fusermount3, does not apply in a container.
-            System.getLogger("agent").log(System.Logger.Level.WARNING, problem.get());
-            throw new FaultException("it cannot mount FUSE file systems; see nodes/disks.log");
-        }
+    public void files(DataFiles files) {
         disks.files(files);
     }
 

@@ -25,8 +25,8 @@ public interface AgentControl {
     /** The directory that stores the data of all disks. */
     String DATA = DIRECTORY + "/data";
 
-    /** The directory in which each node's disk is mounted, under the node's name. */
-    String MOUNTS = DIRECTORY + "/disks";
+    /** The directory of the sockets of the disks' server. The agent has it only in a run with disks. */
+    String SOCKETS = "/sockets";
 
     /**
      * Opens the port through which the other nodes reach an address of a node, and returns it. A connection goes on to
@@ -50,10 +50,10 @@ public interface AgentControl {
     /** Returns after the {@link TraceReceiver} has received all that has happened so far. */
     void flush();
 
-    /** Mounts the disks of the initial nodes. Call this once, before any other method that concerns disks. */
-    void mount(List<Node> nodes, DataFiles files);
+    /** Sets the patterns of the log and snapshot files. */
+    void files(DataFiles files);
 
-    /** Opens the disk of a node to all users, after mounting it if the node joins later. */
+    /** Serves the disk that the mounter has handed over for a node, and opens it to all users. */
     void addDisk(Node node);
 
     /** Starts to send the writes and syncs of the paths that match a regular expression. */

@@ -1,5 +1,6 @@
 package io.schism.docker.internal.image;
 
+import io.schism.api.spi.process.JvmOptions;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.checkers.UsageException;
 import io.schism.docker.internal.agent.Agent;
@@ -47,8 +48,13 @@ public final class AgentImage {
 
     /** Returns the shell command that runs the agent. */
     public String command() {
-        return "LC_CTYPE=C.UTF-8 " + SidecarImage.QUIET_JAVA + " -cp '" + ImageSpec.classPathInImage(classPath) + "' "
-                + Agent.class.getName()
-                + lender.map(type -> " " + type.getName()).orElse("");
+        return command(Agent.class, lender.map(Class::getName).stream().toList());
+    }
+
+    /** Returns the shell command that runs a program of the image. The arguments must not need quoting. */
+    public String command(Class<?> main, List<String> arguments) {
+        return "LC_CTYPE=C.UTF-8 " + SidecarImage.QUIET_JAVA + " " + JvmOptions.ALLOW_NATIVE_ACCESS + " "
+                + JvmOptions.ALLOW_UNSAFE + " -cp '" + ImageSpec.classPathInImage(classPath) + "' " + main.getName()
+                + " " + String.join(" ", arguments);
     }
 }

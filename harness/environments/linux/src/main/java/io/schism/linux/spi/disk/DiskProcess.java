@@ -32,14 +32,13 @@ final class DiskProcess implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * Starts the process and waits until the disks are mounted.
+     * Starts the process, without disks, and waits until it is ready.
      *
-     * @param allowOther whether processes of other users need access
-     * @param disks the name, backing directory and mount point of each disk
+     * @param sockets the directory in which it listens for a {@link Mounter}, or empty if it mounts by itself
      * @param log the file that receives the server's errors
-     * @throws FaultException if the disks cannot be mounted; nothing is left behind
+     * @throws FaultException if it cannot start; nothing is left behind
      */
-    DiskProcess(boolean allowOther, List<String> disks, Path log) throws IOException {
+    DiskProcess(Optional<Path> sockets, Path log) throws IOException {
         feed = new FeedReceiver();
         List<String> command = new ArrayList<>(List.of(
                 "sh",
@@ -58,9 +57,8 @@ final class DiskProcess implements AutoCloseable {
                 "-Xlog:disable",
                 "-Xlog:all=warning:stderr",
                 DiskServer.class.getName(),
-                allowOther ? DiskServer.ALLOW_OTHER : DiskServer.OWNER_ONLY,
                 feed.socket().toString()));
-        command.addAll(disks);
+        sockets.ifPresent(directory -> command.add(directory.toString()));
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
         JvmOptions.withoutInherited(builder);

@@ -23,18 +23,19 @@ import java.util.StringJoiner;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The program that mounts the disks of one run. The first argument is {@code strangers} if processes of other users
- * need access, otherwise {@code own}. The second is the socket of the {@link FeedReceiver}.
- * The name, backing directory and mount point of each disk follow. The program
+ * The program that serves the disks of one run. The first argument is the socket of the {@link FeedReceiver}. With a
+ * second, it does not mount the disks itself, but listens in that directory for a {@link Mounter} and a {@link
+ * KillWatcher}. The program
  * prints {@code ready} or {@code failed REASON}, then responds to each command on stdin with {@code ok …} or
  * {@code failed REASON}:
  *
  * <pre>
- * mount NAME DATA MOUNT      mounts another disk; both directories are URL-encoded
+ * mount NAME DATA MOUNT      adds a disk; both directories are URL-encoded
  * impair NAME KIND NUMBER    activates an impairment; returns its identifier
  * affected NAME IDENTIFIER   returns the number of operations it has affected
  * heal NAME IDENTIFIER
@@ -47,15 +48,10 @@ import org.jspecify.annotations.Nullable;
  * power NAME CUT             does the same for a {@link PowerCut}
  * </pre>
  *
- * <p>When stdin closes, for example because the harness was killed, it heals and unmounts all disks and exits.
+ * <p>When stdin closes, for example because the harness was killed, it heals all disks, unmounts its own
+ * mounts and exits.
  */
 public final class DiskServer {
-    /** The argument that restricts the disks to processes of the same user. */
-    public static final String OWNER_ONLY = "own";
-
-    /** The argument that also admits processes of other users, subject to file permissions. */
-    public static final String ALLOW_OTHER = "strangers";
-
     /**
      * The interval between simulated write-backs of dirty data, the same as in Linux. It is also the age at which dirty
      * data is written back, whereas Linux waits until the data is 30 s old.
@@ -63,27 +59,27 @@ public final class DiskServer {
     static final long WRITE_BACK_SECONDS = 5;
 
     private final Map<String, Disk> disks = new LinkedHashMap<>();
-    private final List<FuseDevice> mounts = new ArrayList<>();
+    private final List<Path> mounts = new ArrayList<>();
     private final ScheduledExecutorService writeBackTimer =
             Executors.newSingleThreadScheduledExecutor(DaemonThread.named("schism-disk"));
-    private final boolean allowOther;
     private final Path feedSocket;
+    private @Nullable Handover handover;
+    private LongFunction<Caller> callers = Caller::thread;
     private @Nullable SharedJournal journal;
 
     private record Disk(Volume volume, FeedSender feed, ReportingVolume changes, VolumeFileSystem files) {}
 
-    private DiskServer(boolean allowOther, Path feedSocket) {
-        this.allowOther = allowOther;
+    private DiskServer(Path feedSocket) {
         this.feedSocket = feedSocket;
     }
 
     /** Serves commands until stdin closes. */
     public static void main(String[] arguments) throws IOException {
-        DiskServer server = new DiskServer(arguments[0].equals(ALLOW_OTHER), Path.of(arguments[1]));
+        DiskServer server = new DiskServer(Path.of(arguments[0]));
         try (FileOutputStream out = new FileOutputStream(FileDescriptor.out)) {
             writeLine(
                     out,
-                    server.mount(arguments).map(reason -> "failed " + reason).orElse("ready"));
+                    server.listen(arguments).map(reason -> "failed " + reason).orElse("ready"));
             BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
             for (String line = commands.readLine(); line != null; line = commands.readLine()) {
                 writeLine(out, server.handle(line));
@@ -106,18 +102,25 @@ public final class DiskServer {
         out.flush();
     }
 
-    /** Mounts all disks. Returns the reason for a failure, or empty on success. */
-    private Optional<String> mount(String[] arguments) {
+    /** Opens the sockets that the arguments ask for. Returns the reason for a failure, or empty on success. */
+    private Optional<String> listen(String[] arguments) {
         try {
-            for (int i = 2; i + 2 < arguments.length; i += 3) {
-                mount(arguments[i], Path.of(arguments[i + 1]), Path.of(arguments[i + 2]));
+            if (arguments.length > 1) {
+                // The watcher starts after a mounter has connected, so its socket comes first.
+                callers = new KillWatcher.Connection(Path.of(arguments[1]))::caller;
+                handover = new Handover(Path.of(arguments[1]));
             }
             return Optional.empty();
-        } catch (IOException e) {
-            return Optional.of(String.valueOf(e.getMessage()));
-        } catch (LinkageError e) {
-            return Optional.of("cannot call the C library: " + String.valueOf(e).replace('\n', ' '));
+        } catch (IOException | LinkageError e) {
+            return Optional.of(reason(e));
         }
+    }
+
+    private static String reason(Throwable error) {
+        return (error instanceof LinkageError
+                        ? "cannot call the C library: " + error
+                        : String.valueOf(error.getMessage()))
+                .replace('\n', ' ');
     }
 
     private void mount(String name, Path data, Path mountPoint) throws IOException {
@@ -128,27 +131,30 @@ public final class DiskServer {
         disks.put(name, new Disk(volume, feed, changes, files));
         var unused = writeBackTimer.scheduleWithFixedDelay(
                 files::writeBack, WRITE_BACK_SECONDS, WRITE_BACK_SECONDS, TimeUnit.SECONDS);
-        FuseDevice device = FuseDevice.mount(mountPoint, allowOther);
-        mounts.add(device);
-        FuseSession.start(device, files);
+        if (handover == null) {
+            FuseSession.start(FuseDevice.mount(mountPoint, false), files, callers);
+            mounts.add(mountPoint);
+        } else {
+            FuseSession.start(new FuseDevice(handover.take(name)), files, callers);
+        }
     }
 
-    private String mountAnother(List<String> fields) {
+    private String mount(List<String> fields) {
         try {
             mount(
                     fields.get(1),
                     Path.of(URLDecoder.decode(fields.get(2), StandardCharsets.UTF_8)),
                     Path.of(URLDecoder.decode(fields.get(3), StandardCharsets.UTF_8)));
             return "ok 0";
-        } catch (IOException e) {
-            return "failed " + String.valueOf(e.getMessage()).replace('\n', ' ');
+        } catch (IOException | LinkageError e) {
+            return "failed " + reason(e);
         }
     }
 
     private String handle(String line) {
         List<String> fields = List.of(line.split(" "));
         if (fields.get(0).equals("mount")) {
-            return mountAnother(fields);
+            return mount(fields);
         }
         Disk disk = fields.size() < 2 ? null : disks.get(fields.get(1));
         if (disk == null) {

@@ -4,7 +4,6 @@ import io.schism.api.spi.process.SearchPath;
 import io.schism.linux.spi.libc.Libc;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -18,17 +17,19 @@ final class FuseDevice {
     private static final int MNT_DETACH = 2;
     private static final int AF_UNIX = 1;
     private static final int SOCK_STREAM = 1;
-    private static final int MSG_CMSG_CLOEXEC = 0x40000000;
     private static final int STDERR = 2;
 
     private static final SystemCalls LIBC = Libc.bind(SystemCalls.class);
 
     private final int descriptor;
-    private final Path point;
 
-    private FuseDevice(int descriptor, Path point) {
+    /** Wraps a device that is already mounted. */
+    FuseDevice(int descriptor) {
         this.descriptor = descriptor;
-        this.point = point;
+    }
+
+    int descriptor() {
+        return descriptor;
     }
 
     /**
@@ -47,14 +48,14 @@ final class FuseDevice {
         String options = "fd=" + descriptor + ",rootmode=40000,user_id=" + Integer.toUnsignedString(LIBC.getuid())
                 + ",group_id=" + Integer.toUnsignedString(LIBC.getgid()) + access;
         if (LIBC.mount("schism", point.toString(), FuseMounts.TYPE, MS_NOSUID_NODEV, options) == 0) {
-            return new FuseDevice(descriptor, point);
+            return new FuseDevice(descriptor);
         }
         IOException denied = failure("fusermount3 is not installed, and mount(2) failed");
         LIBC.close(descriptor);
         Path helper = SearchPath.find("fusermount3")
                 .or(() -> SearchPath.find("fusermount"))
                 .orElseThrow(() -> denied);
-        return new FuseDevice(mountThrough(helper, point, "fsname=schism,subtype=schism" + access), point);
+        return new FuseDevice(mountThrough(helper, point, "fsname=schism,subtype=schism" + access));
     }
 
     /**
@@ -81,39 +82,14 @@ final class FuseDevice {
                 throw new IOException("cannot run " + helper + ": " + LIBC.strerror(error));
             }
             LIBC.waitpid(pid[0], null, 0);
-            return receiveDescriptor(sockets[0]);
+            // If the helper fails, the message is what it has printed.
+            DescriptorMessage message = DescriptorMessage.receive(sockets[0]);
+            return message.descriptor()
+                    .orElseThrow(() ->
+                            new IOException(message.text().lines().findFirst().orElse("fusermount3 failed")));
         } finally {
             LIBC.close(sockets[0]);
         }
-    }
-
-    /** Returns the descriptor that the helper has sent, or throws what it printed instead. */
-    private static int receiveDescriptor(int socket) throws IOException {
-        // One block holds a struct msghdr, its iovec, a cmsghdr with one descriptor, and the data.
-        int vector = 56;
-        int control = 72;
-        int data = 96;
-        byte[] text = new byte[4096];
-        ByteBuffer message = Libc.allocate(data + text.length);
-        long address = Libc.address(message);
-        message.putLong(16, address + vector);
-        message.putLong(24, 1);
-        message.putLong(32, address + control);
-        message.putLong(40, data - control);
-        message.putLong(vector, address + data);
-        message.putLong(vector + 8, text.length);
-        int length = (int) LIBC.recvmsg(socket, message, MSG_CMSG_CLOEXEC);
-        if (length < 0) {
-            throw failure("cannot receive /dev/fuse from fusermount3");
-        }
-        if (message.getLong(40) > 0) {
-            return message.getInt(control + 16);
-        }
-        message.get(data, text, 0, length);
-        throw new IOException(new String(text, 0, length, StandardCharsets.UTF_8)
-                .lines()
-                .findFirst()
-                .orElse("fusermount3 failed"));
     }
 
     /** Waits for the next request and puts it into a direct buffer. Returns false once the file system is unmounted. */
@@ -145,13 +121,14 @@ final class FuseDevice {
     }
 
     /** Unmounts lazily, even if the mount is busy. */
-    void unmount() {
+    static void unmount(Path point) {
         if (LIBC.umount2(point.toString(), MNT_DETACH) < 0) {
             FuseMounts.detach(point);
         }
     }
 
-    private static IOException failure(String what) {
+    /** Returns the exception for the system call that has just failed. */
+    static IOException failure(String what) {
         return new IOException(what + ": " + LIBC.strerror(Libc.errno()));
     }
 
@@ -174,8 +151,6 @@ final class FuseDevice {
         int getgid();
 
         int socketpair(int domain, int type, int protocol, int[] sockets);
-
-        long recvmsg(int socket, ByteBuffer message, int flags);
 
         int posix_spawn_file_actions_init(ByteBuffer actions);
 

@@ -2,6 +2,7 @@ package io.schism.linux.spi.disk;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.function.LongFunction;
 
 /**
  * A request of the kernel; see {@code linux/fuse.h}. Valid until the buffer receives the next request.
@@ -40,15 +41,15 @@ record FuseRequest(int opcode, long unique, long inode, int uid, int gid, Caller
 
     private static final int HEADER_BYTES = 40;
 
-    /** Parses {@code fuse_in_header}. */
-    static FuseRequest of(ByteBuffer bytes) {
+    /** Parses {@code fuse_in_header}. {@code callers} finds a caller by its thread ID. */
+    static FuseRequest of(ByteBuffer bytes, LongFunction<Caller> callers) {
         return new FuseRequest(
                 bytes.getInt(4),
                 bytes.getLong(8),
                 bytes.getLong(16),
                 bytes.getInt(24),
                 bytes.getInt(28),
-                Caller.thread(bytes.getInt(32)),
+                callers.apply(bytes.getInt(32)),
                 bytes.position(HEADER_BYTES).slice().order(bytes.order()));
     }
 

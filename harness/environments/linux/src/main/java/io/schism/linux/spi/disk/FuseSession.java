@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongFunction;
 
 /**
  * Serves the requests of one mount until it is unmounted. A thread serves the request that it has read, and one thread
@@ -34,16 +35,18 @@ final class FuseSession {
 
     private final FuseDevice device;
     private final VolumeFileSystem files;
+    private final LongFunction<Caller> callers;
     private final AtomicInteger idleThreads = new AtomicInteger();
 
-    private FuseSession(FuseDevice device, VolumeFileSystem files) {
+    private FuseSession(FuseDevice device, VolumeFileSystem files, LongFunction<Caller> callers) {
         this.device = device;
         this.files = files;
+        this.callers = callers;
     }
 
     /** Starts to serve a device in the background. */
-    static void start(FuseDevice device, VolumeFileSystem files) {
-        new FuseSession(device, files).addThread();
+    static void start(FuseDevice device, VolumeFileSystem files, LongFunction<Caller> callers) {
+        new FuseSession(device, files, callers).addThread();
     }
 
     private void addThread() {
@@ -59,7 +62,7 @@ final class FuseSession {
                 if (idleThreads.decrementAndGet() == 0) {
                     addThread();
                 }
-                FuseRequest request = FuseRequest.of(in);
+                FuseRequest request = FuseRequest.of(in, callers);
                 if (request.opcode() == FuseRequest.READ && request.body().getInt(16) > MAX_WRITE_BYTES) {
                     // The kernel reads up to 32 pages, which have up to 64 KiB on aarch64.
                     reply(request, buffer(request.body().getInt(16)));

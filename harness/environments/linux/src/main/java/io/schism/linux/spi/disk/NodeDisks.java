@@ -37,8 +37,9 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
 
     private static final Path DEVICE = Path.of("/dev/fuse");
 
+    private final Path run;
     private final Map<Node, Path> backingDirectories;
-    private final Map<Node, Path> mounts;
+    private final Map<Node, Path> mounts = new ConcurrentSkipListMap<>();
     private volatile Tappable.Tap tap = Tappable.Tap.NONE;
     private final @Nullable DiskProcess process;
     private final Optional<String> mountUnsupportedReason;
@@ -51,13 +52,13 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
     private volatile long lastResponse = System.nanoTime();
 
     private NodeDisks(
+            Path run,
             Map<Node, Path> backingDirectories,
-            Map<Node, Path> mounts,
             @Nullable DiskProcess process,
             Optional<String> mountUnsupportedReason,
             Optional<String> refusal) {
+        this.run = run;
         this.backingDirectories = new ConcurrentSkipListMap<>(backingDirectories);
-        this.mounts = new ConcurrentSkipListMap<>(mounts);
         this.process = process;
         this.mountUnsupportedReason = mountUnsupportedReason;
         this.refusal = refusal;
@@ -65,7 +66,7 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
 
     /** Returns an instance that reports disk faults and file corruption as unsupported for the given reason. */
     public static NodeDisks unsupported(String reason) {
-        return new NodeDisks(Map.of(), Map.of(), null, Optional.of(reason), Optional.of(reason));
+        return new NodeDisks(Path.of(""), Map.of(), null, Optional.of(reason), Optional.of(reason));
     }
 
     /**
@@ -73,23 +74,12 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
      *
      * @param nodes the cluster members
      * @param run the run directory; data is stored in {@code data/} and disks are mounted in {@code disks/}
-     * @param allowOther whether processes of other users, such as those in containers, need access; only root may
-     *     allow that
      */
-    public static NodeDisks create(List<Node> nodes, Path run, boolean allowOther) {
+    public static NodeDisks create(List<Node> nodes, Path run) {
         Map<Node, Path> backingDirectories = new LinkedHashMap<>();
-        Map<Node, Path> mounts = new LinkedHashMap<>();
-        List<String> arguments = new ArrayList<>();
         try {
             for (Node node : nodes) {
-                Path data = Files.createDirectories(
-                        run.resolve("data").resolve(node.name()).toAbsolutePath());
-                // The kernel lists a mount under its real path, and one that is not listed is never unmounted.
-                Path mount = Files.createDirectories(run.resolve("disks").resolve(node.name()))
-                        .toRealPath();
-                backingDirectories.put(node, data);
-                mounts.put(node, mount);
-                arguments.addAll(List.of(node.name(), data.toString(), mount.toString()));
+                backingDirectories.put(node, createData(run, node));
             }
         } catch (IOException e) {
             return unsupported("cannot create the data directories (" + e + "); choose another --runs directory");
@@ -97,17 +87,43 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
         Optional<String> mountProblem = mountProblem();
         if (mountProblem.isEmpty()) {
             try {
-                Path log = Files.createDirectories(run.resolve("nodes")).resolve("disks.log");
-                DiskProcess process = new DiskProcess(allowOther, arguments, log);
-                return new NodeDisks(backingDirectories, mounts, process, Optional.empty(), Optional.empty());
+                return start(nodes, run, Optional.empty());
             } catch (FaultException | IOException e) {
                 mountProblem = Optional.of("cannot mount a disk (" + e.getMessage()
                         + "); run as root, or install fusermount3 (Debian: apt-get install fuse3)");
             }
         }
-        NodeDisks unmounted = new NodeDisks(backingDirectories, Map.of(), null, mountProblem, Optional.empty());
-        removeMountPoints(mounts);
-        return unmounted;
+        return new NodeDisks(run, backingDirectories, null, mountProblem, Optional.empty());
+    }
+
+    /**
+     * Starts to serve disks without the privilege to mount them. {@link #add} each after a {@link Mounter} has mounted
+     * it, for all users. Whoever runs the mounter chooses the mount points, outside {@code run}, and unmounts them,
+     * so {@link #data} does not apply.
+     *
+     * @param sockets the directory through which the mounter and the {@link KillWatcher} reach the disks' server
+     */
+    public static NodeDisks handedOver(Path run, Path sockets) throws IOException {
+        return start(List.of(), run, Optional.of(sockets));
+    }
+
+    private static NodeDisks start(List<Node> nodes, Path run, Optional<Path> sockets) throws IOException {
+        Path log = Files.createDirectories(run.resolve("nodes")).resolve("disks.log");
+        NodeDisks disks =
+                new NodeDisks(run, Map.of(), new DiskProcess(sockets, log), Optional.empty(), Optional.empty());
+        try {
+            for (Node node : nodes) {
+                disks.mount(node);
+            }
+            return disks;
+        } catch (FaultException | IOException e) {
+            disks.close();
+            throw e;
+        }
+    }
+
+    private static Path createData(Path run, Node node) throws IOException {
+        return Files.createDirectories(run.resolve("data").resolve(node.name()).toAbsolutePath());
     }
 
     private static Optional<String> mountProblem() {
@@ -153,19 +169,27 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
      * @throws FaultException if the disk cannot be mounted
      */
     public synchronized void add(Node node) {
-        if (mounts.isEmpty() || mounts.containsKey(node)) {
+        if (process == null || mounts.containsKey(node)) {
             return;
         }
-        Path data = backingDirectories.values().iterator().next().resolveSibling(node.name());
-        Path mount = mounts.values().iterator().next().resolveSibling(node.name());
         try {
-            Files.createDirectories(data);
-            Files.createDirectories(mount);
+            mount(node);
+        } catch (IOException | FaultException e) {
+            throw new FaultException("cannot mount a disk for " + node + ": " + e.getMessage(), e);
+        }
+    }
+
+    private synchronized void mount(Node node) throws IOException {
+        Path data = createData(run, node);
+        // The kernel lists a mount under its real path, and one that is not listed is never unmounted.
+        Path mount = Files.createDirectories(run.resolve("disks").resolve(node.name()))
+                .toRealPath();
+        try {
             execute("mount " + node + " " + URLEncoder.encode(data.toString(), StandardCharsets.UTF_8) + " "
                     + URLEncoder.encode(mount.toString(), StandardCharsets.UTF_8));
-        } catch (IOException | FaultException e) {
-            deleteIfEmpty(mount);
-            throw new FaultException("cannot mount a disk for " + node + ": " + e.getMessage(), e);
+        } catch (FaultException e) {
+            removeMountPoints(Map.of(node, mount));
+            throw e;
         }
         backingDirectories.put(node, data);
         mounts.put(node, mount);

@@ -58,7 +58,7 @@ final class Ext4ComparisonIT {
                         "mkdir mnt && truncate -s 16M empty && mkfs.ext4 -q -b 4096 -O ^fast_commit"
                                 + " -E lazy_itable_init=0,lazy_journal_init=0 empty && unshare -m mount -o loop empty mnt"),
                 "needs ext4 on a loop device");
-        try (NodeDisks disks = NodeDisks.create(List.of(N1), run, false)) {
+        try (NodeDisks disks = NodeDisks.create(List.of(N1), run)) {
             for (String script : SCRIPTS) {
                 Map<Path, String> real = onExt4(script);
                 Map<Path, String> simulated = simulated(disks, script);

@@ -11,7 +11,7 @@ final class KillableDisksMain {
     private KillableDisksMain() {}
 
     public static void main(String[] arguments) throws InterruptedException {
-        NodeDisks disks = NodeDisks.create(List.of(new Node("n1"), new Node("n2")), Path.of(arguments[0]), false);
+        NodeDisks disks = NodeDisks.create(List.of(new Node("n1"), new Node("n2")), Path.of(arguments[0]));
         disks.listen(new Node("n1"), Interest.ALL, operation -> {
             System.out.println("held");
             Thread.currentThread().join();

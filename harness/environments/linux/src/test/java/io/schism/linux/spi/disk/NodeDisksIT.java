@@ -33,6 +33,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,7 +50,7 @@ final class NodeDisksIT {
     @Test
     void powerFailureAndImpairmentsAffectOnlyOneNode() throws Exception {
         Requires.fuse();
-        try (NodeDisks disks = NodeDisks.create(List.of(N1, N2), run, false)) {
+        try (NodeDisks disks = NodeDisks.create(List.of(N1, N2), run)) {
             Path first = disks.data(N1).orElseThrow();
             Path second = disks.data(N2).orElseThrow();
             assertLosesUnsyncedWrites(disks, first.resolve("file"));
@@ -77,7 +78,7 @@ final class NodeDisksIT {
     void findsItsMountBehindASymbolicLink() throws Exception {
         Requires.fuse();
         Path link = Files.createSymbolicLink(run.resolve("link"), Files.createDirectory(run.resolve("real")));
-        try (NodeDisks disks = NodeDisks.create(List.of(N1), link, false)) {
+        try (NodeDisks disks = NodeDisks.create(List.of(N1), link)) {
             assertThat(FuseMounts.all()).contains(disks.data(N1).orElseThrow());
         }
     }
@@ -85,7 +86,7 @@ final class NodeDisksIT {
     @Test
     void reportsHoldsAndFailsOperations() throws Exception {
         Requires.fuse();
-        try (NodeDisks disks = NodeDisks.create(List.of(N1), run, false)) {
+        try (NodeDisks disks = NodeDisks.create(List.of(N1), run)) {
             Path disk = disks.data(N1).orElseThrow();
             Tappable.Journal journal = disks.journal(Pattern.compile("a"));
             List<FileOperation> seen = new CopyOnWriteArrayList<>();
@@ -134,7 +135,7 @@ final class NodeDisksIT {
     @Test
     void keepsFileDeletedWhileOpenUsable() throws Exception {
         Requires.fuse();
-        try (NodeDisks disks = NodeDisks.create(List.of(N1), run, false)) {
+        try (NodeDisks disks = NodeDisks.create(List.of(N1), run)) {
             Path directory = Files.createDirectory(disks.data(N1).orElseThrow().resolve("directory"));
             Path file = directory.resolve("file");
             try (FileChannel open = FileChannel.open(
@@ -189,7 +190,7 @@ final class NodeDisksIT {
                 ls -a
                 stat -f -c %l .
                 """);
-        try (NodeDisks disks = NodeDisks.create(List.of(N1), run, false)) {
+        try (NodeDisks disks = NodeDisks.create(List.of(N1), run)) {
             Path plain = Files.createDirectory(run.resolve("plain"));
             assertThat(shell("cd " + plain + " && sh " + script + " > " + run.resolve("expected")))
                     .isTrue();
@@ -204,7 +205,7 @@ final class NodeDisksIT {
     @Test
     void keepsMappingsAndWritesCoherent() throws Exception {
         Requires.fuse();
-        try (NodeDisks disks = NodeDisks.create(List.of(N1), run, false)) {
+        try (NodeDisks disks = NodeDisks.create(List.of(N1), run)) {
             Path file = Files.write(disks.data(N1).orElseThrow().resolve("db"), new byte[8192]);
             try (FileChannel open = FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.READ)) {
                 MappedByteBuffer mapping = open.map(FileChannel.MapMode.READ_WRITE, 0, 8192);
@@ -224,7 +225,7 @@ final class NodeDisksIT {
     @Test
     void servesOtherOperationsWhileManyAreHeld() throws Exception {
         Requires.fuse();
-        try (NodeDisks disks = NodeDisks.create(List.of(N1), run, false)) {
+        try (NodeDisks disks = NodeDisks.create(List.of(N1), run)) {
             Path disk = disks.data(N1).orElseThrow();
             Process syncs;
             try (ActiveDiskImpairment slow = disks.impair(N1, new DiskImpairment.SlowSync(Duration.ofHours(1)))) {
@@ -243,7 +244,7 @@ final class NodeDisksIT {
     @Test
     void keepsAnOpenFileUsableWhileItsDirectoryIsRenamed() throws Exception {
         Requires.fuse();
-        try (NodeDisks disks = NodeDisks.create(List.of(N1), run, false)) {
+        try (NodeDisks disks = NodeDisks.create(List.of(N1), run)) {
             Path disk = disks.data(N1).orElseThrow();
             Path file =
                     Files.writeString(Files.createDirectory(disk.resolve("a")).resolve("file"), "abc");
@@ -286,14 +287,19 @@ final class NodeDisksIT {
     }
 
     private List<String> killableHarness() {
-        return List.of(
+        return java(KillableDisksMain.class, run.toString());
+    }
+
+    private static List<String> java(Class<?> main, String... arguments) {
+        List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xlog:disable", // JVM warnings would precede the first line of output
                 "-XX:-UsePerfData",
                 "-cp",
                 System.getProperty("java.class.path"),
-                KillableDisksMain.class.getName(),
-                run.toString());
+                main.getName()));
+        command.addAll(List.of(arguments));
+        return command;
     }
 
     /**
@@ -325,7 +331,7 @@ final class NodeDisksIT {
     @Test
     void deniesOtherUsersAccessToPrivateDisk() throws Exception {
         assumeRootAndSetpriv();
-        try (NodeDisks disks = NodeDisks.create(List.of(N1), run, false)) {
+        try (NodeDisks disks = NodeDisks.create(List.of(N1), run)) {
             Path file = Files.writeString(disks.data(N1).orElseThrow().resolve("file"), "x");
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-rw-"));
 
@@ -336,8 +342,8 @@ final class NodeDisksIT {
     @Test
     void enforcesFileModesForOtherUsers() throws Exception {
         assumeRootAndSetpriv();
-        try (NodeDisks disks = NodeDisks.create(List.of(N1), run, true)) {
-            Path disk = disks.data(N1).orElseThrow();
+        try (NodeDisks disks = handedOver()) {
+            Path disk = handedOverDisk();
             Path open = Files.writeString(disk.resolve("open"), "x");
             Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rw-r--r--"));
             Path closed = Files.writeString(disk.resolve("closed"), "x");
@@ -351,9 +357,44 @@ final class NodeDisksIT {
     }
 
     @Test
+    void watcherLetsCallerOfHandedOverDiskDieAndExitsWithTheServer() throws Exception {
+        assumeRootAndSetpriv();
+        Process watcher;
+        try (NodeDisks disks = handedOver()) {
+            watcher = new ProcessBuilder(java(KillWatcher.class, run.toString())).start();
+
+            assertKillableOnHungDisk(disks, handedOverDisk());
+            assertThat(disks.internalFailure()).isEmpty();
+            assertThatThrownBy(() -> disks.add(N2)).hasMessageContaining("the disk of n2 has not been mounted");
+        }
+        assertThat(watcher.waitFor()).isZero();
+    }
+
+    private Path handedOverDisk() {
+        return run.resolve("points").resolve(N1.name());
+    }
+
+    @AfterEach
+    void unmountHandedOverDisk() {
+        assertThat(FuseMounts.detach(handedOverDisk())).isTrue();
+    }
+
+    /** Returns the disk of n1, whose mounter has exited. */
+    private NodeDisks handedOver() throws IOException, InterruptedException {
+        Path points = Files.createDirectory(run.resolve("points"));
+        Process mounter = new ProcessBuilder(java(Mounter.class, run.toString(), points.toString(), N1.name()))
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        NodeDisks disks = NodeDisks.handedOver(run, run);
+        assertThat(mounter.waitFor()).isZero();
+        disks.add(N1);
+        return disks;
+    }
+
+    @Test
     void dropsSetuidAndSetgid() throws Exception {
         Requires.fuse();
-        try (NodeDisks disks = NodeDisks.create(List.of(N1), run, false)) {
+        try (NodeDisks disks = NodeDisks.create(List.of(N1), run)) {
             Path disk = disks.data(N1).orElseThrow();
             assertThat(shell("cd " + disk + " && touch file && chmod 6755 file && mkdir -m 3755 directory"))
                     .isTrue();

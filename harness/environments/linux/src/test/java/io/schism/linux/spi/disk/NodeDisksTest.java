@@ -29,7 +29,7 @@ final class NodeDisksTest {
 
     @Test
     void corruptsUsedPartOfNewestMatchingFile() throws IOException {
-        NodeDisks disks = NodeDisks.create(List.of(N1), run, false);
+        NodeDisks disks = NodeDisks.create(List.of(N1), run);
         disks.files(new DataFiles(List.of("glob:wal/*.wal"), List.of("glob:snap/*.snap", "glob:snap/db")));
         disks.close();
         Path log = Files.createDirectories(run.resolve("data/n1/wal")).resolve("1.wal");

@@ -72,7 +72,7 @@ public final class Workspace implements AutoCloseable {
     }
 
     private void mount(Pattern logFiles) throws IOException {
-        NodeDisks mounted = NodeDisks.create(NODES, root, false);
+        NodeDisks mounted = NodeDisks.create(NODES, root);
         disksUnsupportedReason = mounted.lossUnsupportedReason();
         try {
             disks = disksUnsupportedReason.isEmpty() ? new FuseDisks(mounted, logFiles) : null;

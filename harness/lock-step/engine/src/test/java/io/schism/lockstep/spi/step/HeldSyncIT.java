@@ -69,7 +69,7 @@ class HeldSyncIT {
         Path log = directory.resolve("log");
         AtomicInteger held = new AtomicInteger();
         CountDownLatch release = new CountDownLatch(1);
-        try (NodeDisks disks = NodeDisks.create(List.of(NODE), directory, false)) {
+        try (NodeDisks disks = NodeDisks.create(List.of(NODE), directory)) {
             disks.lossUnsupportedReason().ifPresent(Assumptions::abort);
             disks.listen(
                     NODE, new Interest(Set.of(FileOperation.Kind.SYNC), Set.of(FileOperation.Phase.BEFORE)), sync -> {
