@@ -1,5 +1,7 @@
 package io.schism.checkers;
 
+import io.schism.checkers.spi.secret.Secrets;
+
 /**
  * Reports a mistake in the user's input, such as an option, a test file, a setting or a plug-in. The message is one
  * line that says what is wrong and how to fix it.
@@ -12,10 +14,10 @@ public class UsageException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 
     public UsageException(String message) {
-        super(message);
+        super(Secrets.mask(String.valueOf(message)));
     }
 
     public UsageException(String message, Throwable cause) {
-        super(message, cause);
+        super(Secrets.mask(String.valueOf(message)), cause);
     }
 }

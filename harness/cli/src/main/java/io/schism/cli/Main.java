@@ -94,6 +94,7 @@ public final class Main implements Runnable, Subcommand.Root {
         LibraryLogs.configure();
         // Programs parse the standard output, such as that of --json, so what a plug-in prints must go elsewhere.
         PrintWriter out = utf8(System.out);
+        System.setErr(MaskedStream.of(System.err));
         System.setOut(System.err);
 
         int exit = ExitCode.HARNESS.number();

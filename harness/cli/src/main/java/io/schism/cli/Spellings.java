@@ -1,5 +1,6 @@
 package io.schism.cli;
 
+import io.schism.checkers.spi.secret.Secrets;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine;
@@ -19,7 +20,7 @@ final class Spellings extends CommandLine {
 
     @Override
     public ParseResult parseArgs(String... arguments) {
-        List<String> typed = List.of(arguments);
+        List<String> typed = Secrets.sealCommand(List.of(arguments));
         List<String> tokens = new ArrayList<>(typed);
         int index = commandIndex(tokens);
         String command = index < tokens.size() ? tokens.get(index) : "";

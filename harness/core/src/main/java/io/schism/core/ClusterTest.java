@@ -19,6 +19,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.linkage.Linkage;
+import io.schism.checkers.spi.secret.Secrets;
 import io.schism.core.internal.request.AccompaniedRun;
 import io.schism.core.internal.request.NoWorkload;
 import io.schism.core.spi.doctor.Doctor;
@@ -403,12 +404,12 @@ public final class ClusterTest {
                 outcome.record(), outcome.directory().toAbsolutePath().toString());
         RunVerdict verdict = outcome.runVerdict();
         if (verdict.decisions().stream().allMatch(decision -> decision.status() == Status.NEW)) {
-            return summary;
+            return Secrets.mask(summary);
         }
-        return verdict.verdict().name() + "  " + verdict.reason() + "\n"
+        return Secrets.mask(verdict.verdict().name() + "  " + verdict.reason() + "\n"
                 + Stream.concat(verdict.rejected().stream(), verdict.accepted().stream())
                         .map(decision -> decision.describe() + "\n")
                         .collect(Collectors.joining())
-                + "\nWith the library's failures, the run is:\n" + summary;
+                + "\nWith the library's failures, the run is:\n" + summary);
     }
 }

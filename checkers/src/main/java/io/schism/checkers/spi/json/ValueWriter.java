@@ -1,5 +1,6 @@
 package io.schism.checkers.spi.json;
 
+import io.schism.checkers.spi.secret.Secrets;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,7 @@ public final class ValueWriter {
         } else if (value instanceof Long number) {
             generator.writeNumber(number.longValue());
         } else if (value instanceof String text) {
-            generator.writeString(text);
+            generator.writeString(Secrets.mask(text));
         } else if (value instanceof List<?> list) {
             generator.writeStartArray();
             for (int i = 0; i < list.size(); i++) {
@@ -48,7 +49,7 @@ public final class ValueWriter {
 
     private static String name(@Nullable Object key) {
         if (key instanceof String text) {
-            return text;
+            return Secrets.mask(text);
         }
         throw new IllegalArgumentException("map key " + key + " cannot be written to a history; use a String");
     }

@@ -1,15 +1,17 @@
 package io.schism.api.environment;
 
+import io.schism.checkers.spi.secret.Secrets;
+
 /**
  * Thrown when an environment cannot be set up or stops working. The message is one line with the cause and a hint.
  * Results in exit code 70.
  */
 public final class EnvironmentException extends RuntimeException {
     public EnvironmentException(String message) {
-        super(message);
+        super(Secrets.mask(String.valueOf(message)));
     }
 
     public EnvironmentException(String message, Throwable cause) {
-        super(message, cause);
+        super(Secrets.mask(String.valueOf(message)), cause);
     }
 }

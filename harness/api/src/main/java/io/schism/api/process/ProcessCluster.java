@@ -33,6 +33,7 @@ import io.schism.api.system.TestDefaults;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.spi.linkage.Linkage;
+import io.schism.checkers.spi.secret.Secrets;
 import io.schism.nemesis.control.AdminControl;
 import io.schism.nemesis.control.ClusterView;
 import io.schism.nemesis.control.MembershipControl;
@@ -256,7 +257,7 @@ public abstract class ProcessCluster
         description.put("version", version());
         program.ifPresent(path -> description.put("binary", path));
         libraryDigest.ifPresent(digest -> description.put("sha256", digest));
-        new TreeMap<>(settings()).keySet().forEach(name -> description.put(name, setting(name)));
+        new TreeMap<>(settings()).keySet().forEach(name -> description.put(name, Secrets.seal(name, setting(name))));
         return description;
     }
 

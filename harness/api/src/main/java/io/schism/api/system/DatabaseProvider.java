@@ -8,6 +8,7 @@ import io.schism.nemesis.plan.Parameter;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Names a system, declares its settings, and creates its {@link Database} for each run.
@@ -54,6 +55,14 @@ public interface DatabaseProvider {
     /** Returns the settings that {@code --set NAME=VALUE} accepts. Empty by default. */
     default List<Parameter<?>> parameters() {
         return List.of();
+    }
+
+    /**
+     * Returns the settings that are secret although their names do not say so, as {@code password} or {@code api-key}
+     * does. Schism passes their values to the database, and neither stores nor prints them. Empty by default.
+     */
+    default Set<String> secretSettings() {
+        return Set.of();
     }
 
     /**

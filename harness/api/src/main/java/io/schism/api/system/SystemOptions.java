@@ -1,6 +1,8 @@
 package io.schism.api.system;
 
 import io.schism.api.environment.ContainerImages;
+import io.schism.checkers.UsageException;
+import io.schism.checkers.spi.secret.Secrets;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -27,7 +29,12 @@ public record SystemOptions(
         boolean versionsChange,
         Consumer<String> progress) {
     public SystemOptions {
-        settings = Collections.unmodifiableMap(new LinkedHashMap<>(settings));
+        Secrets.missing(settings).ifPresent(reason -> {
+            throw new UsageException(reason);
+        });
+        Map<String, String> revealed = new LinkedHashMap<>(settings);
+        revealed.replaceAll((name, value) -> Secrets.reveal(value));
+        settings = Collections.unmodifiableMap(revealed);
     }
 
     /** Returns options for local nodes with the given settings and optional binary. */

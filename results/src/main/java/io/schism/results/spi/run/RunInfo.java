@@ -1,6 +1,7 @@
 package io.schism.results.spi.run;
 
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.secret.Secrets;
 import io.schism.results.spi.spec.FaultPlan;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
@@ -74,9 +75,9 @@ public record RunInfo(
             throw new IllegalArgumentException("concurrency (" + concurrency + ") must not be negative");
         }
         started = Objects.requireNonNullElse(started, Instant.EPOCH);
-        commandLine = List.copyOf(commandLine);
+        commandLine = Secrets.sealCommand(commandLine);
         configuration = Collections.unmodifiableMap(new LinkedHashMap<>(configuration));
-        versions = Collections.unmodifiableMap(new LinkedHashMap<>(versions));
+        versions = Collections.unmodifiableMap(Secrets.seal(versions));
     }
 
     /** Creates the parameters of a run whose clients do not choose their nodes. */

@@ -1,6 +1,7 @@
 package io.schism.results.spi.spec;
 
 import io.schism.checkers.UsageException;
+import io.schism.checkers.spi.secret.Secrets;
 import io.schism.nemesis.spi.input.InputValue;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,8 +10,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import shaded.schism.org.yaml.snakeyaml.DumperOptions;
 import shaded.schism.org.yaml.snakeyaml.DumperOptions.FlowStyle;
 import shaded.schism.org.yaml.snakeyaml.Yaml;
@@ -98,6 +101,36 @@ public final class TestFile {
         return TestSpec.read(input);
     }
 
+    /**
+     * Returns YAML that holds tests, such as a matrix, with {@linkplain Secrets references} in place of their secrets.
+     * A text without secrets is returned unchanged.
+     *
+     * @throws UsageException if it is malformed
+     */
+    public static String sealed(String yaml) {
+        Object written = InputValue.parse(yaml).toJson();
+        Object sealed = sealed(written);
+        return sealed.equals(written) ? yaml : new Yaml(layout()).dump(sealed);
+    }
+
+    private static Object sealed(Object json) {
+        if (json instanceof List<?> items) {
+            return items.stream().map(TestFile::sealed).toList();
+        }
+        if (!(json instanceof Map<?, ?> members)) {
+            return json;
+        }
+        Map<Object, Object> sealed = new LinkedHashMap<>();
+        members.forEach((name, member) -> {
+            boolean mayBeSecret = Stream.of(TestKey.SET, TestKey.SET_BOTH, TestKey.CLIENT, TestKey.ARG)
+                    .anyMatch(key -> key.name().equals(name));
+            Object read =
+                    mayBeSecret ? TestSpec.fromMap(Map.of(name, member)).toMap().get(name) : sealed(member);
+            sealed.put(name, read == null ? member : read);
+        });
+        return sealed;
+    }
+
     /** Returns the text of a file, with the keys in the order of the help and a line for each fault or step. */
     public static String format(TestSpec test) {
         Map<String, Object> ordered = new LinkedHashMap<>();
@@ -105,14 +138,7 @@ public final class TestFile {
                 .filter(test::has)
                 .forEach(key -> ordered.putAll(test.only(key::equals).toMap()));
 
-        DumperOptions options = new DumperOptions();
-        options.setDefaultFlowStyle(FlowStyle.BLOCK);
-        options.setNonPrintableStyle(DumperOptions.NonPrintableStyle.ESCAPE);
-        options.setDereferenceAliases(true);
-        options.setSplitLines(false);
-        options.setIndicatorIndent(2);
-        options.setIndentWithIndicator(true);
-        Yaml yaml = new Yaml(options);
+        Yaml yaml = new Yaml(layout());
         MappingNode root = (MappingNode) yaml.represent(ordered);
         for (NodeTuple entry : root.getValue()) {
             if (entry.getValueNode() instanceof SequenceNode list
@@ -126,5 +152,16 @@ public final class TestFile {
         StringWriter text = new StringWriter();
         yaml.serialize(root, text);
         return text.toString();
+    }
+
+    private static DumperOptions layout() {
+        DumperOptions options = new DumperOptions();
+        options.setDefaultFlowStyle(FlowStyle.BLOCK);
+        options.setNonPrintableStyle(DumperOptions.NonPrintableStyle.ESCAPE);
+        options.setDereferenceAliases(true);
+        options.setSplitLines(false);
+        options.setIndicatorIndent(2);
+        options.setIndentWithIndicator(true);
+        return options;
     }
 }

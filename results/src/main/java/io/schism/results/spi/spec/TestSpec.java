@@ -1,10 +1,12 @@
 package io.schism.results.spi.spec;
 
 import io.schism.checkers.UsageException;
+import io.schism.checkers.spi.secret.Secrets;
 import io.schism.nemesis.spi.input.InputValue;
 import io.schism.nemesis.spi.input.Spelling;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,7 +22,7 @@ import shaded.schism.com.fasterxml.jackson.annotation.JsonValue;
 /**
  * A test as plain data: the values of some {@link TestKey}s. It holds what was asked for; a run fills in the defaults
  * and checks the names against the installed plug-ins. Keys keep the order in which they were set, which equality
- * ignores. Immutable.
+ * ignores. It holds {@linkplain Secrets references} in place of secrets. Immutable.
  *
  * <pre>{@code
  * TestSpec test = TestSpec.EMPTY.with(TestKey.SYSTEM, "etcd").with(TestKey.NODES, 3);
@@ -333,6 +335,20 @@ public final class TestSpec {
     }
 
     private record Binding<T>(TestKey<T> key, T value) {
+        Binding {
+            value = sealed(key, value);
+        }
+
+        @SuppressWarnings("unchecked") // the key determines the type
+        private static <T> T sealed(TestKey<T> key, T value) {
+            if (key.equals(TestKey.SET) || key.equals(TestKey.SET_BOTH)) {
+                return (T) Collections.unmodifiableMap(Secrets.seal((Map<String, String>) value));
+            }
+            if (key.equals(TestKey.ARG)) {
+                return (T) Secrets.sealArguments((List<String>) value);
+            }
+            return key.equals(TestKey.CLIENT) ? (T) Secrets.seal(key.name(), (String) value) : value;
+        }
 
         static <T> Binding<T> read(TestKey<T> key, InputValue input) {
             return new Binding<>(key, key.type().read(input));

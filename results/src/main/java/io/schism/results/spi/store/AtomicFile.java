@@ -1,5 +1,6 @@
 package io.schism.results.spi.store;
 
+import io.schism.checkers.spi.secret.Secrets;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -14,7 +15,7 @@ import java.nio.file.StandardOpenOption;
 public final class AtomicFile {
     private AtomicFile() {}
 
-    /** Creates or replaces the file. */
+    /** Creates or replaces the file, with its secrets masked. */
     public static void write(Path file, String text) {
         Path temporary = file.resolveSibling("." + file.getFileName() + ".part");
         boolean interrupted = Thread.interrupted(); // it would close the channel
@@ -24,7 +25,7 @@ public final class AtomicFile {
                     StandardOpenOption.CREATE,
                     StandardOpenOption.TRUNCATE_EXISTING,
                     StandardOpenOption.WRITE)) {
-                ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+                ByteBuffer bytes = ByteBuffer.wrap(Secrets.mask(text).getBytes(StandardCharsets.UTF_8));
                 while (bytes.hasRemaining()) {
                     channel.write(bytes);
                 }

@@ -1,5 +1,6 @@
 package io.schism.results.spi.store;
 
+import io.schism.checkers.spi.secret.Secrets;
 import io.schism.results.spi.format.StoredFormat;
 import java.io.BufferedInputStream;
 import java.io.BufferedWriter;
@@ -160,7 +161,8 @@ public final class JsonLines implements Closeable {
             if (Files.exists(file)) {
                 finishLastLine(file);
             }
-            Files.writeString(file, Json.line(line) + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            Files.writeString(
+                    file, Secrets.mask(Json.line(line)) + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         } catch (IOException e) {
             throw new RunStoreException("cannot write", file, e);
         }
@@ -195,7 +197,7 @@ public final class JsonLines implements Closeable {
      */
     public synchronized void append(Object line) {
         try {
-            writer.write(Json.line(line));
+            writer.write(Secrets.mask(Json.line(line)));
             writer.write('\n');
             writer.flush();
         } catch (IOException e) {

@@ -1,6 +1,7 @@
 package io.schism.api.spi.system;
 
 import io.schism.checkers.UsageException;
+import io.schism.checkers.spi.secret.Secrets;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.nemesis.spi.input.Spelling;
 import java.util.Collections;
@@ -40,6 +41,7 @@ public final class Settings {
                 }
             });
         }
+        Secrets.watch(settings.texts); // a default may be secret too
         return settings;
     }
 
@@ -56,9 +58,11 @@ public final class Settings {
         return canonical;
     }
 
-    private void put(Parameter<?> setting, String name, String text) {
+    private void put(Parameter<?> setting, String name, String written) {
+        String text = Secrets.reveal(written);
         if (!setting.accepts(text)) {
-            throw new UsageException("--set " + name + "=" + text + " is not allowed; it takes " + setting.range());
+            throw new UsageException("--set " + name + "=" + Secrets.seal(name, written) + " is not allowed; it takes "
+                    + setting.range());
         }
         values.put(name, setting.parse(text));
         texts.put(name, text);

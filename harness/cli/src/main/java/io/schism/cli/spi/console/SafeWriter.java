@@ -1,5 +1,6 @@
 package io.schism.cli.spi.console;
 
+import io.schism.checkers.spi.secret.Secrets;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.Locale;
@@ -30,8 +31,12 @@ public final class SafeWriter extends PrintWriter {
         }
     }
 
-    /** Returns the text with C0, C1 and bidirectional control characters escaped, except line feeds and tabs. */
-    public static String escape(String text) {
+    /**
+     * Returns the text with its secrets masked, and with C0, C1 and bidirectional control characters escaped, except
+     * line feeds and tabs.
+     */
+    public static String escape(String raw) {
+        String text = Secrets.mask(raw);
         StringBuilder escaped = new StringBuilder(text.length());
         for (int i = 0; i < text.length(); i++) {
             char next = text.charAt(i);

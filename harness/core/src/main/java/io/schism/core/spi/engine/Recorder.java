@@ -5,6 +5,7 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.secret.Secrets;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -114,6 +115,8 @@ public final class Recorder implements HistoryArchive, AutoCloseable {
             @Nullable Object value,
             @Nullable Object error,
             @Nullable ErrorKind errorKind) {
+        // Reports shorten an error, which could cut a secret in two.
+        Object masked = error instanceof String text ? Secrets.mask(text) : error;
         synchronized (lock) {
             if (unwritten() >= BACKLOG_LIMIT) {
                 awaitCapacity();
@@ -130,7 +133,7 @@ public final class Recorder implements HistoryArchive, AutoCloseable {
                     f,
                     key,
                     value,
-                    error,
+                    masked,
                     node.isEmpty() ? null : node,
                     errorKind);
             operations.add(operation);

@@ -10,6 +10,7 @@ import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.raft.ProtocolMode;
+import io.schism.checkers.spi.secret.Secrets;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.spi.spec.FaultPlan;
 import io.schism.results.spi.spec.TestKey;
@@ -58,6 +59,8 @@ public final class RunOptions {
         }
         Plugins registry = Objects.requireNonNullElseGet(plugins, Plugins::installed);
         DatabaseProvider system = selectedSystem(registry);
+        Secrets.mark(system.secretSettings());
+        test = test.withSettings(Map.of()); // seals what the system has just marked
         SessionWorkload workload = selectedWorkload(registry, system);
         EnvironmentProvider environment = selectedEnvironment(registry);
         Containers containers = new Containers(
@@ -80,6 +83,9 @@ public final class RunOptions {
             }
             return Optional.empty();
         }
+        Secrets.missing(test.get(TestKey.SET)).ifPresent(reason -> {
+            throw new UsageException(reason);
+        });
         if (test.has(TestKey.IMAGE)
                 || test.has(TestKey.BINARY)
                 || !(environment instanceof ImageStore.Provider reader)) {
@@ -105,7 +111,7 @@ public final class RunOptions {
         Map<String, String> variables = new TreeMap<>();
         system.parameters()
                 .forEach(setting -> variables.put(Compose.variableFor(setting.name()), setting.defaultValue()));
-        test.get(TestKey.SET).forEach((name, value) -> variables.put(Compose.variableFor(name), value));
+        test.get(TestKey.SET).forEach((name, value) -> variables.put(Compose.variableFor(name), Secrets.reveal(value)));
         return variables;
     }
 

@@ -13,6 +13,7 @@ import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
 import io.schism.api.workload.ModelWorkload;
 import io.schism.checkers.UsageException;
+import io.schism.checkers.spi.secret.Secrets;
 import io.schism.nemesis.catalog.FaultProvider;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
 import io.schism.nemesis.spi.input.Spelling;
@@ -84,6 +85,7 @@ public final class Plugins {
                                 : "; rename your class or override name()"));
             }
         }
+        systems.forEach(system -> Secrets.mark(system.secretSettings()));
         return new Providers(systems, userSystems, services(FaultProvider.class));
     }
 

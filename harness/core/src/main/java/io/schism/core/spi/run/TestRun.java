@@ -8,6 +8,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.raft.RaftEvent;
+import io.schism.checkers.spi.secret.Secrets;
 import io.schism.core.internal.faults.CoverageFeedback;
 import io.schism.core.internal.replica.ReplicaWatch;
 import io.schism.core.internal.supervisor.LinkageWatch;
@@ -21,6 +22,7 @@ import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunFacts;
 import io.schism.core.spi.recording.HarnessFailed;
 import io.schism.core.spi.recording.RunRecording;
+import io.schism.core.spi.recording.SecretSweep;
 import io.schism.core.spi.recording.StallDetector;
 import io.schism.core.spi.run.RunProgress.Phase;
 import io.schism.core.spi.verdict.Baseline;
@@ -75,7 +77,7 @@ public final class TestRun {
     }
 
     private TestRun(RunConfiguration configuration, Consumer<String> progressLog, boolean interactive) {
-        this.run = RunContext.of(configuration, progressLog, interactive);
+        this.run = RunContext.of(configuration, line -> progressLog.accept(Secrets.mask(line)), interactive);
         this.load = new ClientLoad(run);
         this.failFast = new FailFast(run);
     }
@@ -92,6 +94,12 @@ public final class TestRun {
         runner = Thread.currentThread();
         RunInfo info = RunFacts.of(configuration(), run.system(), load.concurrency());
         RunDirectory directory = RunStore.at(configuration().runs()).create(info);
+        try (SecretSweep sweep = SecretSweep.start(directory.path(), run.progressLog())) {
+            return execute(info, directory);
+        }
+    }
+
+    private RunOutcome execute(RunInfo info, RunDirectory directory) {
         directory.writeTest(configuration().test());
         run.progressLog()
                 .accept("run " + directory.path() + ", seed " + configuration().seed());

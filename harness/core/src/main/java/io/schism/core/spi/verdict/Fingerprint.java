@@ -5,6 +5,7 @@ import io.schism.api.spi.system.Settings;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.TestDefaults;
 import io.schism.checkers.Anomaly;
+import io.schism.checkers.spi.secret.Secrets;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.results.spi.run.Cause;
 import io.schism.results.spi.run.RunInfo;
@@ -134,7 +135,7 @@ public final class Fingerprint {
         new TreeMap<>(settings)
                 .forEach(
                         (key, value) -> name.append(' ').append(key).append('=').append(value.replace('\n', ' ')));
-        return name + ", " + environment;
+        return Secrets.anonymize(name.toString()) + ", " + environment;
     }
 
     /**

@@ -14,6 +14,7 @@ import io.schism.api.system.timeouts.Timeouts;
 import io.schism.api.system.timeouts.Tunable;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.raft.ProtocolMode;
+import io.schism.checkers.spi.secret.Secrets;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.spi.file.DirectoryTree;
@@ -81,6 +82,7 @@ public record Conditions(
                     + String.join(", ", tunableSystems(plugins).keySet()) + " or a system from --plugin");
         }
         system = provider.name();
+        settings = Secrets.seal(settings);
         if (provider instanceof Tunable && options.has(TestKey.COMPOSE)) {
             throw new UsageException("--compose needs a system from --plugin; pass the file to --current instead");
         }

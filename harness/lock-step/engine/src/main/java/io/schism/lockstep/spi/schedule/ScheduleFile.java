@@ -2,6 +2,7 @@ package io.schism.lockstep.spi.schedule;
 
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.UsageException;
+import io.schism.checkers.spi.secret.Secrets;
 import io.schism.nemesis.spi.input.InputValue;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
@@ -186,7 +187,7 @@ public record ScheduleFile(
                     shows = Optional.of(occurrence(header(VIOLATION, line, shows.isEmpty(), "shows STEP ANOMALY")));
                 case "set" -> {
                     Matcher setting = header(SETTING, line, true, "set NAME=VALUE");
-                    settings.put(setting.group(1), setting.group(2));
+                    settings.put(setting.group(1), Secrets.seal(setting.group(1), setting.group(2)));
                 }
                 default -> {
                     String[] parts = line.split(ARROW, 2);

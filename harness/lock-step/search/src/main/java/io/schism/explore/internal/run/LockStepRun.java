@@ -12,6 +12,7 @@ import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.spi.history.OperationWriter;
 import io.schism.checkers.spi.raft.RaftTraceReader;
 import io.schism.checkers.spi.raft.RaftTraceWriter;
+import io.schism.checkers.spi.secret.Secrets;
 import io.schism.core.spi.doctor.Doctor;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.CheckedRun;
@@ -339,7 +340,7 @@ final class LockStepRun {
         for (Map.Entry<Node, String> output : episode.output().entrySet()) {
             Path node = Files.createDirectories(
                     parent.resolve("nodes").resolve(output.getKey().name()));
-            Files.writeString(node.resolve("output.log"), output.getValue());
+            Files.writeString(node.resolve("output.log"), Secrets.blank(output.getValue()));
         }
     }
 }

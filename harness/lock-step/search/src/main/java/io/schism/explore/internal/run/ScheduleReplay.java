@@ -9,6 +9,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.secret.Secrets;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.compare.Attribution;
 import io.schism.explore.internal.compare.Catalog;
@@ -92,7 +93,7 @@ public final class ScheduleReplay {
     /** Rejects a schedule with a setting of free text that is not among the user's. */
     static void requirePlainSettings(ScheduleFile schedule, Map<String, String> trusted) {
         schedule.shape().settings().forEach((name, value) -> {
-            if (!PLAIN_VALUE.matcher(value).matches() && !trusted.containsKey(name)) {
+            if (!PLAIN_VALUE.matcher(value).matches() && !Secrets.isSealed(name, value) && !trusted.containsKey(name)) {
                 throw new UsageException("the schedule sets " + name + " to a value that could name a file;"
                         + " read it, and repeat it with --set " + name + "=VALUE if you trust it");
             }

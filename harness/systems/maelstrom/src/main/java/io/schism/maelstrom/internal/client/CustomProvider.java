@@ -14,6 +14,7 @@ import io.schism.api.system.SystemOptions;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
 import io.schism.checkers.UsageException;
+import io.schism.checkers.spi.secret.Secrets;
 import io.schism.maelstrom.internal.Scripts;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.workloads.SessionWorkload;
@@ -26,19 +27,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Pattern;
 
 /** The {@code custom} system: any store, reached through the program that {@code --client} names. */
 public final class CustomProvider
         implements ClientProgramProvider, Attachable, Binaries, SystemWorkloads, TestDefaults {
     private static final Parameter<String> PROGRAM = Parameter.text(SETTING, "", "the value of `--client`");
     private static final Duration HANG_GRACE = Duration.ofSeconds(10);
-
-    /** Matches an option such as {@code --password X}, a variable such as {@code TOKEN=X}, and a password in a URL. */
-    private static final Pattern CREDENTIAL = Pattern.compile(
-            "(\\s-[\\w-]*%1$s\\s+[^\\s-])|(%1$s=\\S)|(://[^\\s/@]*:[^\\s/@]+@)"
-                    .formatted("(password|passwd|(?<![a-z])pass|secret|token|(api|access|secret)[-_]?key)"),
-            Pattern.CASE_INSENSITIVE);
 
     private final Map<String, ProgramDeclaration> declarations = new ConcurrentHashMap<>();
 
@@ -61,7 +55,8 @@ public final class CustomProvider
     /** Returns the workloads that the program declares. Runs the program, unless that was done before. */
     @Override
     public SystemWorkloads withSettings(Map<String, String> settings) {
-        String program = settings.getOrDefault(SETTING, "");
+        String program =
+                SystemOptions.local(settings, Optional.empty()).settings().getOrDefault(SETTING, "");
         return new ClientWorkloads(
                 Set.of(ClusterClient.class),
                 program.isBlank() ? Guarantees.UNDECLARED : declaration(program).guarantees());
@@ -110,10 +105,7 @@ public final class CustomProvider
         if (text.isBlank()) {
             throw new UsageException("--system custom needs a client; add --client PROGRAM");
         }
-        if (CREDENTIAL.matcher(text).find()) {
-            throw new UsageException("--client must not contain credentials, because runs record their command"
-                    + " line; let the program read them from an environment variable or a file");
-        }
+        Secrets.watch(System.getenv()); // the program inherits them
         List<String> command = new ArrayList<>(
                 Files.isRegularFile(Path.of(text))
                         ? List.of(text)

@@ -2,6 +2,7 @@ package io.schism.maelstrom.internal.client;
 
 import io.schism.api.spi.process.Shell;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.secret.Secrets;
 import io.schism.maelstrom.internal.bus.ProtocolViolations;
 import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.ByteArrayOutputStream;
@@ -101,7 +102,7 @@ final class ProgramProcess implements AutoCloseable {
                     String text = line.toString(StandardCharsets.UTF_8);
                     line.reset();
                     if (!text.isBlank()) {
-                        handler.accept(text);
+                        handler.accept(Secrets.mask(text)); // before an excerpt can cut a secret in two
                     }
                 }
             } catch (IOException | InterruptedException e) {

@@ -20,6 +20,7 @@ import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.core.spi.doctor.Doctor;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.recording.SecretSweep;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.maelstrom.spi.raft.RaftNetwork;
@@ -151,6 +152,7 @@ public final class RaftLab {
         List<Checker> systemCheckers;
 
         Environment environment = environment(system, nodes, directory);
+        SecretSweep sweep = SecretSweep.start(directory.path(), warnings::add);
         try {
             cluster = new LabCluster(
                     labCase,
@@ -174,6 +176,7 @@ public final class RaftLab {
         } finally {
             close(environment);
             systemCheckers = Lifecycle.of(system).finish();
+            sweep.close();
         }
         hints.addAll(((RaftNetwork) system).notes());
         hints.addAll(script.notes().get());

@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.system.TestDefaults;
+import io.schism.checkers.spi.secret.Secrets;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
@@ -62,6 +63,8 @@ record CampaignTarget(
 
     CampaignTarget {
         options = Objects.requireNonNullElse(options, TestSpec.EMPTY);
+        name = Secrets.anonymize(name);
+        exploredAs = Secrets.anonymize(exploredAs);
         workloads = List.copyOf(workloads);
         faults = List.copyOf(faults);
         leftOut = Collections.unmodifiableMap(new TreeMap<>(leftOut));

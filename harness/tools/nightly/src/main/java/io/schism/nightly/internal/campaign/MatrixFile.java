@@ -241,9 +241,9 @@ record MatrixFile(Optional<Path> path, String text, InputValue root, TestSpec ov
                 target.putAll(overrides.toMap());
                 all.put(TARGETS, List.of(target));
             }
-            directory.write(COPY, Json.indented(all) + "\n"); // JSON is also YAML
+            directory.write(COPY, TestFile.sealed(Json.indented(all) + "\n")); // JSON is also YAML
         } else if (!text.isEmpty()) {
-            directory.write(COPY, text);
+            directory.write(COPY, TestFile.sealed(text));
         }
     }
 

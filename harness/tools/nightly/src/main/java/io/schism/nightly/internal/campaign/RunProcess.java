@@ -4,6 +4,7 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.process.JvmOptions;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.secret.Secrets;
 import io.schism.core.spi.verdict.StoredRun;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.results.spi.spec.TestFile;
@@ -220,7 +221,9 @@ public final class RunProcess implements Runner {
             Path file = testFile(test);
             Files.createDirectories(file.resolveSibling(""));
             AtomicFile.write(file, TestFile.format(test));
-            child = JvmOptions.withoutInherited(new ProcessBuilder(command))
+            ProcessBuilder builder = new ProcessBuilder(command);
+            builder.environment().putAll(Secrets.values());
+            child = JvmOptions.withoutInherited(builder)
                     .redirectOutput(out().toFile())
                     .redirectError(err().toFile())
                     .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))

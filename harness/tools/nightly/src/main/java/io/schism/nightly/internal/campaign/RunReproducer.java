@@ -3,6 +3,7 @@ package io.schism.nightly.internal.campaign;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.secret.Secrets;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.verdict.Fingerprint;
@@ -75,10 +76,16 @@ record RunReproducer(TestSpec test) {
             if (!NAME.matcher(name).matches()) {
                 throw new UsageException("its setting " + name + " is malformed; remove it");
             }
-            if (!options.settings().containsKey(name) && couldNameProgram(value) && !isChoice(provider, name)) {
+            if (!options.settings().containsKey(name)
+                    && !Secrets.isSealed(name, value)
+                    && couldNameProgram(value)
+                    && !isChoice(provider, name)) {
                 throw new UsageException("it sets " + name + " to a value that could name a program;"
                         + " read it, and repeat it with --set " + name + "=VALUE if you trust it");
             }
+        });
+        Secrets.missing(test.overriddenBy(options.overrides()).get(TestKey.SET)).ifPresent(reason -> {
+            throw new UsageException(reason);
         });
         test.inlinePlan().ifPresent(faults -> plugins.faults().check(faults.plan()));
     }

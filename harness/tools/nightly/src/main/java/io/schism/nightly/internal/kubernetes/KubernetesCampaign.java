@@ -3,6 +3,7 @@ package io.schism.nightly.internal.kubernetes;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.Formats;
+import io.schism.checkers.spi.secret.Secrets;
 import io.schism.nemesis.Polling;
 import io.schism.nightly.internal.campaign.RemoteShards;
 import io.schism.nightly.internal.report.CampaignReport;
@@ -43,6 +44,7 @@ public final class KubernetesCampaign {
     private final Manifests manifests;
     private final RemoteShards shards;
     private final List<ShardSupervisor> supervisors;
+    private final List<String> secrets;
     private final long keep;
     private final Consumer<String> progress;
     private final Semaphore changed = new Semaphore(0);
@@ -75,6 +77,7 @@ public final class KubernetesCampaign {
         this.options = manifests.options();
         this.manifests = manifests;
         this.shards = shards;
+        this.secrets = command.secrets();
         this.keep = keep;
         this.progress = progress;
         shards.rememberPaths(command.aliases(Map.of()));
@@ -112,6 +115,12 @@ public final class KubernetesCampaign {
     }
 
     private Optional<CampaignReport> runAndMerge() {
+        for (String variable : secrets) {
+            if (!Secrets.values().containsKey(variable)) {
+                discardIfEmpty();
+                throw new UsageException("the shards need a secret; put it in the environment variable " + variable);
+            }
+        }
         Optional<JobReference> previous = shards.read(JOB_FILE, JobReference.class)
                 .filter(job -> !job.name().isEmpty());
         Kubectl kubectl = previous.map(job -> new Kubectl(program, job.context(), job.namespace()))
@@ -167,7 +176,7 @@ public final class KubernetesCampaign {
         Optional<String> outage = Optional.empty();
         try {
             if (!attach) {
-                kubectl.require("create job " + job, manifests.job(job), "create", "--filename=-");
+                create(kubectl, job);
             }
             progress.accept((attach ? "attached to job " : "created job ") + job + " with "
                     + Formats.count(shards.count(), "shard") + " in " + kubectl.describe());
@@ -215,6 +224,20 @@ public final class KubernetesCampaign {
             }
         }
         return Optional.empty();
+    }
+
+    /** Creates the Job, and then the Secret that it owns, for which its pods wait. */
+    private void create(Kubectl kubectl, String job) {
+        String uid = kubectl.require(
+                "create job " + job,
+                manifests.job(job, secrets),
+                "create",
+                "--filename=-",
+                "--output=jsonpath={.metadata.uid}");
+        if (manifests.needsSecret(secrets)) {
+            kubectl.require(
+                    "create secret " + job, manifests.secret(job, uid.strip(), secrets), "create", "--filename=-");
+        }
     }
 
     private void update(Kubectl kubectl, JobStatus status) {

@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.kubernetes;
 
 import io.schism.checkers.UsageException;
+import io.schism.checkers.spi.secret.Secrets;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -9,8 +10,10 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
 import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
 import shaded.schism.com.fasterxml.jackson.databind.node.ArrayNode;
@@ -199,18 +202,66 @@ public final class Manifests {
                         ? yaml("The files that the command line names.", configMap(caller))
                         : "")
                 + yaml(
-                        "Its Job fails unless the campaign is valid." + (fits ? "" : FILES_TOO_LARGE),
+                        "Its Job fails unless the campaign is valid." + (fits ? "" : FILES_TOO_LARGE)
+                                + secretHint(caller),
                         cronJob(caller, schedule, fits))
                 + yaml("Scale it to 1 and use kubectl port-forward to read the reports.", reports());
     }
 
-    /** Returns the Job that runs the shards, as JSON. It is deleted with the Job of a scheduled caller. */
-    String job(String name) {
+    private String secretHint(PortableCommand caller) {
+        if (caller.secrets().isEmpty()) {
+            return "";
+        }
+        return "\n# It needs a Secret, which this file leaves out: kubectl create secret generic " + NAME
+                + (options.namespace().isEmpty() ? "" : " --namespace " + options.namespace())
+                + caller.secrets().stream()
+                        .map(variable -> " --from-literal=" + variable + "=VALUE")
+                        .collect(Collectors.joining());
+    }
+
+    /** Returns whether the caller must create the {@link #secret} of a Job. A scheduled one shares its own. */
+    boolean needsSecret(List<String> variables) {
+        return !variables.isEmpty() && options.night().isEmpty();
+    }
+
+    /** Returns the Secret with these variables for a Job, as JSON. It is deleted with the Job. */
+    String secret(String job, String jobUid, List<String> variables) {
+        ObjectNode secret = named("{apiVersion: v1, kind: Secret, metadata: {}, immutable: true}", job);
+        setOwner(secret, job, jobUid);
+        Map<String, String> values = Secrets.values();
+        variables.forEach(variable -> secret.withObject("/stringData").put(variable, values.get(variable)));
+        return secret.toString();
+    }
+
+    private static void setOwner(ObjectNode object, String job, String uid) {
+        object.withArray("/metadata/ownerReferences")
+                .add(((ObjectNode) parse("{apiVersion: batch/v1, kind: Job}"))
+                        .put("name", job)
+                        .put("uid", uid));
+    }
+
+    private static void readFromSecret(ObjectNode pod, String secret, List<String> variables) {
+        variables.forEach(variable -> container(pod)
+                .withArray("/env")
+                .addObject()
+                .put("name", variable)
+                .withObject("/valueFrom/secretKeyRef")
+                .put("name", secret)
+                .put("key", variable));
+    }
+
+    /**
+     * Returns the Job that runs the shards, as JSON. It is deleted with the Job of a scheduled caller.
+     *
+     * @param secrets the environment variables that the shards read from a Secret
+     */
+    String job(String name, List<String> secrets) {
         ObjectNode pod =
                 pod(List.of("nightly", "pod", "--processors=" + options.processors()), options.cpu(), options.memory());
         // Lock-step keeps its episodes there, and the default of 64 MB does not hold one of etcd.
         mount(pod, "memory", "/dev/shm").putObject("emptyDir").put("medium", "Memory");
         leaveLostNodes(pod.withArray("/tolerations"));
+        readFromSecret(pod, needsSecret(secrets) ? name : NAME, secrets);
         if (options.privileged()) {
             pod.set("securityContext", parse("{runAsUser: 0}"));
             container(pod).set("securityContext", parse("{privileged: true}"));
@@ -225,11 +276,7 @@ public final class Manifests {
                         options.budget().plus(ATTACH_PERIOD).toSeconds());
         job.withObject("/spec/template/metadata/labels").put(JOB_LABEL, name);
         job.withObject("/spec/template").set("spec", pod);
-        options.night()
-                .ifPresent(night -> job.withArray("/metadata/ownerReferences")
-                        .add(((ObjectNode) parse("{apiVersion: batch/v1, kind: Job}"))
-                                .put("name", night.job())
-                                .put("uid", night.uid())));
+        options.night().ifPresent(night -> setOwner(job, night.job(), night.uid()));
         return job.toString();
     }
 
@@ -275,6 +322,7 @@ public final class Manifests {
         ObjectNode pod = withClaim(pod(arguments, "100m", "2Gi"));
         pod.put("serviceAccountName", NAME).put("automountServiceAccountToken", true);
         container(pod).set("env", parse(VARIABLES));
+        readFromSecret(pod, NAME, caller.secrets());
         if (withFiles && !caller.files().isEmpty()) {
             ArrayNode items = mount(pod, "input", WORKING_DIRECTORY + "/" + PortableCommand.DIRECTORY)
                     .putObject("configMap")

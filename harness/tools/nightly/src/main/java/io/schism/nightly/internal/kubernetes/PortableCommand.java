@@ -2,11 +2,16 @@ package io.schism.nightly.internal.kubernetes;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.BuildFiles;
+import io.schism.checkers.UsageException;
+import io.schism.checkers.spi.secret.Secrets;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.nemesis.spi.input.InputValue;
 import io.schism.nightly.internal.campaign.ShardFiles;
 import io.schism.results.spi.report.PathAliases;
+import io.schism.results.spi.spec.TestFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -50,7 +55,7 @@ public final class PortableCommand {
 
     /** Adds an option whose value is a file. */
     public void addFile(String option, Path file) {
-        addFile(option, file, read(file));
+        addFile(option, file, sealed(file));
     }
 
     /** Adds an option whose value is a file, which has other content in the pod. */
@@ -66,7 +71,7 @@ public final class PortableCommand {
         String directory = DIRECTORY + "/" + files.size();
         for (Path file : content) {
             String name = directory + "/" + file.getFileName();
-            files.put(name, read(file));
+            files.put(name, sealed(file));
             originals.put(name, file.toString());
         }
         if (!content.isEmpty()) {
@@ -118,6 +123,15 @@ public final class PortableCommand {
         return arguments;
     }
 
+    /** Returns the environment variables that hold the secrets to which the files refer. */
+    List<String> secrets() {
+        return files.values().stream()
+                .flatMap(content -> Secrets.variablesIn(new String(content, StandardCharsets.UTF_8)))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
     /** Returns the contents of the files by their paths. */
     Map<String, byte[]> files() {
         return Collections.unmodifiableMap(files);
@@ -141,6 +155,19 @@ public final class PortableCommand {
             result = result.replace(path.getKey(), path.getValue());
         }
         return result;
+    }
+
+    /** Returns the content of a matrix, a test or a schedule, with references in place of its secrets. */
+    private static byte[] sealed(Path file) {
+        byte[] content = read(file);
+        String text = new String(content, StandardCharsets.UTF_8);
+        String sealed;
+        try {
+            sealed = InputValue.parse(text).isScalar() ? Secrets.seal("", text) : TestFile.sealed(text);
+        } catch (UsageException notYaml) {
+            sealed = Secrets.seal("", text);
+        }
+        return sealed.equals(text) ? content : sealed.getBytes(StandardCharsets.UTF_8);
     }
 
     /** Returns the content of a file, or a directory as a jar. */

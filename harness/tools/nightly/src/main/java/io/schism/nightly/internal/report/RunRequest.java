@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.report;
 
+import io.schism.checkers.spi.secret.Secrets;
 import io.schism.results.spi.report.PathAliases;
 import io.schism.results.spi.spec.TestSpec;
 import java.util.List;
@@ -24,6 +25,7 @@ public record RunRequest(
         @JsonInclude(JsonInclude.Include.NON_EMPTY) String plugin,
         TestSpec test) {
     public RunRequest {
+        target = Secrets.anonymize(target);
         faults = List.copyOf(faults);
         arguments = List.copyOf(arguments);
         test = Objects.requireNonNullElse(test, TestSpec.EMPTY);

@@ -29,6 +29,26 @@ class ManifestsTest {
     Path directory;
 
     @Test
+    void cronJobReadsSecretsFromASecretThatTheManifestsLeaveOut() throws IOException {
+        Path matrix = Files.writeString(directory.resolve("my.yaml"), """
+                system: etcd
+                set: {flag: --manifest-token=t0ken-in-a-flag} # t0ken-in-a-flag
+                """);
+        Path regressions = Files.createDirectory(directory.resolve("regressions"));
+        Files.writeString(regressions.resolve("old.schedule"), "system etcd\nset manifest-password=weak\n");
+
+        Map<String, JsonNode> objects = dryRun("--matrix=" + matrix, "--regressions=" + regressions);
+
+        assertThat(objects.toString()).doesNotContain("t0ken-in-a-flag", "weak");
+        assertThat(objects.get("CronJob").at(CRON_POD + "/containers/0/env").findValues("secretKeyRef"))
+                .extracting(reference -> reference.path("name").asText() + " "
+                        + reference.path("key").asText())
+                .containsExactly(
+                        "schism-nightly SCHISM_SECRET_MANIFEST_PASSWORD",
+                        "schism-nightly SCHISM_SECRET_MANIFEST_TOKEN");
+    }
+
+    @Test
     void cronJobRepeatsTheCommandWithItsFilesAndFailsUnlessValid() throws IOException {
         String matrix = "# A comment.\nworkloads: [register]\n";
         Path file = Files.writeString(directory.resolve("my.yaml"), matrix);
@@ -153,7 +173,7 @@ class ManifestsTest {
                 Duration.ZERO,
                 Duration.ZERO,
                 Optional.of(new JobOptions.Night("tonight", "42", "node1")));
-        return new YAMLMapper().readTree(new Manifests(options).job("shards"));
+        return new YAMLMapper().readTree(new Manifests(options).job("shards", List.of()));
     }
 
     private static Map<String, JsonNode> dryRun(String... options) throws IOException {

@@ -1,0 +1,129 @@
+package io.schism.checkers.spi.secret;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import shaded.schism.com.fasterxml.jackson.core.io.JsonStringEncoder;
+
+/** The secrets of a process are never forgotten, so each test has values that no other test of the module uses. */
+class SecretsTest {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            password         | zq1 zq2                                      | ***
+            raft.tls.keyPass | zq1                                          | ***
+            PGPASSWORD       | zq1                                          | ***
+            aws.accessKey    | /Zq1/zq+2=                                   | ***
+            flag             | --max-wals=3 --api-token=zq1 --v             | --max-wals=3 --api-token=*** --v
+            command          | run --requirepass 'zq1 zq2' -Ddb.secret=zq3  | run --requirepass '***' -Ddb.secret=***
+            client           | ./c -a zq1 --auth=zq2 --user me:zq3          | ./c -a *** --auth=*** --user me:***
+            client           | env TOKEN=zq1 ./c -u me:zq2                  | env TOKEN=*** ./c -u me:***
+            url              | redis://:z@q1@host:1,redis://me:zq2@host:2   | redis://:***@host:1,redis://me:***@host:2
+            url              | https://host/p?a=1&access_token=zq1&b=2      | https://host/p?a=1&access_token=***&b=2
+            url              | Server=host;Pwd=zq1;Port=1                   | Server=host;Pwd=***;Port=1
+            dsn              | root:zq1@tcp(host:3306)/db                   | root:***@tcp(host:3306)/db
+            header           | Authorization: Bearer zq1                    | Authorization: Bearer ***
+            """)
+    void sealsSecretsAndRevealsThemUnchanged(String name, String value, String anonymous) {
+        String sealed = Secrets.seal(name, value);
+
+        assertThat(Secrets.anonymize(sealed)).isEqualTo(anonymous);
+        assertThat(Secrets.seal(name, sealed)).isEqualTo(sealed);
+        assertThat(Secrets.reveal(sealed)).isEqualTo(value);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            auth        | on
+            auth        | true
+            keys        | 12
+            key         | registry
+            bypass      | cache
+            private-key | /etc/tls/node.pem
+            password    | /run/secrets/db
+            flag        | --initial-cluster-token=blue --auth-token=simple --auth-token-ttl=30 --key-file=node.key
+            flag        | --auth-token jwt,pub-key=a.pub,priv-key=a.key,sign-method=RS256 --client-cert-auth=true
+            command     | server -a 0.0.0.0 --password-file pw.txt --user 1000:1000 --no-auth --port 1
+            url         | http://me@host:2379/a@b,http://host:1/c@d
+            """)
+    void leavesWhatOnlyLooksSecret(String name, String value) {
+        assertThat(Secrets.seal(name, value)).isEqualTo(value);
+    }
+
+    @Test
+    void sealsACommandLineWhoseOptionsAndValuesAreApart() {
+        List<String> sealed = Secrets.sealCommand(
+                List.of("test", "--set", "pwd=zq1", "--client=./c -a zq2", "--arg", "--token", "--arg=zq3", "--set"));
+
+        assertThat(Secrets.anonymize(String.join(" ", sealed)))
+                .isEqualTo("test --set pwd=*** --client=./c -a *** --arg --token --arg=*** --set");
+    }
+
+    @Test
+    void keepsTwoValuesOfOneNameApart() {
+        assertThat(List.of(Secrets.seal("twin-token", "zq1"), Secrets.seal("twin-token", "zq2")))
+                .containsExactly("${SCHISM_SECRET_TWIN_TOKEN}", "${SCHISM_SECRET_TWIN_TOKEN_2}");
+    }
+
+    @Test
+    void namesAMissingSecretAndReadsNoOtherVariable() {
+        assertThat(Secrets.missing(Map.of("flag", "--token=${SCHISM_SECRET_ABSENT}")))
+                .hasValueSatisfying(line -> assertThat(line).contains("setting flag", "SCHISM_SECRET_ABSENT"));
+        assertThat(Secrets.reveal("${PATH}")).isEqualTo("${PATH}");
+    }
+
+    @Test
+    void masksAnOrdinaryValueOnlyWhereItIsPresentedAsASecret() {
+        Secrets.watch(Map.of("PIN_PASSWORD", "4711", "WORD_PASSWORD", "leader"));
+        String innocent = "{\"value\":4711,\"token\":4711,\"key\":\"4711\",\"fault\":\"kill:one@leader\"} leader is n1";
+
+        assertThat(Secrets.mask(innocent)).isEqualTo(innocent);
+        assertThat(Secrets.blank("password=4711 {\"auth\":\"leader\"} redis://me:4711@host"))
+                .isEqualTo("password=**** {\"auth\":\"******\"} redis://me:****@host");
+    }
+
+    @Test
+    void leavesThePathOfAFileThatIsNamedLikeASecret(@TempDir Path directory) throws IOException {
+        String path = Files.createDirectory(directory.resolve("project42")) + "/runs/new";
+        Secrets.watch(Map.of("PATH_PASSWORD", "project42"));
+
+        assertThat(Secrets.blank(path + " project42")).isEqualTo(path + " *********");
+    }
+
+    @Test
+    void masksEveryEncodingOfRandomSecretsAndKeepsJsonIntact() {
+        String alphabet = "abcXYZ019 \"'\\/&<>%+=$@:*_\t\u00e9\u20ac";
+        Random random = new Random(12);
+        for (int i = 0; i < 100; i++) {
+            StringBuilder drawn = new StringBuilder();
+            random.ints(6, 0, alphabet.length()).forEach(index -> drawn.append(alphabet.charAt(index)));
+            String secret = drawn.insert(random.nextInt(7), "Zq" + i + "Q").toString();
+            String reference = Secrets.seal("random" + i + "-token", secret);
+
+            for (String echo : List.of(
+                    secret,
+                    URLEncoder.encode(secret, StandardCharsets.UTF_8),
+                    secret.replace("&", "&amp;").replace("<", "&lt;").replace("'", "&#39;"),
+                    secret.replace("'", "'\\''"),
+                    new String(secret.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1))) {
+                assertThat(Secrets.mask("(" + echo + ")")).as(secret).isEqualTo("(" + reference + ")");
+            }
+            assertThat(Secrets.mask(json(secret))).as(secret).isEqualTo(json(reference));
+            assertThat(Secrets.mask(json(json(secret)))).as(secret).isEqualTo(json(json(reference)));
+        }
+    }
+
+    private static String json(String text) {
+        return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"';
+    }
+}
