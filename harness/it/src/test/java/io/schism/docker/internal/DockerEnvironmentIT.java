@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.model.Capability;
 import com.github.dockerjava.api.model.HostConfig;
+import com.github.dockerjava.api.model.Network;
 import io.schism.api.Await;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.Provisioning;
@@ -28,7 +29,9 @@ import io.schism.nemesis.control.NetworkControl.ActiveLinkImpairment;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl.State;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -351,6 +354,24 @@ class DockerEnvironmentIT {
         cluster.network()
                 .unsupportedReason(new LinkImpairment.Corrupt(0.1))
                 .ifPresent(reason -> assertThat(reason).contains("corrupt").contains("netem"));
+    }
+
+    @Test
+    void nodeCannotReachThisMachine() throws IOException {
+        Network network =
+                client().inspectNetworkCmd().withNetworkId("schism-" + RUN).exec();
+        String gateway = network.getIpam().getConfig().get(0).getGateway();
+        try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getByName(gateway))) {
+            String connect = "timeout 10 bash -c ': </dev/tcp/" + gateway + "/" + listener.getLocalPort()
+                    + "' 2>/dev/null && echo open || echo closed";
+
+            assertThat(ContainerRuns.exec(client(), ContainerRuns.sidecar(RUN, nodes.get(0)), connect))
+                    .contains("closed");
+            assertThat(ContainerRuns.exec(client(), ContainerRuns.sidecar(RUN, Node.CLIENTS), connect))
+                    .as("control")
+                    .contains("open");
+        }
+        assertThat(network.getInternal()).isTrue();
     }
 
     @Test

@@ -112,6 +112,7 @@ public final class AttachedEnvironment extends ContainerEnvironment {
                 request.directory().resolve("nodes"),
                 system.monotonicClockUnsupportedReason(),
                 true,
+                containers.hasGateways(),
                 Instrumentation.Wanted.by(
                         request,
                         proxyUnsupportedReason(containers, definitions),
@@ -250,6 +251,7 @@ public final class AttachedEnvironment extends ContainerEnvironment {
             forEachInParallel(holders.keySet(), node -> {
                 String holder = Objects.requireNonNull(holders.get(node));
                 sidecars.put(node, helpers.adopt(node, holder, addresses(holder), () -> onSidecarExit(node)));
+                Egress.block(sidecar(node));
             });
             held.addAll(holders.keySet());
             proxy.ifPresent(peers -> nodes().forEach(

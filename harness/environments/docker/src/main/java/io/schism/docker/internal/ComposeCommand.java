@@ -87,15 +87,28 @@ final class ComposeCommand {
                 command.command().add("--no-env-resolution");
                 result = Subprocess.run(TIMEOUT, command);
             }
-            int json = ("\n" + result.output()).indexOf("\n{"); // warnings come first
-            if (result.exitCode() != 0 || json < 0) {
-                throw new UsageException(file + " is not a valid Compose file: " + error);
-            }
-            return new ComposeModel(
-                    file, new ObjectMapper().readValue(result.output().substring(json), ObjectNode.class));
+            ObjectNode model = parse(result)
+                    .orElseThrow(() -> new UsageException(file + " is not a valid Compose file: " + error));
+            // Compose omits "internal: false" from the model, but not from the file as it was written.
+            command.command().add("--no-interpolate");
+            parse(Subprocess.run(TIMEOUT, command))
+                    .ifPresent(written -> written.path("networks").forEachEntry((name, network) -> {
+                        if (network.hasNonNull("internal")
+                                && model.path("networks").path(name) instanceof ObjectNode resolved) {
+                            resolved.put("internal", resolved.path("internal").asBoolean());
+                        }
+                    }));
+            return new ComposeModel(file, model);
         } catch (IOException e) {
             throw new EnvironmentException("cannot read " + file + " with Compose: " + e.getMessage(), e);
         }
+    }
+
+    private static Optional<ObjectNode> parse(Subprocess.Result config) throws IOException {
+        int json = ("\n" + config.output()).indexOf("\n{"); // warnings come first
+        return config.exitCode() != 0 || json < 0
+                ? Optional.empty()
+                : Optional.of(new ObjectMapper().readValue(config.output().substring(json), ObjectNode.class));
     }
 
     /**

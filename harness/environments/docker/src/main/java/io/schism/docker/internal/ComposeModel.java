@@ -2,6 +2,7 @@ package io.schism.docker.internal;
 
 import com.github.dockerjava.api.DockerClient;
 import io.schism.checkers.UsageException;
+import io.schism.docker.internal.owned.OwnedResources;
 import io.schism.linux.spi.image.ImageSpec;
 import java.io.File;
 import java.io.IOException;
@@ -51,6 +52,17 @@ final class ComposeModel {
     ComposeModel(Path file, ObjectNode root) {
         this.file = file;
         this.root = root;
+        // A service may run the image that another builds. It needs the same build, even if the other is left out.
+        for (String builder : services().stream().filter(this::isBuilt).toList()) {
+            services().stream()
+                    .filter(name -> !isBuilt(name) && taggedImage(name).equals(taggedImage(builder)))
+                    .forEach(name -> ((ObjectNode) service(name))
+                            .set("build", service(builder).path("build").deepCopy()));
+        }
+    }
+
+    private String taggedImage(String name) {
+        return service(name).path("image").asText(name + " has none").replaceFirst(":latest$", "");
     }
 
     Path file() {
@@ -78,18 +90,22 @@ final class ComposeModel {
         return service(name).has("build");
     }
 
-    /** Returns a service's image. One that the file builds without naming it gets a name that all runs share. */
+    /** Returns a service's image. One that the file builds gets a tag of Schism's, which all runs share. */
     String image(String name) {
-        return service(name)
-                .path("image")
-                .asText(ImageSpec.REPOSITORY_PREFIX + "compose:" + DockerCleanup.name(name) + "-"
+        return isBuilt(name)
+                ? ImageSpec.REPOSITORY_PREFIX + "compose:" + DockerCleanup.name(name) + "-"
                         + Integer.toHexString(
-                                service(name).path("build").toString().hashCode()));
+                                service(name).path("build").toString().hashCode())
+                : service(name).path("image").asText();
+    }
+
+    boolean hasOwnNetworks(String name) {
+        return !service(name).has("network_mode");
     }
 
     /** Returns whether a service has its own namespaces, and is not a job whose completion another awaits. */
     boolean canBeTarget(String name) {
-        return !service(name).has("network_mode")
+        return hasOwnNetworks(name)
                 && !service(name).has("pid")
                 && waitingFor(name, "service_completed_successfully").isEmpty();
     }
@@ -214,7 +230,7 @@ final class ComposeModel {
     /** Returns a service's image without its tag, or else what the image is built from. */
     String repository(String name) {
         return service(name).has("image")
-                ? image(name).replaceFirst("(:[^/@]*)?(@.*)?$", "")
+                ? service(name).path("image").asText().replaceFirst("(:[^/@]*)?(@.*)?$", "")
                 : service(name).path("build").toString();
     }
 
@@ -432,7 +448,8 @@ final class ComposeModel {
 
     /**
      * Returns a copy that shares nothing with the machine or with another instance of the file: it publishes no ports,
-     * has no fixed names, and uses only new volumes and networks. Everything in it has the given labels.
+     * has no fixed names, writes none of the user's image tags, and uses only new volumes and networks. A network leads
+     * nowhere else unless it sets {@code internal: false}. Everything in the copy has the given labels.
      *
      * @param helperImage the image that copies directories into volumes
      * @throws IllegalStateException if a service has {@link #obstacles}
@@ -448,7 +465,24 @@ final class ComposeModel {
                 labels.forEach(resource.withObjectProperty("labels")::put);
             }
         }
+        for (JsonNode network : copy.path("networks")) {
+            if (isClosed(network)) {
+                ((ObjectNode) network)
+                        .put("internal", true)
+                        .putObject("driver_opts")
+                        .put(Egress.NO_GATEWAY, "true");
+            }
+        }
         return copy;
+    }
+
+    /** Returns whether a network of the {@linkplain #isolated isolated} copy leads nowhere else. */
+    boolean hasClosedNetwork() {
+        return root.path("networks").valueStream().anyMatch(ComposeModel::isClosed);
+    }
+
+    private static boolean isClosed(JsonNode network) {
+        return network.path("internal").asBoolean(true);
     }
 
     private void isolate(String name, ObjectNode project, String helperImage) {
@@ -467,6 +501,13 @@ final class ComposeModel {
         // A proxy such as Traefik finds its backends by label, and would send real requests to the copy.
         service.remove(List.of("container_name", "ports", "logging", "labels", "label_file", "profiles"));
         service.put("image", image(name));
+        if (!service.path("pull_policy").asText().equals("never")) {
+            service.remove("pull_policy"); // pulling an image that the engine has would move its tag
+        }
+        if (service.path("build") instanceof ObjectNode build) {
+            build.remove(List.of("tags", "cache_to"));
+            OwnedResources.imageLabels(image(name)).forEach(build.withObjectProperty("labels")::put);
+        }
         for (JsonNode bind : binds(service)) {
             ObjectNode mount = (ObjectNode) bind;
             if (!isReplaced(mount)) {

@@ -42,6 +42,11 @@ final class ComposeOverlay {
         return name;
     }
 
+    /** Lets the engine's machine connect to the services. Each must then get a holder that blocks the way back. */
+    void addGateways() {
+        project.path("networks").forEach(network -> ((ObjectNode) network).remove("driver_opts"));
+    }
+
     /** Mounts a disk in place of whatever the service has at that directory. */
     void mount(String name, UserContainers.DiskVolume disk) {
         ObjectNode service = services.withObjectProperty(name);

@@ -148,6 +148,12 @@ final class ComposeProject implements UserContainers {
     }
 
     @Override
+    public boolean hasGateways() {
+        return holdersUnsupportedReason().isEmpty()
+                && model.services().stream().filter(model::hasOwnNetworks).allMatch(model::canBeTarget);
+    }
+
+    @Override
     public Optional<String> diskUnsupportedReason(Node node, String directory) {
         if (model.hasCopiedFiles(service(node), directory)) {
             return Optional.of("a disk would hide the files that " + node + " mounts at " + directory
@@ -192,6 +198,9 @@ final class ComposeProject implements UserContainers {
                 .collect(Collectors.joining(", ")));
         ObjectNode prepared = model.isolated(DockerCleanup.labels(preparation.run()), preparation.helperImage());
         ComposeOverlay overlay = new ComposeOverlay(prepared);
+        if (hasGateways()) {
+            overlay.addGateways();
+        }
         Map<Node, String> services = new LinkedHashMap<>();
         Map<Node, String> holders = new LinkedHashMap<>();
         instances.forEach((node, instance) -> {

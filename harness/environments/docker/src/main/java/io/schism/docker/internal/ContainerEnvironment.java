@@ -98,6 +98,7 @@ abstract class ContainerEnvironment implements Environment, Tappable, RunExtensi
      * What all container environments need; see {@link DockerOptions}.
      *
      * @param foreign whether the user defined the containers, so that their processes and network devices are unknown
+     * @param reachable whether the engine's machine has an address on the nodes' networks
      */
     record Setup(
             String run,
@@ -106,6 +107,7 @@ abstract class ContainerEnvironment implements Environment, Tappable, RunExtensi
             Path logs,
             Optional<String> monotonicUnsupportedReason,
             boolean foreign,
+            boolean reachable,
             Instrumentation.Wanted wanted) {}
 
     ContainerEnvironment(DockerEngine engine, Setup setup, HostProcesses host) {
@@ -123,7 +125,7 @@ abstract class ContainerEnvironment implements Environment, Tappable, RunExtensi
                 .agent()
                 .filter(any -> instrumentation.noProxy().isEmpty())
                 .map(agent -> new PeerProxy(agent, helpers, clients, this::packets));
-        this.tunnel = proxy.isPresent() && helpers.isRoutable(clients)
+        this.tunnel = proxy.isPresent() && setup.reachable() && helpers.isRoutable(clients)
                 ? Optional.empty()
                 : Optional.of(new PortForwarder(clients, LocalImages.tunnel(), () -> onSidecarExit(Node.CLIENTS)));
         instrumentation.missing().forEach(setup.wanted().progress());

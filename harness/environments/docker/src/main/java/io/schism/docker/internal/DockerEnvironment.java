@@ -35,7 +35,8 @@ public final class DockerEnvironment extends ContainerEnvironment {
                         options.sidecarImage(),
                         options.logs(),
                         options.monotonicUnsupportedReason(),
-                        false,
+                        /* foreign= */ false,
+                        /* reachable= */ true,
                         wanted),
                 host);
 
@@ -48,6 +49,7 @@ public final class DockerEnvironment extends ContainerEnvironment {
     void addSidecar(Node node) {
         Sidecar sidecar = helpers.sidecar(node, () -> onSidecarExit(node));
         sidecars.put(node, sidecar);
+        Egress.block(sidecar);
         instrumentation.disks().ifPresent(all -> all.volume(node));
         proxy.ifPresent(peers -> addToProxy(node, DockerOptions.CLIENT_PORT));
         route(node);

@@ -40,6 +40,9 @@ final class TrialStart {
     private static final Duration DATA_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
+    private static final String CLOSED =
+            " (a service that needs this machine or the internet must be on a network with internal: false)";
+
     /** Campaigns and shrinking configure many runs from one file. */
     private static final Map<List<?>, NodeSelection.Result> RESULTS = new ConcurrentHashMap<>();
 
@@ -122,6 +125,8 @@ final class TrialStart {
                     "cannot observe the services: "
                             + String.valueOf(e.getMessage()).strip(),
                     e);
+        } catch (EnvironmentException e) {
+            throw leftOut.rest().hasClosedNetwork() ? new EnvironmentException(e.getMessage() + CLOSED, e) : e;
         } finally {
             new DockerCleanup(engine).removeOwn(run);
             try {

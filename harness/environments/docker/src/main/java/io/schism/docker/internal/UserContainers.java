@@ -29,6 +29,11 @@ public interface UserContainers {
     /** Returns why the nodes cannot join the network namespaces of holders, with a hint, or empty if they can. */
     Optional<String> holdersUnsupportedReason();
 
+    /** Returns whether the engine's machine has an address on the containers' networks; see {@link Egress}. */
+    default boolean hasGateways() {
+        return true;
+    }
+
     /** Returns why a disk must not hide a directory of a node, with a hint, or empty if it may. */
     Optional<String> diskUnsupportedReason(Node node, String directory);
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import shaded.schism.com.fasterxml.jackson.core.json.JsonReadFeature;
+import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
 import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
@@ -41,6 +42,32 @@ class ComposeModelTest {
 
         assertThat(model.obstacles("a")).singleElement().asString().contains(expected);
         assertThatThrownBy(() -> model.isolated(Map.of(), "helper")).isInstanceOf(IllegalStateException.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', true", "'internal: true', true", "'external: true', true", "'internal: false', false"})
+    void closesNetworkUnlessFileOpensIt(String setting, boolean closed) throws IOException {
+        JsonNode network = model("{services: {a: {networks: {n: null}}}, networks: {n: {" + setting + "}}}")
+                .isolated(Map.of(), "helper")
+                .at("/networks/n");
+
+        assertThat(network.path("internal").asBoolean()).isEqualTo(closed);
+        assertThat(network.path("driver_opts").has(Egress.NO_GATEWAY)).isEqualTo(closed);
+    }
+
+    @Test
+    void writesNoTagOfTheUser() throws IOException {
+        ComposeModel model = model("""
+                {services: {
+                  a: {image: "shop", build: {context: ".", tags: ["shop:2"], cache_to: ["shop:cache"]}},
+                  b: {image: "shop:latest"},
+                  c: {image: "db", pull_policy: "always"}}}
+                """);
+
+        assertThat(model.isolated(Map.of(), "helper").toString()).doesNotContain("shop", "always");
+        assertThat(model.without(List.of("a")).isBuilt("b")).isTrue();
+        assertThat(model.image("c")).isEqualTo("db");
+        assertThat(model.repository("a")).isEqualTo("shop");
     }
 
     @Test
