@@ -2,9 +2,9 @@ package io.schism.linux;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.schism.api.spi.file.ScratchFiles;
 import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.nemesis.control.Node;
-import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,11 +32,11 @@ public final class Requires {
 
         private static Optional<String> unsupportedReason() {
             try {
-                Path directory = Files.createTempDirectory("schism-fuse-");
+                Path directory = ScratchFiles.directory("fuse");
                 try (NodeDisks disks = NodeDisks.create(List.of(new Node("n1")), directory)) {
                     return disks.lossUnsupportedReason();
                 } finally {
-                    DirectoryTree.remove(directory);
+                    ScratchFiles.remove(directory);
                 }
             } catch (IOException e) {
                 return Optional.of("cannot create a temporary directory");

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.UUID;
 
 /** Replaces files and links atomically: readers see the old or the new version, never a partial one. */
 public final class AtomicFile {
@@ -49,10 +50,8 @@ public final class AtomicFile {
         if (Files.exists(link) && !Files.isSymbolicLink(link)) {
             return;
         }
-        Path temporary = link.resolveSibling(
-                "." + link.getFileName() + "-" + ProcessHandle.current().pid());
+        Path temporary = link.resolveSibling("." + link.getFileName() + "-" + UUID.randomUUID());
         try {
-            Files.deleteIfExists(temporary);
             Files.createSymbolicLink(temporary, target);
             Files.move(temporary, link, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (UnsupportedOperationException | FileSystemException e) {

@@ -67,7 +67,10 @@ public final class NodeData {
             Predicate<Path> written = Files.exists(data.resolve(INVENTORY)) ? inventory() : writtenDuring(records);
             Owned.listed(data, file -> nodes.contains(file.getName(0).toString()) && written.test(file))
                     .delete();
-            Owned.listed(data, Path.of(INVENTORY)::equals).delete();
+            // While other files remain, the inventory shows that they are not the nodes'.
+            if (DirectoryTree.entries(data).stream().allMatch(entry -> entry.endsWith(INVENTORY))) {
+                Owned.listed(data, Path.of(INVENTORY)::equals).delete();
+            }
         }
     }
 

@@ -13,7 +13,8 @@ import io.schism.api.system.NodeRequirements;
 import io.schism.linux.spi.clock.VdsoClocks;
 import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.nemesis.control.Node;
-import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.file.TemporaryDirectory;
+import io.schism.results.spi.store.OwnedRun;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,9 +40,8 @@ public final class LocalProvider implements EnvironmentProvider, ImpairmentProbe
         LocalLayout layout = LocalLayout.of(request.nodes(), request.directory())
                 .withPeerPorts(requirements.tcpPeerPorts())
                 .withUdpPeers(requirements.peersUseUdp());
-        Optional<NodeDisks> disks = request.disks()
-                ? Optional.of(NodeDisks.create(layout.nodes(), request.directory()))
-                : Optional.empty();
+        Optional<NodeDisks> disks =
+                request.disks() ? Optional.of(NodeDisks.create(layout.nodes(), request.directory())) : Optional.empty();
         // Knowing the kinds of data files now rejects a fault that would corrupt another kind before the run.
         disks.ifPresent(all -> all.files(DataLayout.of(request.database())));
         return LocalEnvironment.create(
@@ -80,14 +80,14 @@ public final class LocalProvider implements EnvironmentProvider, ImpairmentProbe
             try (NodeDisks disks = NodeDisks.create(List.of(new Node("n1")), directory)) {
                 return disks.lossUnsupportedReason();
             } finally {
-                DirectoryTree.remove(directory);
+                ScratchFiles.remove(directory);
             }
         } catch (IOException e) {
             return Optional.of("cannot use a temporary directory (" + e.getMessage() + "); check java.io.tmpdir");
         }
     }
 
-    /** Unmounts the disks of all runs on this machine. */
+    /** Unmounts the disks that killed runs have left on this machine. */
     @Override
     public Optional<String> clean(Optional<String> run, List<String> hosts, Consumer<String> progress) {
         for (Path mount : NodeDisks.mounts()) {
@@ -95,7 +95,8 @@ public final class LocalProvider implements EnvironmentProvider, ImpairmentProbe
             int names = mount.getNameCount();
             if (names > 2
                     && run.map(mount.getName(names - 3).toString()::equalsIgnoreCase)
-                            .orElse(true)) {
+                            .orElse(true)
+                    && isAbandoned(mount, run.isPresent())) {
                 progress.accept(
                         NodeDisks.detach(mount)
                                 ? "unmounted " + mount
@@ -103,5 +104,14 @@ public final class LocalProvider implements EnvironmentProvider, ImpairmentProbe
             }
         }
         return Optional.empty();
+    }
+
+    /** The type of a mount proves that it is Schism's. Looks only beside it, because a disk may hang. */
+    static boolean isAbandoned(Path mount, boolean named) {
+        Path run = mount.resolve("../..").normalize();
+        return OwnedRun.ownerOf(run)
+                .or(() -> TemporaryDirectory.around(run).map(TemporaryDirectory::owner))
+                .map(owner -> owner.isGone(named))
+                .orElseGet(() -> OwnedRun.of(run).isPresent() && !OwnedRun.hasProcesses(run));
     }
 }

@@ -17,7 +17,6 @@ import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.checkers.spi.secret.Secrets;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.results.spi.file.DirectoryTree;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.simulation.ClusterModel;
@@ -127,7 +126,7 @@ public record Conditions(
                     Optional.of(new Machines(hosts.subList(0, nodes()), speed.sync())),
                     plugins);
         } finally {
-            DirectoryTree.remove(directory);
+            ScratchFiles.remove(directory);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.schism.linux.spi.disk;
 
 import io.schism.api.environment.InternalFailure;
+import io.schism.api.spi.file.ScratchFiles;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.api.system.DataFiles;
 import io.schism.nemesis.FaultException;
@@ -8,6 +9,7 @@ import io.schism.nemesis.control.Damage;
 import io.schism.nemesis.control.DiskControl;
 import io.schism.nemesis.control.DiskImpairment;
 import io.schism.nemesis.control.Node;
+import io.schism.results.spi.file.Owned;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -257,7 +259,7 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
         if (lossUnsupportedReason().isPresent()) {
             return Tappable.Journal.NONE;
         }
-        Path file = Files.createTempFile("schism-journal", "");
+        Path file = ScratchFiles.file("journal", "");
         try {
             SharedJournal journal = SharedJournal.create(file, JOURNAL_MEBIBYTES_PER_NODE * mounts.size());
             String arguments = URLEncoder.encode(file.toString(), StandardCharsets.UTF_8) + " "
@@ -267,7 +269,7 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
         } catch (FaultException e) {
             throw new IOException(e.getMessage(), e);
         } finally {
-            Files.delete(file);
+            ScratchFiles.remove(file);
         }
     }
 
@@ -349,9 +351,9 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
 
     private static void deleteIfEmpty(Path directory) {
         try {
-            Files.deleteIfExists(directory);
-        } catch (IOException notEmpty) {
-            return; // the directory still has other entries
+            Owned.deleteIfEmpty(directory);
+        } catch (IOException busy) {
+            return; // an empty directory does no harm
         }
     }
 

@@ -9,7 +9,7 @@ import io.schism.lockstep.spi.change.CodeChange;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.nemesis.control.Node;
-import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.file.Owned;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -152,7 +152,7 @@ public final class Workspace implements AutoCloseable {
         if (onDisk) {
             disks().clear(nodes);
         }
-        DirectoryTree.remove(directory());
+        Owned.temporary(directory()).delete();
     }
 
     @Override
@@ -164,6 +164,6 @@ public final class Workspace implements AutoCloseable {
         if (disks != null) {
             disks.close();
         }
-        DirectoryTree.remove(root);
+        ScratchFiles.remove(root);
     }
 }

@@ -8,7 +8,6 @@ import io.schism.lockstep.spi.engine.SetupOptions;
 import io.schism.lockstep.spi.engine.Stepper;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +41,7 @@ final class Confirmation {
         Path file = run.save("unconfirmed-" + (unconfirmed.size() + 1), hit, List.of())
                 .file();
         if (recurs(hit)) {
-            Files.delete(file);
+            run.deleteSchedule(file);
             return true;
         }
         unconfirmed.add(

@@ -28,7 +28,6 @@ import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.results.spi.verdict.Status;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -297,7 +296,7 @@ final class FailureSearch {
         }
         reference.release(episode);
         if (unclassified.isPresent()) {
-            Files.delete(unclassified.get());
+            run.deleteSchedule(unclassified.get());
             progress.enter("searching");
         }
         return found.map(Suspect::example);

@@ -25,6 +25,7 @@ import io.schism.lockstep.spi.schedule.EpisodeWorkload;
 import io.schism.lockstep.spi.schedule.Occurrence;
 import io.schism.lockstep.spi.schedule.ScheduleFile;
 import io.schism.nemesis.control.Node;
+import io.schism.results.spi.file.Owned;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.KnownBug;
@@ -38,7 +39,6 @@ import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.RunVerdict;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -48,6 +48,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -62,6 +63,7 @@ final class LockStepRun {
     private final EpisodePool pool;
     private final RunInfo info;
     private final RunDirectory directory;
+    private final Map<Path, Owned> schedules = new ConcurrentHashMap<>();
 
     /**
      * Creates the directory.
@@ -161,12 +163,20 @@ final class LockStepRun {
         return writeSchedule(name, schedule, info.software(), failure);
     }
 
-    /** Deletes the schedules whose names start with a prefix. */
+    /** Deletes the saved schedules whose names start with a prefix. */
     void deleteSchedules(String prefix) throws IOException {
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory.path(), prefix + "*.schedule")) {
-            for (Path file : files) {
-                Files.delete(file);
+        for (Path file : List.copyOf(schedules.keySet())) {
+            if (String.valueOf(file.getFileName()).startsWith(prefix)) {
+                deleteSchedule(file);
             }
+        }
+    }
+
+    /** Deletes a saved schedule. */
+    void deleteSchedule(Path file) throws IOException {
+        Owned saved = schedules.remove(file);
+        if (saved != null) {
+            saved.delete();
         }
     }
 
@@ -180,9 +190,11 @@ final class LockStepRun {
     }
 
     private Path writeSchedule(String name, ScheduleFile schedule, String build, String failure) throws IOException {
-        return write(
-                directory.path().resolve(name + ".schedule"),
-                schedule.format(List.of("Recorded on " + build + ".", failure)));
+        Path file = directory.path().resolve(name + ".schedule");
+        if (!schedules.containsKey(file)) {
+            schedules.put(file, Owned.reserve(file));
+        }
+        return write(file, schedule.format(List.of("Recorded on " + build + ".", failure)));
     }
 
     /** Returns the violations that the baseline accepts. */

@@ -7,6 +7,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.secret.Secrets;
 import io.schism.core.spi.verdict.StoredRun;
 import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.results.spi.file.Owned;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
@@ -193,7 +194,10 @@ public final class RunProcess implements Runner {
     @Override
     public void recorded() {
         try {
-            Files.deleteIfExists(markerFile());
+            Owned.recognized(
+                            markerFile(),
+                            own -> JsonLines.readFirst(own, StartedRun.class).isPresent())
+                    .delete();
         } catch (IOException e) {
             throw new EnvironmentException("cannot remove " + markerFile() + ": " + e.getMessage(), e);
         }
