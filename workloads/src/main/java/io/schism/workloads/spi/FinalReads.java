@@ -38,9 +38,8 @@ import java.util.function.Function;
  */
 public final class FinalReads implements IncrementalChecker {
     /**
-     * The maximum number of final reads, excluding retries. On two busy cores, three etcd nodes served 520 reads per
-     * second and five Ratis nodes served 157 (measured 2026-11-28), so this many reads take 8 s and 25 s respectively.
-     * The harness ends the final phase after 30 s.
+     * The maximum number of final reads, excluding retries. A slow cluster on a busy machine must be able to serve
+     * them before the harness ends the final phase.
      */
     public static final int MAX_READS = 4_000;
 

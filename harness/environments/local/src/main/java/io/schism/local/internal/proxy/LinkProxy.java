@@ -38,10 +38,6 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link ActiveLinkImpairment#affected()} counts bytes: those that arrive on an impaired link, those that were
  * queued there when the impairment started, and 60 per connection attempt, the size of a SYN.
  *
- * <p>Overhead, measured on two shared cores with {@code ProxyThroughput} (plain sockets, one outstanding 200-byte
- * request per connection): a round trip costs the proxy thread 19 to 35 µs, nearly all in the kernel, and adds 0.1 ms
- * of latency. 50 connections reach 34,000 round trips per second, a third of their throughput without the proxy.
- *
  * <p>The impairments behave as follows:
  * <ul>
  *   <li><em>drop</em> delivers nothing, not even a FIN or a reset, and refuses nothing. Bytes queue as in a sender's
