@@ -34,9 +34,7 @@ class DocumentationLinksTest {
 
     @Test
     void everyRelativeLinkResolves() throws IOException {
-        List<Path> pages = files(ROOT).stream()
-                .filter(file -> file.toString().endsWith(".md"))
-                .toList();
+        List<Path> pages = pages();
         List<String> broken = new ArrayList<>();
         for (Path page : pages) {
             brokenLinks(page).forEach(link -> broken.add(ROOT.relativize(page) + ": " + link));
@@ -57,6 +55,16 @@ class DocumentationLinksTest {
         }
 
         assertThat(named).isNotEmpty().allMatch(link -> resolves(ROOT.resolve("README.md"), link));
+    }
+
+    @Test
+    void everyStandaloneScriptIsLinkedFromAPage() throws IOException {
+        Set<Path> linked = new HashSet<>();
+        for (Path page : pages()) {
+            links(page).forEach(link -> linked.add(page.resolveSibling(link).normalize()));
+        }
+
+        assertThat(files(ROOT.resolve("findings"))).isNotEmpty().allMatch(linked::contains, "a page links to it");
     }
 
     @Test
@@ -111,13 +119,21 @@ class DocumentationLinksTest {
         return missing;
     }
 
-    private static List<String> brokenLinks(Path page) throws IOException {
+    private static List<Path> pages() throws IOException {
+        return files(ROOT).stream()
+                .filter(file -> file.toString().endsWith(".md"))
+                .toList();
+    }
+
+    private static Stream<String> links(Path page) throws IOException {
         return RELATIVE_LINK
                 .matcher(CODE_SPAN.matcher(withoutCodeBlocks(page)).replaceAll(""))
                 .results()
-                .map(match -> match.group(1))
-                .filter(link -> !resolves(page, link))
-                .toList();
+                .map(match -> match.group(1));
+    }
+
+    private static List<String> brokenLinks(Path page) throws IOException {
+        return links(page).filter(link -> !resolves(page, link)).toList();
     }
 
     private static boolean resolves(Path page, String link) {
