@@ -6,6 +6,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethod;
@@ -16,6 +17,7 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -59,6 +61,20 @@ class ArchitectureTest {
         ONLY_THE_ANNOTATIONS_NEED_JUNIT(() -> onlyIn(List.of("io.schism.junit.."), "org.junit..", "org.opentest4j..")),
         ONLY_DOCKER_NEEDS_TESTCONTAINERS(
                 () -> onlyIn(List.of("io.schism.docker.."), "org.testcontainers..", "com.github.dockerjava..")),
+        ONLY_OWNED_RESOURCES_REMOVES_FROM_AN_ENGINE(() -> noClasses()
+                .that()
+                .doNotHaveFullyQualifiedName("io.schism.docker.internal.owned.OwnedResources")
+                .should()
+                .accessTargetWhere(calls("com\\.github\\.dockerjava\\..*\\.(remove\\w+Cmd|pruneCmd|withAutoRemove)"
+                        + "|org\\.testcontainers\\..*(Container|Network|Startable)\\.(stop|close)"
+                        + "|org\\.testcontainers\\..*ResourceReaper\\..*"))),
+        // Its global client may lead to another engine than the one that the user has named.
+        ONLY_ONE_CLASS_ASKS_TESTCONTAINERS_FOR_AN_ENGINE(() -> noClasses()
+                .that()
+                .doNotHaveFullyQualifiedName("io.schism.docker.internal.TestcontainersEngine")
+                .should()
+                .dependOnClassesThat()
+                .haveFullyQualifiedName("org.testcontainers.DockerClientFactory")),
         ONLY_RAFT_LIBRARIES_NEED_SLF4J(
                 () -> onlyIn(List.of("io.schism.ratis..", "io.schism.sofajraft.."), "org.slf4j..")),
         ONLY_MAIN_EXITS(() -> noClasses()
@@ -133,6 +149,15 @@ class ArchitectureTest {
         Rule(Supplier<ArchRule> rule) {
             this.rule = rule;
         }
+    }
+
+    /** Matches calls and method references by their class and method name, joined with a dot. */
+    private static DescribedPredicate<JavaAccess<?>> calls(String regex) {
+        Pattern pattern = Pattern.compile(regex);
+        return DescribedPredicate.describe(
+                "the target matches " + regex,
+                access -> pattern.matcher(access.getTargetOwner().getName() + "." + access.getName())
+                        .matches());
     }
 
     private static ArchRule onlyIn(List<String> packages, String... libraries) {

@@ -35,7 +35,7 @@ final class Helpers {
     private final String network;
     private final AtomicInteger attachments = new AtomicInteger();
 
-    /** Creates the run's network. */
+    /** Creates the run's network, from which the engine forwards nothing. */
     Helpers(DockerClient client, String run, String image) {
         this.client = client;
         this.run = run;
@@ -43,6 +43,7 @@ final class Helpers {
         this.network = client.createNetworkCmd()
                 .withName("schism-" + run)
                 .withCheckDuplicate(true)
+                .withInternal(true)
                 .withLabels(DockerCleanup.labels(run))
                 .exec()
                 .getId();

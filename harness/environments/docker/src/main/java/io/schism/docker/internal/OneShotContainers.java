@@ -4,9 +4,9 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.WaitContainerResultCallback;
 import com.github.dockerjava.api.exception.DockerClientException;
 import com.github.dockerjava.api.exception.DockerException;
-import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.HostConfig;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.docker.internal.owned.OwnedResources;
 import io.schism.nemesis.FaultException;
 import java.nio.file.Path;
 import java.util.List;
@@ -73,22 +73,8 @@ final class OneShotContainers {
                     description + " failed: " + String.valueOf(e.getMessage()).strip(), e);
         } finally {
             if (!container.isEmpty()) {
-                removeIfExists(client, container);
+                new OwnedResources(client).removeOwnContainer(container);
             }
-        }
-    }
-
-    /** Removes a container by name or ID, if it exists. */
-    static void removeIfExists(DockerClient client, String container) {
-        try {
-            client.removeContainerCmd(container)
-                    .withForce(true)
-                    .withRemoveVolumes(true)
-                    .exec();
-        } catch (NotFoundException e) {
-            return; // already removed
-        } catch (DockerException e) {
-            throw new FaultException("could not remove container " + container + ": " + e.getMessage(), e);
         }
     }
 }
