@@ -105,6 +105,8 @@ public record BugMatch(
 
     /** What a node can be required to have logged. */
     public enum Event {
+        /** It became the first leader of the run. */
+        FIRST_ELECTED,
         /** It replaced its state with a snapshot from the leader. */
         SNAPSHOT_INSTALLED,
         /** It left expired leases alone, because it no longer led. */

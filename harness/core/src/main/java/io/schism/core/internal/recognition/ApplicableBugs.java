@@ -9,6 +9,7 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.ProtocolReport.Finding;
+import io.schism.results.RoleChange;
 import io.schism.results.spi.run.Cause;
 import io.schism.results.spi.run.NodeEvent;
 import io.schism.results.spi.run.RunInfo;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -190,15 +192,22 @@ public record ApplicableBugs(List<KnownBug> list, KnownBugs system, Map<String, 
     }
 
     private static boolean hasLogged(Logged logged, List<String> nodes, Violation violation) {
-        NodeEvent.Kind kind =
-                switch (logged.event()) {
-                    case SNAPSHOT_INSTALLED -> NodeEvent.Kind.SNAPSHOT_INSTALLED;
-                    case REVOCATION_SKIPPED -> NodeEvent.Kind.REVOCATION_SKIPPED;
-                };
-        return violation.run().events().stream()
+        Function<NodeEvent.Kind, Stream<Long>> events = kind -> violation.run().events().stream()
                 .filter(event -> event.kind() == kind && nodes.contains(event.node()))
-                .anyMatch(
-                        event -> violation.isNear(event.time(), logged.within().toNanos()));
+                .map(NodeEvent::time);
+        Stream<Long> times =
+                switch (logged.event()) {
+                    case SNAPSHOT_INSTALLED -> events.apply(NodeEvent.Kind.SNAPSHOT_INSTALLED);
+                    case REVOCATION_SKIPPED -> events.apply(NodeEvent.Kind.REVOCATION_SKIPPED);
+                    case FIRST_ELECTED ->
+                        violation.run().roles().stream()
+                                .filter(change -> change.role() == RoleChange.Role.LEADER)
+                                .min(Comparator.comparingLong(RoleChange::term))
+                                .filter(first -> nodes.contains(first.node()))
+                                .map(RoleChange::time)
+                                .stream();
+                };
+        return times.anyMatch(time -> violation.isNear(time, logged.within().toNanos()));
     }
 
     private static List<String> suspects(BugMatch match, Violation violation) {

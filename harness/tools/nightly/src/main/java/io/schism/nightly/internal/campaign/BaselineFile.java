@@ -7,6 +7,7 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.spi.input.InputValue;
 import io.schism.nemesis.spi.input.Spelling;
+import io.schism.nightly.internal.format.RetiredBugs;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.results.spi.run.Cause;
 import io.schism.results.spi.spec.BugMatch;
@@ -67,7 +68,7 @@ public final class BaselineFile {
             if (!source.equals(Baseline.KNOWN_BUGS)) {
                 Path path = InputValue.of("--baseline", source).path();
                 baseline = baseline.plus(read(path).stream()
-                        .map(entry -> resolve(plugins, catalog, path, entry))
+                        .map(entry -> resolve(plugins, catalog, path, RetiredBugs.migrate(entry)))
                         .toList());
             }
         }
