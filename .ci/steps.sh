@@ -2,7 +2,7 @@
 # shellcheck shell=bash
 
 # shellcheck disable=SC2034 # read by .ci/run and .ci/full
-quick_steps=(verify install lint etcd smoke)
+quick_steps=(verify install lint etcd released smoke)
 
 # Optional tools of the test suite: each program and the Debian package that provides it.
 optional_tools=(
@@ -78,6 +78,18 @@ step_lint() {
 step_etcd() {
   stop_etcd_build
   if has go; then .ci/fetch-etcd 3.7; else echo "ci: there is no Go to build etcd 3.7 with"; fi
+}
+
+# Opens the files that released builds have stored.
+step_released() {
+  local check=../shared/released/check
+  if [ ! -x $check ]; then
+    echo "ci: there is no $check to open the files of released builds with"
+  elif has go; then
+    $check ./schism
+  else
+    $check ./schism --no-cluster
+  fi
 }
 
 step_smoke() {
