@@ -310,7 +310,7 @@ class RecognitionTest extends RecognitionFixture {
 
     @Test
     void aCampaignCanAcceptOnlyAConfirmedLabel(@TempDir Path directory) throws IOException {
-        Files.writeString(directory.resolve("run.json"), "{}");
+        Files.createFile(directory.resolve("history.jsonl"));
         RunDirectory run = RunStore.open(directory);
         CheckResult invalid = CheckResult.of("replay", Verdict.INVALID, "a violation", Map.of());
 
@@ -402,7 +402,7 @@ class RecognitionTest extends RecognitionFixture {
     void readsTheCauseOfAStoredRunFromItsNodeLogs(@TempDir Path directory) throws IOException {
         expiredLease("a", 10, 2, 29.3);
         RunRecord record = record("etcd", ETCD);
-        Files.writeString(directory.resolve("run.json"), "{}");
+        Files.createFile(directory.resolve("history.jsonl"));
         RunDirectory run = RunStore.open(directory);
         run.writeInfo(record.info().withOrigin(Instant.EPOCH));
         Files.write(

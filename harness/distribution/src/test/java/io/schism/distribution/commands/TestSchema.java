@@ -2,6 +2,7 @@ package io.schism.distribution.commands;
 
 import io.schism.nightly.internal.campaign.MatrixOptions;
 import io.schism.results.spi.file.ResourceText;
+import io.schism.results.spi.format.TextFormat;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import java.io.UncheckedIOException;
@@ -33,6 +34,9 @@ final class TestSchema {
             Optional.ofNullable(defaults.get(key.name())).ifPresent(value -> property.put("default", value));
             properties.put(key.name(), property);
         }
+        properties.put(
+                TextFormat.KEY,
+                Map.of("const", TextFormat.TEST.version(), "description", "The version of this format. Optional."));
         Map<String, Object> schema = Map.of(
                 "$schema",
                 "https://json-schema.org/draft/2020-12/schema",

@@ -22,8 +22,10 @@ import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
 import shaded.schism.com.fasterxml.jackson.databind.MapperFeature;
 import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 import shaded.schism.com.fasterxml.jackson.databind.cfg.EnumFeature;
+import shaded.schism.com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import shaded.schism.com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import shaded.schism.com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
+import shaded.schism.com.fasterxml.jackson.databind.introspect.Annotated;
 import shaded.schism.com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import shaded.schism.com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import shaded.schism.com.fasterxml.jackson.databind.json.JsonMapper;
@@ -48,7 +50,8 @@ public final class StoredFormat<T> {
     private static final JsonSetter.Value EMPTY = JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY);
     private static final ObjectMapper MAPPER = JsonMapper.builder()
             .annotationIntrospector(new RequiredUnlessOmitted())
-            .enable(DeserializationFeature.USE_LONG_FOR_INTS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
             .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
             .enable(EnumFeature.WRITE_ENUMS_TO_LOWERCASE)
             .withConfigOverride(String.class, type -> type.setSetterInfo(EMPTY))
@@ -62,22 +65,40 @@ public final class StoredFormat<T> {
     private final Class<?> type;
     private final Function<Object, T> fromRecord;
     private final Function<T, ?> toRecord;
+    private final Consumer<ObjectNode> amendment;
     private final List<Consumer<ObjectNode>> migrations;
 
     private StoredFormat(
             Class<?> type,
             Function<Object, T> fromRecord,
             Function<T, ?> toRecord,
+            Consumer<ObjectNode> amendment,
             List<Consumer<ObjectNode>> migrations) {
         this.type = type;
         this.fromRecord = fromRecord;
         this.toRecord = toRecord;
+        this.amendment = amendment;
         this.migrations = migrations;
     }
 
     /** Returns version 1 of a format. */
     public static <T> StoredFormat<T> of(Class<T> type) {
-        return new StoredFormat<>(type, type::cast, record -> record, List.of());
+        return new StoredFormat<>(type, type::cast, record -> record, object -> {}, List.of());
+    }
+
+    /**
+     * Returns this format with an edit that brings the early forms of version 1, whose keys changed without a new
+     * version, into its last form. The edit must leave that form as it is.
+     */
+    public StoredFormat<T> amended(Consumer<ObjectNode> edit) {
+        return new StoredFormat<>(type, fromRecord, toRecord, amendment.andThen(edit), migrations);
+    }
+
+    /** Returns the objects in an array, for a migration to edit; none if the node is no array. */
+    public static Stream<ObjectNode> objectsIn(JsonNode array) {
+        return array.valueStream()
+                .filter(item -> array.isArray() && item.isObject())
+                .map(ObjectNode.class::cast);
     }
 
     /** Returns the next version of this format, given the edit that turns an object of this version into one of that. */
@@ -86,6 +107,7 @@ public final class StoredFormat<T> {
                 type,
                 fromRecord,
                 toRecord,
+                amendment,
                 Stream.concat(migrations.stream(), Stream.of(migration)).toList());
     }
 
@@ -96,7 +118,7 @@ public final class StoredFormat<T> {
      * @param writer the inverse of the reader
      */
     public <V> StoredFormat<V> as(Function<T, V> reader, Function<V, T> writer) {
-        return new StoredFormat<>(type, fromRecord.andThen(reader), writer.andThen(toRecord), migrations);
+        return new StoredFormat<>(type, fromRecord.andThen(reader), writer.andThen(toRecord), amendment, migrations);
     }
 
     /** Returns the version that is written. */
@@ -106,8 +128,26 @@ public final class StoredFormat<T> {
 
     /** Returns the JSON object of a record, whose first key is the version. */
     public ObjectNode write(T record) {
-        ObjectNode members = MAPPER.valueToTree(toRecord.apply(record));
-        return MAPPER.createObjectNode().put(VERSION_KEY, version()).setAll(members);
+        return MAPPER.createObjectNode().put(VERSION_KEY, version()).setAll(members(record));
+    }
+
+    /** Returns the JSON object of a record without the version. */
+    public ObjectNode members(T record) {
+        return MAPPER.valueToTree(toRecord.apply(record));
+    }
+
+    /**
+     * The inverse of {@link #members}.
+     *
+     * @throws IllegalArgumentException if the object has other keys than this format
+     */
+    public T bind(JsonNode members) {
+        try {
+            return fromRecord.apply(MAPPER.treeToValue(members, type));
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException(
+                    "the value does not have the keys of " + type.getName() + ": " + e.getOriginalMessage(), e);
+        }
     }
 
     /**
@@ -128,16 +168,20 @@ public final class StoredFormat<T> {
         if (found > version()) {
             throw new FormatException(newer(found, version()));
         }
+        if (found == 1) {
+            amendment.accept(object);
+        }
         migrations.stream().skip(found - 1).forEach(migration -> migration.accept(object));
         try {
-            return convert(MAPPER.treeToValue(object, type));
+            return convert(MAPPER.reader()
+                    .with(DeserializationFeature.USE_LONG_FOR_INTS)
+                    .treeToValue(object, type));
         } catch (UnrecognizedPropertyException e) {
-            throw new FormatException("has the key " + key(e) + ", which format version " + found
-                    + " does not have; restore the file, or upgrade Schism");
+            throw unknownKey(key(e), found);
         } catch (MismatchedInputException e) {
             if (e.getOriginalMessage().startsWith("Missing required")) {
-                throw new FormatException(
-                        "lacks the key " + key(e) + ", which format version " + found + " requires; restore the file");
+                throw new FormatException("lacks the key " + quoted(key(e)) + ", which format version " + found
+                        + " requires; restore the file");
             }
             throw e;
         }
@@ -159,18 +203,33 @@ public final class StoredFormat<T> {
                 + "; upgrade Schism";
     }
 
+    static FormatException unknownKey(String key, long version) {
+        return new FormatException("has the key " + quoted(key) + ", which format version " + version
+                + " does not have; restore the file, or upgrade Schism");
+    }
+
+    private static String quoted(String key) {
+        return '"' + key.replaceAll("\\p{Cntrl}", " ") + '"';
+    }
+
     private static String key(JsonMappingException failure) {
         return failure.getPath().stream()
                 .map(JsonMappingException.Reference::getFieldName)
                 .filter(name -> name != null)
-                .map(name -> name.replaceAll("\\p{Cntrl}", " "))
-                .collect(Collectors.joining(".", "\"", "\""));
+                .collect(Collectors.joining("."));
     }
 
     private static final class RequiredUnlessOmitted extends JacksonAnnotationIntrospector {
         @Override
         public Boolean hasRequiredMarker(AnnotatedMember member) {
             return !member.hasAnnotation(JsonInclude.class);
+        }
+
+        @Override
+        public JsonSetter.Value findSetterInfo(Annotated member) {
+            return member.getRawType().isPrimitive() && !member.hasAnnotation(JsonInclude.class)
+                    ? JsonSetter.Value.forValueNulls(Nulls.FAIL)
+                    : super.findSetterInfo(member);
         }
     }
 

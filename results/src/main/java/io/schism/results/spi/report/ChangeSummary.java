@@ -6,7 +6,7 @@ import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.comparison.SideBySide;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestKey;
-import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.RunFile;
 import io.schism.results.spi.verdict.RunVerdict;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,15 +48,13 @@ public record ChangeSummary(
      * @throws io.schism.results.spi.store.RunStoreException if a file is damaged
      */
     public static Optional<ChangeSummary> read(RunInfo info, RunVerdict verdict, Path directory) {
-        return Json.readFile(directory.resolve(ReferenceComparison.FILE), ReferenceComparison.class)
-                .map(comparison -> of(info, verdict, directory, comparison));
+        return RunFile.COMPARISON.read(directory).map(comparison -> of(info, verdict, directory, comparison));
     }
 
     /** Like {@link #read}, for a comparison that is at hand. */
     public static ChangeSummary of(RunInfo info, RunVerdict verdict, Path directory, ReferenceComparison comparison) {
         ReferenceComparison.Build reference = comparison.reference();
-        Optional<ChangeReport> change = Json.readFile(directory.resolve(ChangeReport.FILE), ChangeReport.class)
-                .filter(unused -> !reference.unchanged());
+        Optional<ChangeReport> change = RunFile.CHANGE.read(directory).filter(unused -> !reference.unchanged());
         ChangeAnswer failures = ChangeAnswer.newFailures(verdict, comparison);
         boolean endedEarly = change.isPresent()
                 && ChangeAnswer.newFailure(verdict, comparison).isPresent();

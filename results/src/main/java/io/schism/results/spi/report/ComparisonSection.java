@@ -3,8 +3,8 @@ package io.schism.results.spi.report;
 import io.schism.checkers.spi.Formats;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.run.RunInfo;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunFile;
 import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.results.spi.verdict.Status;
 import java.util.List;
@@ -25,7 +25,8 @@ record ComparisonSection(ChangeSummary change, List<Row> rows) {
 
     /** Reads the comparison of a run; empty if it had no reference. */
     static Optional<ComparisonSection> read(RunInfo info, RunVerdict verdict, RunDirectory directory) {
-        return Json.readFile(directory.path().resolve(ReferenceComparison.FILE), ReferenceComparison.class)
+        return RunFile.COMPARISON
+                .read(directory.path())
                 .map(comparison -> new ComparisonSection(
                         ChangeSummary.of(info, verdict, directory.path(), comparison),
                         Stream.concat(

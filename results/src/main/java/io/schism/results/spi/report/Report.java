@@ -22,8 +22,8 @@ import io.schism.results.spi.metrics.RunMetrics;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
-import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunLines;
 import io.schism.results.spi.verdict.BugLabel;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.RunVerdict;
@@ -79,7 +79,7 @@ public final class Report {
         long violation =
                 run.result() == null ? -1 : run.result().firstViolationTime().orElse(-1);
         CrashPointTable points = CrashPointTable.of(
-                JsonLines.read(directory.path().resolve(CrashPointEntry.FILE), CrashPointEntry.class),
+                RunLines.CRASH_POINTS.read(directory.path().resolve(CrashPointEntry.FILE)),
                 run.faults().stream()
                         .filter(fault -> fault.begun() != null && fault.begun() <= violation)
                         .map(FaultPeriod::id)

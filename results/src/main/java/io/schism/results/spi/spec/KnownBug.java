@@ -3,6 +3,7 @@ package io.schism.results.spi.spec;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.spi.input.InputValue;
+import io.schism.results.spi.format.TextFormat;
 import java.time.LocalDate;
 import java.time.format.DateTimeParseException;
 import java.util.LinkedHashMap;
@@ -115,8 +116,8 @@ public final class KnownBug {
     public static List<KnownBug> parse(String text) {
         Map<String, KnownBug> bugs = new LinkedHashMap<>();
         for (InputValue document : InputValue.parseAll(text)) {
-            for (InputValue entry : document.items()) {
-                KnownBug bug = new KnownBug(entry);
+            for (InputValue entry : TextFormat.BASELINE.read(document).items()) {
+                KnownBug bug = new KnownBug(TextFormat.BASELINE.read(entry));
                 if (bugs.put(bug.id, bug) != null) {
                     throw entry.get("id").invalid("is listed twice; remove one entry");
                 }

@@ -3,6 +3,7 @@ package io.schism.results.spi.spec;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.secret.Secrets;
 import io.schism.nemesis.spi.input.InputValue;
+import io.schism.results.spi.format.TextFormat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;
@@ -97,8 +98,15 @@ public final class TestFile {
                 || (input.line() == 0 && input.members().isEmpty())) {
             throw new UsageException("it is not a test file; write one option per line, such as system: ratis");
         }
-        input.requireKeysAmong(TestKey.all().stream().map(TestKey::name).toList());
-        return TestSpec.read(input);
+        InputValue test = TextFormat.TEST.read(input);
+        test.requireKeysAmong(TestKey.all().stream().map(TestKey::name).toList());
+        return TestSpec.read(test);
+    }
+
+    /** Returns the text of a file that is kept: its version, followed by {@link #format}. */
+    public static String versioned(TestSpec test) {
+        return TextFormat.KEY + ": " + TextFormat.TEST.version() + "\n"
+                + (test.equals(TestSpec.EMPTY) ? "" : format(test));
     }
 
     /**

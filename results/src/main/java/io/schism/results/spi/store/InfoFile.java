@@ -19,8 +19,6 @@ import shaded.schism.com.fasterxml.jackson.annotation.JsonUnwrapped;
  * @param resolved the {@link MergePatch} that turns the options of the test into the configuration of the run
  */
 record InfoFile(
-        int formatVersion,
-
         @JsonUnwrapped
         @JsonIgnoreProperties(
                 value = {"commandLine", "configuration"},
@@ -36,11 +34,7 @@ record InfoFile(
 
     private static InfoFile of(
             RunInfo info, String launcher, Map<String, @Nullable Object> configuration, TestSpec test) {
-        return new InfoFile(
-                RunDirectory.FORMAT_VERSION,
-                info,
-                launcher,
-                MergePatch.between(options(test), Json.members(configuration)));
+        return new InfoFile(info, launcher, MergePatch.between(options(test), Json.members(configuration)));
     }
 
     /** Returns the file that describes the same run once its test has been replaced. */

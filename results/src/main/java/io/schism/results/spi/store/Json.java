@@ -37,16 +37,18 @@ import shaded.schism.com.fasterxml.jackson.databind.SerializerProvider;
 import shaded.schism.com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import shaded.schism.com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import shaded.schism.com.fasterxml.jackson.databind.cfg.EnumFeature;
+import shaded.schism.com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import shaded.schism.com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import shaded.schism.com.fasterxml.jackson.databind.json.JsonMapper;
 import shaded.schism.com.fasterxml.jackson.databind.module.SimpleModule;
+import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 import shaded.schism.com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import shaded.schism.com.fasterxml.jackson.databind.util.StdConverter;
 
 /**
  * Converts records, maps and lists to and from JSON. Durations are written in nanoseconds. Integers in maps are read as
- * {@link Long}, as in operations and results. Missing properties become empty, null or zero; unknown ones, such as
- * those from a later version, are ignored. Thread-safe.
+ * {@link Long}, as in operations and results. Missing properties become empty, null or zero, and unknown ones are
+ * ignored, so what Schism stores is read with a {@link StoredFormat} instead. Thread-safe.
  */
 public final class Json {
     private static final JsonSetter.Value EMPTY = JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY);
@@ -66,6 +68,9 @@ public final class Json {
             .addMixIn(Operation.class, OperationMembers.class)
             .build();
     private static final ObjectMapper INDENTED = MAPPER.copy().enable(SerializationFeature.INDENT_OUTPUT);
+    private static final ObjectMapper EXACT = MAPPER.copy()
+            .disable(DeserializationFeature.USE_LONG_FOR_INTS)
+            .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
     private static final TypeReference<Map<String, @Nullable Object>> OBJECT = new TypeReference<>() {};
 
     private Json() {}
@@ -95,6 +100,20 @@ public final class Json {
         return MAPPER.convertValue(object, OBJECT);
     }
 
+    /** Returns the JSON of a value as a tree. */
+    static ObjectNode tree(Object value) {
+        return EXACT.valueToTree(value);
+    }
+
+    /**
+     * Returns a stored format for a type whose JSON has the keys of the stored record. Writing fails if it has others;
+     * such a type needs {@linkplain StoredFormat#as a conversion of its own}.
+     */
+    public static <S, T> StoredFormat<T> withSameKeys(StoredFormat<S> format, Class<T> type) {
+        return format.as(
+                stored -> MAPPER.convertValue(format.members(stored), type), value -> format.bind(tree(value)));
+    }
+
     /** Parses a record; empty if the text is malformed, for example a line truncated by a crash. */
     public static <T> Optional<T> read(String text, Class<T> type) {
         try {
@@ -102,23 +121,6 @@ public final class Json {
         } catch (JsonProcessingException damaged) {
             return Optional.empty();
         }
-    }
-
-    /**
-     * Parses a record and requires all of its properties.
-     *
-     * @throws JsonProcessingException if the text is malformed or lacks a property
-     */
-    public static <T> T readStrict(String text, Class<T> type) throws JsonProcessingException {
-        T record = MAPPER.readerFor(type)
-                .with(
-                        DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
-                        DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-                .readValue(text);
-        if (record == null) {
-            throw new JsonParseException(null, "expected a JSON object, found null");
-        }
-        return record;
     }
 
     private static String write(ObjectMapper mapper, @Nullable Object value) {

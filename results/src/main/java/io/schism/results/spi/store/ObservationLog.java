@@ -2,6 +2,7 @@ package io.schism.results.spi.store;
 
 import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.spi.replica.Observation;
+import io.schism.results.spi.format.FormatException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,9 +25,9 @@ public final class ObservationLog {
         try (BufferedReader reader = Files.newBufferedReader(file)) {
             for (String line = reader.readLine(); line != null; line = reader.readLine()) {
                 try {
-                    observations.add(Json.readStrict(line, Observation.class));
+                    observations.add(RunLines.REPLICAS.parse(line));
                 } catch (JsonProcessingException e) {
-                    if (reader.readLine() != null) {
+                    if (e instanceof FormatException || reader.readLine() != null) {
                         throw new MalformedHistoryException(
                                 file + ", line " + (observations.size() + 1) + ": " + e.getOriginalMessage());
                     }

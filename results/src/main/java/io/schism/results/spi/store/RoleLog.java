@@ -2,6 +2,7 @@ package io.schism.results.spi.store;
 
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
+import io.schism.results.spi.format.RoleLine;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -14,13 +15,15 @@ import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
  * number of snapshots that each node installed, if the node's log reports it.
  */
 public final class RoleLog implements AutoCloseable {
-    private record Line(
+    record Line(
             long time,
             String node,
             @Nullable Role role,
             long term,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long snapshots) {}
+
+    static final RunLines<Line> LINES = RunLines.ofRun(RoleLine.FORMAT, Line.class);
 
     private final JsonLines lines;
 
@@ -35,12 +38,12 @@ public final class RoleLog implements AutoCloseable {
 
     /** Appends a role change whose exact time is known. The role is null if the node stopped reporting one. */
     public void append(String node, long time, @Nullable Role role, long term) {
-        lines.append(new Line(time, node, role, term, null));
+        lines.append(LINES.line(new Line(time, node, role, term, null)));
     }
 
     /** Appends the number of snapshots that a node installed during the run. */
     public void snapshots(String node, long time, long installed) {
-        lines.append(new Line(time, node, null, 0, installed));
+        lines.append(LINES.line(new Line(time, node, null, 0, installed)));
     }
 
     @Override
@@ -50,7 +53,7 @@ public final class RoleLog implements AutoCloseable {
 
     /** Returns the role changes in chronological order, skipping truncated lines; empty if the file is missing. */
     public static List<RoleChange> read(Path file) {
-        return JsonLines.read(file, Line.class).stream()
+        return LINES.read(file).stream()
                 .filter(line -> line.snapshots == null)
                 .map(line -> new RoleChange(line.node, line.time, line.time, line.role, line.term))
                 .sorted(Comparator.comparingLong(RoleChange::time))
@@ -59,7 +62,7 @@ public final class RoleLog implements AutoCloseable {
 
     /** Returns the total number of installed snapshots, or null if it was not recorded. */
     static @Nullable Long snapshots(Path file) {
-        return JsonLines.read(file, Line.class).stream()
+        return LINES.read(file).stream()
                 .map(Line::snapshots)
                 .filter(Objects::nonNull)
                 .reduce(Long::sum)

@@ -7,8 +7,12 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.replica.Observation;
+import io.schism.nemesis.spi.input.InputValue;
 import io.schism.nemesis.spi.plan.Plan;
 import io.schism.results.RoleChange;
+import io.schism.results.spi.format.StoredFormat;
+import io.schism.results.spi.format.StoredInfo;
+import io.schism.results.spi.format.TextFormat;
 import io.schism.results.spi.logs.NodeEvents;
 import io.schism.results.spi.logtext.LogFormat;
 import io.schism.results.spi.run.Activity;
@@ -19,6 +23,7 @@ import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.run.Traffic;
 import io.schism.results.spi.spec.FaultPlan;
 import io.schism.results.spi.spec.TestFile;
+import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.verdict.BugLabel;
 import io.schism.results.spi.verdict.Failure;
@@ -39,11 +44,9 @@ import org.jspecify.annotations.Nullable;
  * {@link RunStoreException} that names it.
  */
 public final class RunDirectory {
-    /** The version of the file formats, stored in {@code run.json} and {@code verdict.json}. */
-    static final int FORMAT_VERSION = 1;
+    static final String INTERIM = "interim.json";
 
     private static final int MAX_NAME_LENGTH = 80;
-    private static final String CARDS = "cards.json";
     private static final String STEPS = "steps.json";
 
     private final Path path;
@@ -102,7 +105,7 @@ public final class RunDirectory {
 
     /** Returns the path of {@code verdict.json}. */
     public Path verdictFile() {
-        return path.resolve("verdict.json");
+        return RunFile.VERDICT.in(path);
     }
 
     /** Returns the path of {@code report.html}. */
@@ -112,7 +115,7 @@ public final class RunDirectory {
 
     /** Returns {@code run.json}, the run's parameters. */
     public Path infoFile() {
-        return path.resolve("run.json");
+        return RunFile.INFO.in(path);
     }
 
     /** Returns the role changes from the node logs or, if there are none, from the status responses. */
@@ -122,7 +125,7 @@ public final class RunDirectory {
             return logged;
         }
         PolledRoles polled = new PolledRoles();
-        JsonLines.read(replicasFile(), Observation.class).forEach(polled::add);
+        RunLines.REPLICAS.read(replicasFile()).forEach(polled::add);
         return polled.changes();
     }
 
@@ -145,7 +148,7 @@ public final class RunDirectory {
 
     /** Returns the resource usage; empty if it was not recorded. */
     public Resources readResources() {
-        return new Resources(JsonLines.read(resourcesFile(), Resources.Sample.class));
+        return new Resources(RunLines.RESOURCES.read(resourcesFile()));
     }
 
     /** Returns the number of installed snapshots, or null if the node logs do not report it. */
@@ -199,8 +202,8 @@ public final class RunDirectory {
     public void writeTest(TestSpec test) {
         TestSpec previous = intactTest();
         // In this order, a run that is killed in between loses no option.
-        AtomicFile.write(testFile(), TestFile.format(test));
-        Json.readFile(infoFile(), InfoFile.class).ifPresent(stored -> write(stored.rebased(previous, intactTest())));
+        AtomicFile.write(testFile(), TestFile.versioned(test));
+        RunFile.INFO.read(path).ifPresent(stored -> write(stored.rebased(previous, intactTest())));
     }
 
     /** Writes or replaces {@code run.json}, without what {@code test.yaml} already says. */
@@ -209,7 +212,7 @@ public final class RunDirectory {
     }
 
     private void write(InfoFile content) {
-        AtomicFile.write(infoFile(), Json.indented(content) + "\n");
+        RunFile.INFO.write(path, content);
     }
 
     private Path testFile() {
@@ -219,10 +222,20 @@ public final class RunDirectory {
     /** Returns the stored test, or the empty one if there is none. */
     private TestSpec readTest() {
         try {
-            return Json.isMissing(testFile()) ? TestSpec.EMPTY : TestFile.read(testFile());
+            return Json.isMissing(testFile()) ? TestSpec.EMPTY : TestFile.read(testFile(), this::readKnownKeys);
         } catch (UsageException e) {
             throw new RunStoreException(testFile() + " is damaged; restore it (" + e.getMessage() + ")");
         }
+    }
+
+    /** Tells a test that a later release wrote from a damaged one. */
+    private TestSpec readKnownKeys(InputValue test) {
+        TextFormat.TEST
+                .refusal(test, TestKey.all().stream().map(TestKey::name).toList())
+                .ifPresent(refusal -> {
+                    throw Json.unparsable(testFile(), "", refusal);
+                });
+        return TestFile.read(test);
     }
 
     /** Ignores a test that was damaged during the run, which must not cost the run its verdict. */
@@ -240,7 +253,7 @@ public final class RunDirectory {
      * @param notes remarks that do not affect the verdict, one sentence each
      */
     public void writeVerdict(RunVerdict verdict, List<String> notes) {
-        AtomicFile.write(verdictFile(), Json.indented(VerdictFile.of(verdict, notes)) + "\n");
+        RunFile.VERDICT.write(path, VerdictFile.of(verdict, notes));
         try {
             Optional<OwnedRun> run = OwnedRun.of(path);
             if (run.isPresent()) {
@@ -255,45 +268,37 @@ public final class RunDirectory {
      * Returns {@code interim.json}, the violations that were reported so far. It lasts until the verdict is written.
      */
     public Path interimFile() {
-        return path.resolve("interim.json");
+        return path.resolve(INTERIM);
     }
 
     /** Returns the known bug that the run shows or resembles; empty if there is none or the run has no verdict. */
     public Optional<BugLabel> readBugLabel() {
-        return Json.readFile(verdictFile(), VerdictFile.class).map(VerdictFile::knownBug);
+        return RunFile.VERDICT.read(path).map(VerdictFile::knownBug);
     }
 
     /** Returns the likely cause of the first violation; empty if it is unknown. */
     public String readCause() {
-        return Json.readFile(verdictFile(), VerdictFile.class)
-                .map(VerdictFile::cause)
-                .orElse("");
+        return RunFile.VERDICT.read(path).map(VerdictFile::cause).orElse("");
     }
 
     /** Returns whether {@code --fail-fast} ended the run. */
     public boolean failedFast() {
-        return Json.readFile(verdictFile(), VerdictFile.class)
-                .filter(VerdictFile::failedFast)
-                .isPresent();
+        return RunFile.VERDICT.read(path).filter(VerdictFile::failedFast).isPresent();
     }
 
     /** Returns the violations and exceeded limits by kind; at least one if the run is invalid, and otherwise none. */
     public List<Failure> readFailures() {
-        return Json.readFile(verdictFile(), VerdictFile.class)
-                .map(VerdictFile::allFailures)
-                .orElse(List.of());
+        return RunFile.VERDICT.read(path).map(VerdictFile::allFailures).orElse(List.of());
     }
 
     /** Writes or replaces {@code cards.json}. The first card is that of the failure that most needs investigating. */
     public void writeCards(List<Failure.Card> cards) {
-        AtomicFile.write(path.resolve(CARDS), Json.indented(new CardsFile(cards)) + "\n");
+        RunFile.CARDS.write(path, new RunFile.Cards(cards));
     }
 
     /** Returns one card for each id among the run's failures; none if they have not been written. */
     public List<Failure.Card> readCards() {
-        return Json.readFile(path.resolve(CARDS), CardsFile.class)
-                .map(CardsFile::cards)
-                .orElse(List.of());
+        return RunFile.CARDS.read(path).map(RunFile.Cards::cards).orElse(List.of());
     }
 
     /** Writes the steps of a lock-step episode, each as a line of a schedule. */
@@ -324,23 +329,21 @@ public final class RunDirectory {
     }
 
     /**
-     * Returns the run's parameters; empty if {@code run.json} is missing. Missing properties are empty or zero. The
+     * Returns the run's parameters; empty if {@code run.json} is missing. The
      * command line is derived from {@code test.yaml}, so it may differ from the one that was typed.
      */
     public Optional<RunInfo> readInfo() {
-        return Json.readFile(infoFile(), InfoFile.class).map(stored -> stored.toInfo(readTest(), testFile()));
+        return RunFile.INFO.read(path).map(stored -> stored.toInfo(readTest(), testFile()));
     }
 
     /** Returns the checkers' result; empty if {@code verdict.json} is missing, as in a crashed or unfinished run. */
     public Optional<CheckResult> readVerdict() {
-        return Json.readFile(verdictFile(), VerdictFile.class).map(VerdictFile::result);
+        return RunFile.VERDICT.read(path).map(VerdictFile::result);
     }
 
     /** Returns the notes stored with the verdict; empty if there is no verdict. */
     public List<String> readNotes() {
-        return Json.readFile(verdictFile(), VerdictFile.class)
-                .map(VerdictFile::notes)
-                .orElse(List.of());
+        return RunFile.VERDICT.read(path).map(VerdictFile::notes).orElse(List.of());
     }
 
     /**
@@ -373,8 +376,6 @@ public final class RunDirectory {
         return safe.isEmpty() ? "unnamed" : safe.toString();
     }
 
-    private record CardsFile(List<Failure.Card> cards) {}
-
     private record Header(long formatVersion) {}
 
     /** Refuses a run in a newer format, whose files could be misread. */
@@ -382,9 +383,8 @@ public final class RunDirectory {
         long version = Json.readFile(infoFile(), Header.class)
                 .map(Header::formatVersion)
                 .orElse(0L);
-        if (version > FORMAT_VERSION) {
-            throw new RunStoreException(path + " has format version " + version
-                    + ", but this Schism reads only up to version " + FORMAT_VERSION + "; upgrade Schism");
+        if (version > StoredInfo.FORMAT.version()) {
+            throw new RunStoreException(path + " " + StoredFormat.newer(version, StoredInfo.FORMAT.version()));
         }
     }
 }

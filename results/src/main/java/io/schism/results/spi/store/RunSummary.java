@@ -1,7 +1,11 @@
 package io.schism.results.spi.store;
 
 import io.schism.checkers.Verdict;
+import io.schism.results.spi.format.FormatException;
+import io.schism.results.spi.format.StoredFormat;
+import io.schism.results.spi.format.StoredVerdict;
 import io.schism.results.spi.run.RunInfo;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +35,7 @@ public record RunSummary(
         String reason,
         Instant started) {
     private static final JsonFactory FACTORY = new JsonFactory();
+    private static final int VERDICT_VERSION = StoredVerdict.FORMAT.version();
     private static final String DAMAGED_VERDICT = "verdict.json is damaged";
 
     static RunSummary of(Path root, RunDirectory run) {
@@ -44,7 +49,9 @@ public record RunSummary(
                     run,
                     null,
                     Verdict.UNKNOWN,
-                    Json.parserFailure(e).orElse("test.yaml or run.json is damaged"),
+                    e.getCause() instanceof FormatException
+                            ? String.valueOf(e.getMessage()).replace(run.path() + File.separator, "")
+                            : Json.parserFailure(e).orElse("test.yaml or run.json is damaged"),
                     lastModified(run.path()));
         }
         Verdict verdict = null;
@@ -62,6 +69,11 @@ public record RunSummary(
                     }
                     if (value != null && name.equals("reason")) {
                         reason = value;
+                    }
+                    if (name.equals(StoredFormat.VERSION_KEY) && parser.getValueAsLong() > VERDICT_VERSION) {
+                        verdict = Verdict.UNKNOWN;
+                        reason = "verdict.json " + StoredFormat.newer(parser.getValueAsLong(), VERDICT_VERSION);
+                        break;
                     }
                     parser.skipChildren();
                 }

@@ -18,10 +18,9 @@ import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonProperty;
 
 /**
- * The content of {@code verdict.json}. The verdict comes first, so that listing runs need not read the rest.
+ * The content of {@code verdict.json}, in the types of the program.
  *
  * @param status the id of the verdict, or {@code accepted} if the run passes although it has failures
- * @param formatVersion {@link RunDirectory#FORMAT_VERSION}
  * @param firstViolationNanos the history time of the first violation in nanoseconds; null if there is none
  * @param knownBug the known bug that the run shows or resembles; null if there is none
  * @param cause the likely cause of the leading violation; empty if it is unknown
@@ -37,7 +36,6 @@ record VerdictFile(
         Verdict verdict,
         String reason,
         String status,
-        int formatVersion,
 
         @JsonProperty("firstViolationNanos") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long firstViolationNanos,
 
@@ -64,7 +62,6 @@ record VerdictFile(
                 run.verdict(),
                 run.reason(),
                 run.status(),
-                RunDirectory.FORMAT_VERSION,
                 result.firstViolationTime().isPresent()
                         ? (Long) result.firstViolationTime().getAsLong()
                         : null,

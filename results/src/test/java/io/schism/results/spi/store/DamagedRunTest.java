@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DamagedRunTest {
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "{}", "null", "{\"verdict\":\"valid\",\"reason\":\"fine\",\"checkers\":["})
+    @ValueSource(strings = {"", "null", "{\"verdict\":\"valid\",\"reason\":\"fine\",\"checkers\":["})
     void damagedVerdictIsAnErrorAndIsListedAsUnknown(String content, @TempDir Path runs) throws IOException {
         RunDirectory run = new RunDirectory(Files.createDirectories(runs.resolve("register/1")));
         Files.createFile(run.historyFile());

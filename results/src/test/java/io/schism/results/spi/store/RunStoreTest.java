@@ -91,7 +91,8 @@ class RunStoreTest {
         Files.writeString(run.verdictFile(), "{\"verdict\": \"val");
         assertThatThrownBy(run::readVerdict).isInstanceOf(RunStoreException.class);
         assertThat(RunStore.at(directory).list().get(0).verdict()).isEqualTo(Verdict.UNKNOWN);
-        Files.writeString(run.verdictFile(), "{\"verdict\": \"fine\"}");
+        Files.writeString(
+                run.verdictFile(), "{\"verdict\": \"fine\", \"reason\": \"\", \"notes\": [], \"checkers\": []}");
         assertThat(run.readVerdict().orElseThrow().verdict()).isEqualTo(Verdict.UNKNOWN);
     }
 

@@ -176,22 +176,6 @@ class StoredRunTest {
     }
 
     @Test
-    void defaultsMissingPropertiesOfRunInfo() throws IOException {
-        RunDirectory damaged = new RunDirectory(directory);
-        Files.writeString(damaged.infoFile(), "{\"workload\":\"register\",\"seed\":7,\"new\":1}");
-
-        RunInfo info = damaged.readInfo().orElseThrow();
-
-        assertThat(info.workload()).isEqualTo("register");
-        assertThat(info.system()).isEmpty();
-        assertThat(info.nodes()).isEmpty();
-        assertThat(info.seed()).isEqualTo(7);
-        assertThat(info.started()).isEqualTo(Instant.EPOCH);
-        assertThat(info.ended()).isNull();
-        assertThat(info.configuration()).isEmpty();
-    }
-
-    @Test
     void writesTheSameContentInTheCurrentFormat() throws IOException {
         RunDirectory copy = new RunDirectory(directory);
 

@@ -400,7 +400,8 @@ class CheckCommandTest {
         Files.writeString(
                 run.resolve("run.json"),
                 "{\"resolved\":{\"workload\":\"x\"},\"workload\":\"" + workload
-                        + "\",\"nodes\":[\"n1\",\"n2\",\"n3\"],\"concurrency\":6}");
+                        + "\",\"nodes\":[\"n1\",\"n2\",\"n3\"],\"concurrency\":6,\"system\":\"\",\"seed\":0,"
+                        + "\"environment\": \"\", \"started\": \"2020-01-01T00:00:00Z\", \"ended\": null, \"versions\": {}}");
         Files.writeString(run.resolve("history.jsonl"), history);
         return run;
     }

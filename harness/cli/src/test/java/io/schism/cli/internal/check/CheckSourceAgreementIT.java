@@ -105,7 +105,9 @@ class CheckSourceAgreementIT {
     private JsonNode checkAsRunAndAsFile(String workload, Path history) throws IOException {
         Files.writeString(
                 directory.resolve("run.json"),
-                "{\"seed\":11,\"workload\":\"" + workload + "\",\"nodes\":[\"n1\",\"n2\",\"n3\"],\"concurrency\":6}");
+                "{\"seed\":11,\"workload\":\"" + workload
+                        + "\",\"nodes\":[\"n1\",\"n2\",\"n3\"],\"concurrency\":6,\"system\":\"\",\"resolved\":{},"
+                        + "\"environment\": \"\", \"started\": \"2020-01-01T00:00:00Z\", \"ended\": null, \"versions\": {}}");
         RunStore.open(directory)
                 .writeVerdict(
                         RunVerdict.of(CheckResult.compose("run", List.of(CheckResult.valid("nemesis", "no faults")))),

@@ -42,7 +42,10 @@ final class RaftTraceFileTest {
     Path run;
 
     private CheckResult recheck(CheckResult original) throws IOException {
-        Files.writeString(run.resolve("run.json"), "{}");
+        Files.writeString(run.resolve("run.json"), """
+                {"workload": "", "system": "", "nodes": [], "concurrency": 0, "seed": 1, "resolved": {},
+                 "environment": "local", "started": "2020-01-01T00:00:00Z", "ended": null, "versions": {}}
+                """);
         RunDirectory directory = RunStore.open(run);
         directory.writeVerdict(RunVerdict.of(original), List.of());
         return new StoredRun(directory, directory.readInfo().orElseThrow(), Optional.empty())

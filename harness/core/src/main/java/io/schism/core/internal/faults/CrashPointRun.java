@@ -12,6 +12,7 @@ import io.schism.nemesis.spi.run.FaultSource;
 import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.nemesis.spi.run.NemesisSummary;
 import io.schism.results.spi.store.JsonLines;
+import io.schism.results.spi.store.RunLines;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -56,10 +57,7 @@ final class CrashPointRun implements FaultSource {
                 prepared.controls(),
                 nemesis,
                 configuration.seed(),
-                configuration
-                        .crashPoints()
-                        .map(file -> JsonLines.read(file, CrashPointEntry.class))
-                        .orElse(List.of()),
+                configuration.crashPoints().map(RunLines.CRASH_POINTS::read).orElse(List.of()),
                 entry -> record(entry, prepared.directory()));
         events.subscribeDirect(FaultChanged.class, event -> sweep.faultChanged(event.fault()));
         events.subscribeDirect(LineLogged.class, event -> sweep.logged(event.node(), event.line()));
@@ -72,9 +70,9 @@ final class CrashPointRun implements FaultSource {
 
     private void record(CrashPointEntry entry, Path directory) {
         entries.add(entry);
-        JsonLines.add(directory.resolve(CrashPointEntry.FILE), entry);
+        JsonLines.add(directory.resolve(CrashPointEntry.FILE), RunLines.CRASH_POINTS.line(entry));
         if (entry.attempt() != null) {
-            configuration.crashPoints().ifPresent(file -> JsonLines.add(file, entry));
+            configuration.crashPoints().ifPresent(file -> JsonLines.add(file, RunLines.CRASH_POINTS.line(entry)));
         }
     }
 

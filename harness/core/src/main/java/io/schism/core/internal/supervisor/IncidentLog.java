@@ -9,6 +9,7 @@ import io.schism.checkers.spi.Formats;
 import io.schism.core.internal.event.ResultSource;
 import io.schism.results.spi.run.Incident;
 import io.schism.results.spi.store.JsonLines;
+import io.schism.results.spi.store.RunLines;
 import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.verdict.Assessment;
 import java.nio.file.Path;
@@ -32,13 +33,13 @@ public final class IncidentLog implements ResultSource {
     /** Opens the log, with the incidents that the file already has. */
     public IncidentLog(Path file) {
         this.file = file;
-        this.incidents = new ArrayList<>(JsonLines.read(file, Incident.class));
+        this.incidents = new ArrayList<>(RunLines.INCIDENTS.read(file));
     }
 
     synchronized void add(Incident incident) {
         incidents.add(incident);
         try {
-            JsonLines.add(file, incident);
+            JsonLines.add(file, RunLines.INCIDENTS.line(incident));
         } catch (RunStoreException e) {
             incidents.add(
                     new Incident.Inconclusive(incident.time(), "incident not stored", String.valueOf(e.getMessage())));

@@ -18,6 +18,7 @@ import io.schism.nemesis.spi.lifecycle.FaultEvent.Healed;
 import io.schism.nemesis.spi.lifecycle.Problem;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.store.JsonLines;
+import io.schism.results.spi.store.RunLines;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -45,7 +46,7 @@ public final class FaultRecorder implements AutoCloseable {
         this.faults = new JsonLines(file);
         this.leaders = new LeaderRecorder(recorder);
         events.subscribeDirect(ReplicaObserved.class, event -> leaders.observed(event.observation()));
-        events.subscribeDirect(FaultChanged.class, event -> faults.append(event.fault()));
+        events.subscribeDirect(FaultChanged.class, event -> faults.append(RunLines.faultLine(event.fault())));
         events.subscribeDirect(FaultChanged.class, event -> addToHistory(event.fault()));
         events.subscribeDirect(HarnessFailed.class, this::recordFailure);
         events.subscribeDirect(StallDetector.Stalled.class, stall -> recordStall(stall.since(), stall.time()));

@@ -8,6 +8,7 @@ import io.schism.core.internal.replica.RoleWatch;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RoleLog;
 import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunLines;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -51,12 +52,12 @@ public final class NodeFiles implements AutoCloseable {
 
     private synchronized void storeReplica(ReplicaObserved event) {
         replicas = replicas == null ? new JsonLines(directory.replicasFile()) : replicas;
-        replicas.append(event.observation());
+        replicas.append(RunLines.REPLICAS.line(event.observation()));
     }
 
     private void storeResources(ResourcesSampled event) {
         try {
-            resources.append(event.sample());
+            resources.append(RunLines.RESOURCES.line(event.sample()));
         } catch (UncheckedIOException diskFull) {
             return; // the recorder reports a full disk, and the charts can do without this sample
         }

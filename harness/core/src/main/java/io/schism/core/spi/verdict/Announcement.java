@@ -1,9 +1,8 @@
 package io.schism.core.spi.verdict;
 
 import io.schism.checkers.spi.Formats;
-import io.schism.results.spi.store.AtomicFile;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunFile;
 import java.util.List;
 
 /**
@@ -15,6 +14,8 @@ import java.util.List;
  * @param index the number of operations that had been checked by then
  */
 public record Announcement(String checker, long time, long index) {
+    private static final RunFile<InterimFile> FILE = RunFile.interim(InterimFile.class);
+
     /** Returns a clause that says which checker reported the violation, and when. */
     public String describe() {
         return checker + " reported a violation after " + Formats.duration(time) + ", before operation " + index;
@@ -22,14 +23,12 @@ public record Announcement(String checker, long time, long index) {
 
     /** Writes or replaces {@code interim.json}, which lasts until the verdict is written. */
     public static void write(RunDirectory directory, List<Announcement> violations) {
-        AtomicFile.write(directory.interimFile(), Json.indented(new InterimFile(violations)) + "\n");
+        FILE.write(directory.path(), new InterimFile(violations));
     }
 
     /** Returns the violations that were reported during a run that has no verdict; empty if there were none. */
     public static List<Announcement> read(RunDirectory directory) {
-        return Json.readFile(directory.interimFile(), InterimFile.class)
-                .map(InterimFile::violations)
-                .orElse(List.of());
+        return FILE.read(directory.path()).map(InterimFile::violations).orElse(List.of());
     }
 
     /** The content of {@code interim.json}. */

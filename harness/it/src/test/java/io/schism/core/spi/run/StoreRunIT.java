@@ -174,7 +174,9 @@ class StoreRunIT {
         Path plan = Files.writeString(runs.resolve("faults.jsonl"), "");
         Files.writeString(runs.resolve("test.yaml"), "{system: etcd, set: {read: serializable}}");
         Files.writeString(runs.resolve("run.json"), """
-                {"resolved": {"set": {"heartbeat": "15ms", "election-timeout": "150ms", "auth": "on"}}}
+                {"workload": "store", "system": "etcd", "nodes": [], "concurrency": 0, "seed": 1,
+                 "environment": "local", "started": "2020-01-01T00:00:00Z", "ended": null, "versions": {},
+                 "resolved": {"set": {"heartbeat": "15ms", "election-timeout": "150ms", "auth": "on"}}}
                 """);
 
         assertThat(store("etcd").plan(plan).build().settings())

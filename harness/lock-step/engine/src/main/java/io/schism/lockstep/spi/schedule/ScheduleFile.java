@@ -3,7 +3,9 @@ package io.schism.lockstep.spi.schedule;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.secret.Secrets;
+import io.schism.lockstep.internal.format.RetiredSteps;
 import io.schism.nemesis.spi.input.InputValue;
+import io.schism.results.spi.format.TextFormat;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
@@ -23,13 +25,20 @@ import java.util.regex.Pattern;
  * @param old the violations that the reference build had in these steps or that the baseline accepted, which do not
  *     fail a replay
  * @param shows the anomaly that a replay describes if it has several, with the step in which it was recorded
+ * @param substitutions the steps that stand for others in the file
  */
 public record ScheduleFile(
-        String system, ClusterShape shape, List<Line> lines, List<Occurrence> old, Optional<Occurrence> shows) {
+        String system,
+        ClusterShape shape,
+        List<Line> lines,
+        List<Occurrence> old,
+        Optional<Occurrence> shows,
+        List<Substitution> substitutions) {
     private static final String ARROW = "->";
     private static final String INCOMPLETE =
             "a schedule needs a line \"system NAME\", a line \"cluster voters=3\", and at least one step";
     private static final int STEP_WIDTH = 36;
+    private static final Pattern VERSION = Pattern.compile(TextFormat.KEY + " +(\\S+)");
     private static final Pattern SYSTEM = Pattern.compile("system +([\\w.-]+)");
     private static final Pattern CLUSTER =
             Pattern.compile("cluster +voters=(\\d{1,3})(?: +learners=(\\d{1,3}))?(?: +disks=(on|off))?"
@@ -51,9 +60,24 @@ public record ScheduleFile(
         }
     }
 
+    /**
+     * A step of the file that Schism cannot take. The schedule has another in its place, without the checks of this one.
+     *
+     * @param number its position, counted from 1
+     * @param recorded whether the file has a reaction to it
+     */
+    public record Substitution(int number, String original, boolean recorded) {}
+
     public ScheduleFile {
+        substitutions = List.copyOf(substitutions);
         lines = List.copyOf(lines);
         old = List.copyOf(old);
+    }
+
+    /** Creates a schedule without substitutions. */
+    public ScheduleFile(
+            String system, ClusterShape shape, List<Line> lines, List<Occurrence> old, Optional<Occurrence> shows) {
+        this(system, shape, lines, old, shows, List.of());
     }
 
     /** Creates a schedule in which no violation is old. */
@@ -66,10 +90,19 @@ public record ScheduleFile(
         return lines.stream().map(Line::step).toList();
     }
 
+    /** Returns the substitution for the step in which the recording failed; empty if that step is intact. */
+    public Optional<Substitution> substitutedFailure() {
+        return substitutions.stream()
+                .filter(step -> shows.map(violation -> violation.step() == step.number)
+                        .orElse(step.recorded && step.number == lines.size()))
+                .findFirst();
+    }
+
     /** Returns the text of the file, which starts with the given comments. */
     public String format(List<String> comments) {
         List<String> text = new ArrayList<>();
         comments.stream().flatMap(String::lines).forEach(comment -> text.add("# " + comment));
+        text.add(TextFormat.KEY + " " + TextFormat.SCHEDULE.version());
         text.add("system " + system);
         text.add("cluster voters=" + shape.voters() + " learners=" + shape.learners() + " disks="
                 + (shape.disks() ? "on" : "off")
@@ -144,6 +177,7 @@ public record ScheduleFile(
                         format(List.of())
                                 .lines()
                                 .filter(line -> !line.isEmpty()
+                                        && !VERSION.matcher(line).matches()
                                         && !SYSTEM.matcher(line).matches()
                                         && !SETTING.matcher(line).matches())
                                 .toList());
@@ -153,6 +187,7 @@ public record ScheduleFile(
         private final Map<String, String> settings = new LinkedHashMap<>();
         private final List<Line> lines = new ArrayList<>();
         private final List<Occurrence> old = new ArrayList<>();
+        private final List<Substitution> substitutions = new ArrayList<>();
         private Optional<Occurrence> shows = Optional.empty();
         private Optional<String> system = Optional.empty();
         private Optional<ClusterShape> cluster = Optional.empty();
@@ -162,6 +197,9 @@ public record ScheduleFile(
                 return;
             }
             switch (line.split("\\s", 2)[0]) {
+                case TextFormat.KEY ->
+                    TextFormat.SCHEDULE.require(header(VERSION, line, true, TextFormat.KEY + " NUMBER")
+                            .group(1));
                 case "system" ->
                     system = Optional.of(header(SYSTEM, line, system.isEmpty(), "system NAME")
                             .group(1));
@@ -189,13 +227,20 @@ public record ScheduleFile(
                     Matcher setting = header(SETTING, line, true, "set NAME=VALUE");
                     settings.put(setting.group(1), Secrets.seal(setting.group(1), setting.group(2)));
                 }
-                default -> {
-                    String[] parts = line.split(ARROW, 2);
-                    lines.add(new Line(
-                            ScheduleStep.parse(parts[0]),
-                            parts.length == 1 ? Optional.empty() : Optional.of(parts[1].strip())));
-                }
+                default -> addStep(line.split(ARROW, 2));
             }
+        }
+
+        private void addStep(String[] parts) {
+            Optional<String> reaction = parts.length == 1 ? Optional.empty() : Optional.of(parts[1].strip());
+            String words = parts[0].strip().replaceAll("\\s+", " ");
+            RetiredSteps.successor(words)
+                    .ifPresentOrElse(
+                            successor -> {
+                                lines.add(new Line(ScheduleStep.parse(successor), Optional.empty()));
+                                substitutions.add(new Substitution(lines.size(), words, reaction.isPresent()));
+                            },
+                            () -> lines.add(new Line(ScheduleStep.parse(parts[0]), reaction)));
         }
 
         private static Occurrence occurrence(Matcher violation) {
@@ -215,7 +260,7 @@ public record ScheduleFile(
                 throw new UsageException(INCOMPLETE);
             }
             ClusterShape shape = cluster.get();
-            return new ScheduleFile(system.get(), shape.withSettings(settings), lines, old, shows);
+            return new ScheduleFile(system.get(), shape.withSettings(settings), lines, old, shows, substitutions);
         }
     }
 }

@@ -183,6 +183,9 @@ public final class ScheduleReplay {
         // A fixed build must react differently, so that alone does not leave the schedule untested.
         String applied =
                 divergence.isEmpty() ? " applied as in the schedule" : " applied, with other reactions than recorded";
+        String substituted = schedule.substitutions().stream()
+                .map(step -> "; " + describe(step))
+                .collect(Collectors.joining());
         CheckResult recording = problem.or(() -> episode.flatMap(Episode::stuck).map(Episode.Stuck::describe))
                 .or(() -> played.flatMap(Played::skipped).map(found -> "the replay diverged: " + found.description()))
                 .or(
@@ -190,9 +193,12 @@ public final class ScheduleReplay {
                                 .map(
                                         shown ->
                                                 "the replay diverged, and no command succeeded; if their encoding has changed, record the schedule again"))
+                .or(() -> schedule.substitutedFailure()
+                        .map(step -> "the recording failed in a step that Schism lacks: " + describe(step)
+                                + "; replace that step in the file if the rest is enough"))
                 .map(reason -> CheckResult.unknown("recording", reason))
                 .orElseGet(() -> CheckResult.valid(
-                        "recording", Formats.count(schedule.lines().size(), "step") + applied));
+                        "recording", Formats.count(schedule.lines().size(), "step") + applied + substituted));
         parts.add(recording);
         CheckResult result = CheckResult.compose("replay", parts);
         if (result.verdict() == Verdict.VALID) {
@@ -222,6 +228,11 @@ public final class ScheduleReplay {
         Optional<String> also = failure.map(hit -> FailureStory.of(hit).violation())
                 .filter(own -> !own.equals(lead.orElseThrow().violation()));
         return new Result(outcome, episode, divergence, lead, also, bug);
+    }
+
+    private String describe(ScheduleFile.Substitution step) {
+        return "step " + step.number() + " ran as " + schedule.steps().get(step.number() - 1)
+                + ", without the checks of " + step.original();
     }
 
     /** Returns whether an application has rejected a command, and applied none. */

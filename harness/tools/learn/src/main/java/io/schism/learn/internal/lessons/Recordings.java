@@ -6,8 +6,11 @@ import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.LockStepService;
 import io.schism.core.spi.run.LockStepService.Moment;
+import io.schism.learn.internal.format.StoredRecording;
 import io.schism.learn.internal.lessons.Experiment.HandWritten;
 import io.schism.learn.internal.lessons.Experiment.Stepped;
+import io.schism.results.spi.format.FormatException;
+import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.store.Json;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -29,6 +32,8 @@ import java.util.zip.GZIPOutputStream;
  * run, so a changed experiment has no recording until it has been run again. Not thread-safe.
  */
 public final class Recordings {
+    private static final StoredFormat<Recorded> FORMAT = Json.withSameKeys(StoredRecording.FORMAT, Recorded.class);
+
     private final LessonCatalog catalog;
     private final Plugins plugins;
 
@@ -83,7 +88,7 @@ public final class Recordings {
             Optional<byte[]> stored = catalog.read(name);
             if (stored.isPresent()) {
                 try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(stored.get()))) {
-                    return Json.readStrict(new String(in.readAllBytes(), StandardCharsets.UTF_8), Recorded.class);
+                    return FORMAT.read(new String(in.readAllBytes(), StandardCharsets.UTF_8));
                 }
             }
             Path file = catalog.directory()
@@ -92,9 +97,11 @@ public final class Recordings {
             Recorded recorded = record(experiment);
             Files.createDirectories(file.getParent());
             try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
-                out.write(Json.line(recorded).getBytes(StandardCharsets.UTF_8));
+                out.write(Json.line(FORMAT.write(recorded)).getBytes(StandardCharsets.UTF_8));
             }
             return recorded;
+        } catch (FormatException e) {
+            throw new UsageException(name + " " + e.getOriginalMessage() + ", or remove it to record it again", e);
         } catch (IOException e) {
             throw new EnvironmentException("cannot use " + name + ": " + e.getMessage(), e);
         }

@@ -19,8 +19,8 @@ import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestSpec;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunFile;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.verdict.Assessment;
@@ -90,8 +90,7 @@ record FinishedRun(
             CampaignDirectory campaign,
             Plugins plugins,
             PinnedBuilds builds) {
-        Optional<ReferenceComparison> search = stored.flatMap(
-                run -> Json.readFile(run.path().resolve(ReferenceComparison.FILE), ReferenceComparison.class));
+        Optional<ReferenceComparison> search = stored.flatMap(run -> RunFile.COMPARISON.read(run.path()));
         stored.ifPresent(builds.tested()::requireUsedBy);
         search.ifPresent(
                 found -> builds.reference().requireDigest(found.reference().sha256()));

@@ -197,7 +197,7 @@ public final class MergedCampaign {
                 .filter(file -> !paths.equals(PathAliases.NONE) && Files.isRegularFile(file))
                 .ifPresent(file -> {
                     try {
-                        AtomicFile.write(file, TestFile.format(paths.apply(TestFile.parse(Files.readString(file)))));
+                        AtomicFile.write(file, TestFile.versioned(paths.apply(TestFile.parse(Files.readString(file)))));
                     } catch (IOException | UsageException damaged) {
                         // The record of the run has the same test, and the verdict needs neither.
                     }

@@ -17,7 +17,7 @@ import io.schism.nightly.internal.report.Purpose;
 import io.schism.results.spi.run.Incident;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
-import io.schism.results.spi.store.JsonLines;
+import io.schism.results.spi.store.RunLines;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.verdict.Decision;
@@ -326,7 +326,7 @@ final class RunExecutor {
 
     /** Returns whether a run saw a stall or an exit that it could not rule out as a failure of the system. */
     static boolean hasUndecidedIncident(Path directory) {
-        return JsonLines.read(RunStore.open(directory).incidentsFile(), Incident.class).stream()
+        return RunLines.INCIDENTS.read(RunStore.open(directory).incidentsFile()).stream()
                 .anyMatch(Incident.Inconclusive.class::isInstance);
     }
 

@@ -525,7 +525,7 @@ public final class RunShrinker {
                 .toList();
         RunReproducer measured = reproducer.expecting(
                 reproducer.expected().measured(failed.size(), played.tally().conclusive(), conditions));
-        AtomicFile.write(file, TestFile.format(measured.test()));
+        AtomicFile.write(file, TestFile.versioned(measured.test()));
         return measured;
     }
 }

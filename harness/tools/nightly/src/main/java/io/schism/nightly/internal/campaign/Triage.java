@@ -12,17 +12,16 @@ import io.schism.core.spi.verdict.StatusRule;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Gate;
-import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.Status;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDate;
@@ -351,8 +350,9 @@ final class Triage {
     /** An unmodified release keeps the bugs that are listed for its version, but a newer one may have a fix. */
     private boolean mayHaveFixed(CampaignRun run, KnownBug bug) {
         return run.trustedDirectory()
-                .flatMap(directory -> Json.readFile(
-                        campaignDirectory.path().resolve(directory).resolve("run.json"), RunInfo.class))
+                .map(campaignDirectory.path()::resolve)
+                .filter(directory -> Files.exists(directory.resolve("run.json")))
+                .flatMap(directory -> RunStore.open(directory).readInfo())
                 .filter(info -> !KnownBugs.RELEASE.equals(info.versions().get(KnownBugs.BUILD))
                         || bug.caveat(info.softwareVersion()).isPresent())
                 .isPresent();

@@ -8,7 +8,7 @@ import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.ChangeReport.Difference;
 import io.schism.results.spi.comparison.ChangeReport.Fix;
 import io.schism.results.spi.report.ChangeAnswer;
-import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.RunFile;
 import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Status;
@@ -66,7 +66,7 @@ record TargetChange(String target, long episodes, List<String> newFailures, bool
             return Optional.empty();
         }
         try {
-            return Json.readFile(directory.resolve(run.directory()).resolve(ChangeReport.FILE), ChangeReport.class);
+            return RunFile.CHANGE.read(directory.resolve(run.directory()));
         } catch (RunStoreException damaged) {
             return Optional.empty(); // no verdict depends on it, and its episodes then do not count as compared
         }

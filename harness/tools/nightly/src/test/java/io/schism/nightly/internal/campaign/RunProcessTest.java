@@ -63,7 +63,10 @@ class RunProcessTest {
     @Test
     void keepsOnlyItsOwnViolationAmongThoseOfOtherJobs() throws IOException {
         RunDirectory run = storedRun(Verdict.INVALID, Instant.now().plus(Duration.ofDays(1)));
-        Files.writeString(run.infoFile(), "{\"seed\": 7}");
+        Files.writeString(run.infoFile(), """
+                {"workload": "set", "system": "etcd", "nodes": [], "concurrency": 0, "seed": 7, "resolved": {},
+                 "environment": "local", "started": "2020-01-01T00:00:00Z", "ended": null, "versions": {}}
+                """);
         RunProcess dying = new RunProcess(List.of("/bin/sh", "-c", "kill -9 $$"), directory);
 
         assertThat(dying.sibling(directory.resolve("2"))

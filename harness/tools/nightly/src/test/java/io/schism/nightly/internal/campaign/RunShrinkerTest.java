@@ -124,10 +124,7 @@ class RunShrinkerTest {
 
     @Test
     void playsTheWholeRunBeforeSlowStartsUseUpTheBudget() throws IOException {
-        edit(
-                "run.json",
-                "{\"workload\"",
-                "{\"started\": \"2020-01-01T00:00:00Z\", \"ended\": \"2020-01-01T00:10:30Z\", \"workload\"");
+        edit("run.json", "\"ended\": null", "\"ended\": \"2020-01-01T00:10:30Z\"");
 
         var unused = shrink("[ $(wc -l < \"$plan\") != 6 ] || anomaly=stale-read");
 

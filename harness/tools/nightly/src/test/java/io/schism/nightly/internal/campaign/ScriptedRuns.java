@@ -26,18 +26,19 @@ final class ScriptedRuns {
             %s
             [ -z "$anomaly" ] || verdict=invalid
             run="$runs/store/$call"; mkdir -p "$run"; cp "$2" "$run/test.yaml"
-            echo '{"nodes": ["n1", "n2", "n3"]}' > "$run/run.json"
+            echo '{"workload": "", "system": "", "nodes": ["n1", "n2", "n3"], "concurrency": 0, "seed": 1, "resolved": {},
+              "environment": "local", "started": "2020-01-01T00:00:00Z", "ended": null, "versions": {}}' > "$run/run.json"
             echo '{"time":0,"node":"n1","role":"leader","term":1}' > "$run/roles.jsonl"
             sed -E 's/.*[{]id: ([0-9]+),.* fault: ([a-z]+)@([a-z]+).*/\\1 \\2 \\3/' "$plan" | while read -r id fault variant; do
                 printf '{"event":"planned","id":%%s,"time":0,"at":1000000000,"hold":1000000000,"fault":"%%s","variant":"%%s","seed":1}\\n' $id $fault $variant
               [ "$fault" = partition ] && node=$isolated || node=n3
-              [ "$id" = "$skipped" ] && echo '{"event":"skipped","id":'$id',"time":5,"reason":"no quorum"}' && continue
+              [ "$id" = "$skipped" ] && echo '{"event":"skipped","id":'$id',"time":5,"fault":"'$fault'","variant":"","reason":"no quorum"}' && continue
               for event in begun evidence; do
-                printf '{"event":"%%s","id":%%s,"time":5,"fault":"%%s","targets":["%%s"],"verified":true}\\n' $event $id $fault $node
+                printf '{"event":"%%s","id":%%s,"time":5,"fault":"%%s","variant":"","targets":["%%s"],"verified":true}\\n' $event $id $fault $node
               done
             done >> "$run/faults.jsonl"
-            printf '{"failedFast":'$stopped',"verdict":"%%s","checkers":[{"checker":"replay","verdict":"%%s","reason":"scripted"}],"failures":[%%s]}' \\
-              $verdict $verdict "${anomaly:+{\\"checker\\":\\"replay\\",\\"anomaly\\":\\"$anomaly\\",\\"message\\":\\"$anomaly\\"\\}}" > "$run/verdict.json"
+            printf '{"failedFast":'$stopped',"verdict":"%%s","reason":"","notes":[],"checkers":[{"checker":"replay","verdict":"%%s","reason":"scripted","evidence":[],"parts":[]}],"failures":[%%s]}' \\
+              $verdict $verdict "${anomaly:+{\\"checker\\":\\"replay\\",\\"anomaly\\":\\"$anomaly\\",\\"bug\\":\\"\\",\\"count\\":1,\\"message\\":\\"$anomaly\\"\\}}" > "$run/verdict.json"
             printf '{"verdict": "%%s", "reason": "scripted", "directory": "%%s"}' $verdict "$run"
             """;
 
@@ -49,6 +50,7 @@ final class ScriptedRuns {
         this.run = Files.createDirectories(directory.resolve("invalid-run"));
         Files.writeString(run.resolve("run.json"), """
                 {"workload": "store", "system": "etcd", "environment": "local", "nodes": ["n1", "n2", "n3"], "concurrency": 96,
+                 "seed": 0, "started": "2020-01-01T00:00:00Z", "ended": null, "versions": {},
                  "resolved": {"env": "local", "concurrency": 96}}
                 """);
         Files.writeString(run.resolve("test.yaml"), """
@@ -56,8 +58,9 @@ final class ScriptedRuns {
                  "seed": 7, "binary": "/builds/1/etcd", "set": {"read": "serializable"}}
                 """);
         Files.writeString(run.resolve("verdict.json"), """
-                {"verdict": "invalid", "checkers": [{"checker": "replay", "verdict": "invalid", "evidence": [
-                  {"title": "stale-read", "message": "Stale read", "operations": [
+                {"verdict": "invalid", "reason": "", "notes": [], "checkers": [
+                 {"checker": "replay", "verdict": "invalid", "reason": "", "parts": [], "evidence": [
+                  {"title": "stale-read", "message": "Stale read", "explanation": "", "operations": [
                     {"index": 1, "time": 18500000000, "process": 1, "type": "ok", "f": "get", "value": 1}]}]}]}
                 """);
         Files.writeString(run.resolve("roles.jsonl"), """

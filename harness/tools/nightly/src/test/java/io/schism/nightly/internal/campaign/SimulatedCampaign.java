@@ -11,10 +11,12 @@ import io.schism.nightly.internal.campaign.RunProcess.ProcessOutcome;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.verdict.Failure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -235,9 +237,20 @@ final class SimulatedCampaign {
                 Path run = Files.createTempDirectory(Files.createDirectories(base.resolve("runs")), "run");
                 Files.createFile(run.resolve("history.jsonl"));
                 Files.writeString(run.resolve(TestFile.NAME), TestFile.format(test));
-                Files.writeString(
-                        run.resolve("run.json"),
-                        Json.line(Map.of("system", system, "workload", "register", "origin", Instant.EPOCH)));
+                RunStore.open(run)
+                        .writeInfo(new RunInfo(
+                                "register",
+                                system,
+                                "",
+                                List.of(),
+                                0,
+                                0,
+                                Instant.EPOCH,
+                                Instant.EPOCH,
+                                null,
+                                List.of(),
+                                RunInfo.configurationOf(test, TestSpec.EMPTY),
+                                Map.of()));
                 if (nodeLog.isPresent()) {
                     Files.writeString(
                             Files.createDirectories(run.resolve("nodes/n1")).resolve("output.log"), nodeLog.get());
@@ -245,7 +258,17 @@ final class SimulatedCampaign {
                 if (!results.contains(ANNOUNCED)) {
                     Files.writeString(
                             run.resolve("verdict.json"),
-                            Json.line(Map.of("verdict", result.verdict(), "checkers", parts, "failures", failures)));
+                            Json.line(Map.of(
+                                    "verdict",
+                                    result.verdict(),
+                                    "reason",
+                                    "",
+                                    "notes",
+                                    List.of(),
+                                    "checkers",
+                                    parts,
+                                    "failures",
+                                    failures)));
                 }
                 return new ProcessOutcome(result.verdict(), result.reason(), run, duration.apply(test));
             } catch (IOException e) {

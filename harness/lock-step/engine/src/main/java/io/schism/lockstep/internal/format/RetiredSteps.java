@@ -1,0 +1,29 @@
+package io.schism.lockstep.internal.format;
+
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Migrates the steps of a schedule that only earlier builds could take. Stateless. */
+public final class RetiredSteps {
+    /** These settled the cluster before they checked it. */
+    private static final Pattern CHECK = Pattern.compile("check-invariants|runbook( [a-z-]+){1,2}");
+
+    private static final Pattern HANDOVER = Pattern.compile("(restart n\\d) handover");
+
+    private RetiredSteps() {}
+
+    /**
+     * Returns the step that does what remains of a retired one; empty for any other. One step stands for one, so that
+     * the numbers of the others stay the same.
+     *
+     * @param step its words, separated by single spaces
+     */
+    public static Optional<String> successor(String step) {
+        Matcher restart = HANDOVER.matcher(step);
+        if (restart.matches()) {
+            return Optional.of(restart.group(1));
+        }
+        return CHECK.matcher(step).matches() ? Optional.of("settle") : Optional.empty();
+    }
+}

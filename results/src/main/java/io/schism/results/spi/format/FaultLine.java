@@ -1,0 +1,57 @@
+package io.schism.results.spi.format;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+
+/** A line of {@code faults.jsonl}. The components that its event lacks are null or empty. */
+public record FaultLine(
+        long id,
+        String event,
+        long time,
+        String fault,
+        String variant,
+        @Omissible String name,
+        @Omissible List<String> targets,
+        @Omissible @Nullable Long at,
+        @Omissible @Nullable Long hold,
+        @Omissible @Nullable Long seed,
+        @Omissible Map<String, String> parameters,
+        @Omissible @Nullable JsonNode on,
+        @Omissible @Nullable JsonNode until,
+        @Omissible @Nullable Boolean fired,
+        @Omissible String reason,
+        @Omissible @Nullable Long latency,
+        @Omissible @Nullable Double millis,
+        @Omissible @Nullable Long late,
+        @Omissible @Nullable JsonNode before,
+        @Omissible List<String> down,
+        @Omissible List<List<String>> cut,
+        @Omissible List<String> chosen,
+        @Omissible @Nullable Boolean rolledBack,
+        @Omissible @Nullable Integer attempts,
+        @Omissible @Nullable Boolean verified,
+        @Omissible String message,
+        @Omissible Map<String, Object> measurements,
+        @Omissible String kind,
+        @Omissible String problem) {
+    public static final StoredFormat<FaultLine> FORMAT = StoredFormat.of(FaultLine.class);
+
+    private static final Set<String> EVENTS =
+            Set.of("planned", "trigger", "skipped", "aborted", "begun", "evidence", "healed", "problem");
+
+    /**
+     * Requires the keys on which a verdict rests.
+     *
+     * @throws IllegalArgumentException if the event is unknown or lacks one
+     */
+    public FaultLine {
+        if (!EVENTS.contains(event)
+                || (event.equals("evidence") && verified == null)
+                || (event.equals("problem") && kind.isEmpty())) {
+            throw new IllegalArgumentException("the event " + event + " is unknown or incomplete");
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package io.schism.results.spi.format;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+
+/** The content of {@code run.json}. Its version is also that of the files of the run that have none. */
+public record StoredInfo(
+        String workload,
+        String system,
+        String environment,
+        List<String> nodes,
+        int concurrency,
+        long seed,
+        Instant started,
+        @Omissible @Nullable Instant origin,
+        @Nullable Instant ended,
+        Map<String, String> versions,
+        @Omissible @Nullable Boolean unpinnedClients,
+        @Omissible String launcher,
+        JsonNode resolved) {
+    public static final StoredFormat<StoredInfo> FORMAT =
+            StoredFormat.of(StoredInfo.class).amended(StoredInfo::amend);
+
+    /** A run without a test file has the whole configuration, which is the patch of an empty test. */
+    private static void amend(ObjectNode info) {
+        if (info.has("configuration") && !info.has("resolved")) {
+            info.set("resolved", info.remove("configuration"));
+            info.put("launcher", info.path("commandLine").path(0).asText());
+            info.remove("commandLine");
+        }
+    }
+}

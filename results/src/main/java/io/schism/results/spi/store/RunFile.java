@@ -1,0 +1,79 @@
+package io.schism.results.spi.store;
+
+import io.schism.results.spi.comparison.ChangeReport;
+import io.schism.results.spi.comparison.ReferenceComparison;
+import io.schism.results.spi.format.StoredCards;
+import io.schism.results.spi.format.StoredChange;
+import io.schism.results.spi.format.StoredComparison;
+import io.schism.results.spi.format.StoredFormat;
+import io.schism.results.spi.format.StoredInfo;
+import io.schism.results.spi.format.StoredInterim;
+import io.schism.results.spi.format.StoredVerdict;
+import io.schism.results.spi.verdict.Failure;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+
+/**
+ * A JSON file of a run directory, as the value that the program uses. Immutable.
+ *
+ * @param <T> that value
+ */
+public final class RunFile<T> {
+    /** The old and the undecided failures of a search. */
+    public static final RunFile<ReferenceComparison> COMPARISON =
+            new RunFile<>(ReferenceComparison.FILE, StoredComparison.FORMAT, ReferenceComparison.class);
+
+    /** What a search has learned about a change. */
+    public static final RunFile<ChangeReport> CHANGE =
+            new RunFile<>(ChangeReport.FILE, StoredChange.FORMAT, ChangeReport.class);
+
+    static final RunFile<InfoFile> INFO = new RunFile<>("run.json", StoredInfo.FORMAT, InfoFile.class);
+    static final RunFile<VerdictFile> VERDICT = new RunFile<>("verdict.json", StoredVerdict.FORMAT, VerdictFile.class);
+    static final RunFile<Cards> CARDS = new RunFile<>("cards.json", StoredCards.FORMAT, Cards.class);
+
+    /** Scripts may rely on these keys coming first in a file that has them. */
+    private static final List<String> LEADING_KEYS = List.of("verdict", "reason", "status");
+
+    private final String name;
+    private final StoredFormat<T> format;
+
+    record Cards(List<Failure.Card> cards) {}
+
+    private RunFile(String name, StoredFormat<?> format, Class<T> type) {
+        this.name = name;
+        this.format = Json.withSameKeys(format, type);
+    }
+
+    /** Returns {@code interim.json} as a record with the list {@code violations}. */
+    public static <T> RunFile<T> interim(Class<T> type) {
+        return new RunFile<>(RunDirectory.INTERIM, StoredInterim.FORMAT, type);
+    }
+
+    /** Returns the path of this file in a run directory. */
+    public Path in(Path run) {
+        return run.resolve(name);
+    }
+
+    /**
+     * Reads this file of a run; empty if it does not exist.
+     *
+     * @throws RunStoreException if it is unreadable, damaged or too new
+     */
+    public Optional<T> read(Path run) {
+        return Json.readFile(in(run), format);
+    }
+
+    /**
+     * Writes or replaces this file of a run atomically.
+     *
+     * @throws RunStoreException if that fails
+     */
+    public void write(Path run, T value) {
+        ObjectNode content = format.write(value);
+        ObjectNode ordered = content.objectNode();
+        LEADING_KEYS.stream().filter(content::has).forEach(ordered::putNull);
+        AtomicFile.write(in(run), Json.indented(ordered.setAll(content)) + "\n");
+    }
+}

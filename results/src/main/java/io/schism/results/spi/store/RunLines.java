@@ -1,0 +1,71 @@
+package io.schism.results.spi.store;
+
+import io.schism.checkers.spi.replica.Observation;
+import io.schism.nemesis.spi.crash.CrashPointEntry;
+import io.schism.nemesis.spi.lifecycle.FaultEvent;
+import io.schism.results.spi.format.CrashPointLine;
+import io.schism.results.spi.format.FaultLine;
+import io.schism.results.spi.format.IncidentLine;
+import io.schism.results.spi.format.ReplicaLine;
+import io.schism.results.spi.format.ResourceLine;
+import io.schism.results.spi.format.StoredFormat;
+import io.schism.results.spi.run.Incident;
+import io.schism.results.spi.run.Resources;
+import java.nio.file.Path;
+import java.util.List;
+import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
+import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+
+/**
+ * The lines of a JSON Lines file of a run, as the values that the program uses. Immutable.
+ *
+ * @param <T> such a value
+ */
+public final class RunLines<T> {
+    /** The lines of {@code replicas.jsonl}. */
+    public static final RunLines<Observation> REPLICAS = ofRun(ReplicaLine.FORMAT, Observation.class);
+
+    /** The lines of {@code incidents.jsonl}. */
+    public static final RunLines<Incident> INCIDENTS = ofRun(IncidentLine.FORMAT, Incident.class);
+
+    /** The lines of {@code resources.jsonl}. */
+    public static final RunLines<Resources.Sample> RESOURCES = ofRun(ResourceLine.FORMAT, Resources.Sample.class);
+
+    /** The lines of {@code crash-points.jsonl}. Each has a version, because several runs can share the file. */
+    public static final RunLines<CrashPointEntry> CRASH_POINTS =
+            new RunLines<>(Json.withSameKeys(CrashPointLine.FORMAT, CrashPointEntry.class), true);
+
+    private final StoredFormat<T> format;
+    private final boolean versioned;
+
+    private RunLines(StoredFormat<T> format, boolean versioned) {
+        this.format = format;
+        this.versioned = versioned;
+    }
+
+    /** Returns lines that the version of {@code run.json} covers. */
+    static <T> RunLines<T> ofRun(StoredFormat<?> format, Class<T> type) {
+        return new RunLines<>(Json.withSameKeys(format, type), false);
+    }
+
+    /** Returns the line of {@code faults.jsonl} for an event. */
+    public static Object faultLine(FaultEvent event) {
+        ObjectNode line = Json.tree(event);
+        var unused = FaultLine.FORMAT.bind(line); // fails if the event has a key that the format lacks
+        return line;
+    }
+
+    /** Returns the line of a value, for {@link JsonLines} to write. */
+    public Object line(T value) {
+        return versioned ? format.write(value) : format.members(value);
+    }
+
+    /** Reads a file, as {@link JsonLines#read(Path, StoredFormat)} does. */
+    public List<T> read(Path file) {
+        return JsonLines.read(file, format);
+    }
+
+    T parse(String line) throws JsonProcessingException {
+        return format.read(line);
+    }
+}
