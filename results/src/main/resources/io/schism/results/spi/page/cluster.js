@@ -19,6 +19,8 @@ function clusterTimeline(data) {
     GAP = 4,
     CHAR_WIDTH = 6.4,
     MESSAGE_SPACING = 6;
+  const { inLanguage } = page,
+    TO = inLanguage(' to ', ' 至 ');
   const NONE = 0,
     OFFENDING = 2; // 1 marks the other calls of the evidence
 
@@ -168,7 +170,7 @@ function clusterTimeline(data) {
   }
 
   const formatPeriod = item =>
-    page.formatTime(item.from) + ' to ' + (item.to >= data.end ? 'the end' : page.formatTime(item.to));
+    page.formatTime(item.from) + TO + (item.to >= data.end ? inLanguage('the end', '结束') : page.formatTime(item.to));
 
   /** Draws partitions between adjacent nodes. If only one direction is dropped, an arrow shows which. */
   function drawPartitions(plot, nodes, x, [first, last]) {
@@ -233,7 +235,9 @@ function clusterTimeline(data) {
       }
       const changed = !before || before.term !== span.term || before.role === 'leader' || span.role === 'leader';
       const at = Math.max(left, x(span.from)),
-        label = (span.role === 'leader' ? 'leader, term ' : 'term ') + span.term;
+        label =
+          (span.role === 'leader' ? inLanguage('leader, term ', '领导者，任期 ') : inLanguage('term ', '任期 ')) +
+          span.term;
       if (changed && span.to > first && span.from < last && at + 2 >= free && at + label.length * CHAR_WIDTH < right) {
         const next = Math.min(right, x(span.to));
         if (next - at > label.length * CHAR_WIDTH) {
@@ -309,15 +313,13 @@ function clusterTimeline(data) {
       slice.node.name +
       ', ' +
       page.formatTime(slice.from) +
-      ' to ' +
+      TO +
       page.formatTime(slice.to) +
       '\n' +
-      slice.ok +
-      ' served, ' +
-      slice.unavailable +
-      ' unavailable, ' +
-      slice.info +
-      ' indeterminate';
+      inLanguage(
+        `${slice.ok} served, ${slice.unavailable} unavailable, ${slice.info} indeterminate`,
+        `已处理 ${slice.ok}，不可用 ${slice.unavailable}，不确定 ${slice.info}`,
+      );
     const bars = (kind, top) =>
       addTooltip(
         plot
@@ -357,11 +359,11 @@ function clusterTimeline(data) {
     call.label +
     '\n' +
     page.OUTCOMES[call.outcome] +
-    ', client of ' +
+    inLanguage(', client of ', '，客户端：') +
     call.node.name +
     '\n' +
     page.formatTime(call.from) +
-    (call.open ? ', no response' : ' to ' + page.formatTime(call.to));
+    (call.open ? inLanguage(', no response', '，无响应') : TO + page.formatTime(call.to));
 
   /** Draws messages as arrows, thinned out per link to fit. Lost messages take priority. */
   function drawMessages(plot, nodes, x, [first, last]) {
@@ -436,7 +438,13 @@ function clusterTimeline(data) {
       .attr('width', width)
       .attr('height', height + 20)
       .attr('role', 'group')
-      .attr('aria-label', 'Cluster timeline: node roles, faults and client operations');
+      .attr(
+        'aria-label',
+        inLanguage(
+          'Cluster timeline: node roles, faults and client operations',
+          '集群时间线：节点角色、故障和客户端操作',
+        ),
+      );
     svg
       .append('clipPath')
       .attr('id', clip)

@@ -27,7 +27,10 @@ function describeEntries(log, from, to, names) {
       to - from < MAX_NAMED ? d3.range(from, to + 1).flatMap(i => names[i + '/' + termOfEntry(log, i)] ?? []) : [];
   if (named.length) {
     const others = to - from + 1 - named.length;
-    return others ? t('field.more', named.join(', '), others) : named.join(', ');
+    const list = named
+      .map(name => (OWN_ENTRIES.has(name) ? page.inLanguage(name, t('entry.' + name)) : name))
+      .join(', ');
+    return others ? t('field.more', list, others) : list;
   }
   return from === to ? t('field.entry', from) : t('field.entries', from, to);
 }
@@ -171,6 +174,33 @@ function narrate(run, first, last) {
   return { topic, text, details: details || (next ? [next[1], next[2]].filter(Boolean).join(' · ') : '') };
 }
 
+/**
+ * Returns the latest term that several candidates have left without a leader, with their names: each has given up, or
+ * cannot get a quorum from the votes that were cast and the running nodes that have yet to vote. The `candidacies` of a
+ * frame add the earlier ones, which are `lost` if their candidate is known to have moved on without winning.
+ */
+function splitVoteIn(frame) {
+  const { nodes, candidacies = [] } = frame,
+    inRole = role => nodes.filter(node => node.role?.toLowerCase() === role),
+    all = [...inRole('candidate').map(({ name, term }) => ({ name, term, lost: false })), ...candidacies];
+  const undecided = all.filter(({ term }) => !inRole('leader').some(leader => leader.term >= term));
+  for (const [term, standing] of d3.groups(undecided, each => each.term).sort(([a], [b]) => b - a)) {
+    const rivals = [...new Set(standing.map(each => each.name))].sort();
+    const mayVoteFor = (node, name) => {
+      const vote = rivals.includes(node.name) ? node.name : node.raft?.term === term && node.raft.vote;
+      // A node in a later term may have voted in this one, and a paused one will go on.
+      return vote ? vote === name : node.term > term || !node.down || ['pause', 'freeze'].includes(node.down);
+    };
+    const mayWin = ({ name }) =>
+      !standing.some(each => each.name === name && each.lost) &&
+      nodes.filter(node => mayVoteFor(node, name)).length >= quorumOf(frame);
+    if (rivals.length > 1 && !nodes.some(mayWin)) {
+      return { term, rivals };
+    }
+  }
+  return null;
+}
+
 /** Returns what keeps the cluster in a frame from making progress, or an empty string. */
 function remarkOn(frame) {
   if (frame.factsOnly) {
@@ -179,8 +209,6 @@ function remarkOn(frame) {
   if (hasTerms(frame) && !frame.nodes.some(node => reachesQuorum(node, frame))) {
     return t('no-quorum.cluster', quorumOf(frame), frame.nodes.length);
   }
-  const latest = d3.max(frame.nodes, node => node.term),
-    inRole = role => frame.nodes.filter(node => node.term === latest && node.role?.toLowerCase() === role);
-  const candidates = inRole('candidate').map(node => node.name);
-  return candidates.length > 1 && !inRole('leader').length ? t('split-vote', latest, candidates.join(', ')) : '';
+  const split = splitVoteIn(frame);
+  return split ? t('split-vote', split.term, split.rivals.join(', ')) : '';
 }

@@ -4,7 +4,15 @@ const page = (() => {
   const data = JSON.parse(document.getElementById('data').textContent);
   const tooltip = document.getElementById('tooltip');
 
-  const OUTCOMES = { ok: 'ok', precondition: 'precondition failed', unavailable: 'unavailable', info: 'indeterminate' };
+  /** Returns the text that is in the page's language. */
+  const inLanguage = (english, chinese) => (data.language === 'zh' ? chinese : english);
+
+  const OUTCOMES = {
+    ok: inLanguage('ok', '成功'),
+    precondition: inLanguage('precondition failed', '前提条件不满足'),
+    unavailable: inLanguage('unavailable', '不可用'),
+    info: inLanguage('indeterminate', '不确定'),
+  };
 
   /** Shows the tooltip at a window position. Sets plain text, so a system's response is never parsed as HTML. */
   function show(text, x, y) {
@@ -316,12 +324,14 @@ const page = (() => {
         range = bar.append('span');
       const button = (text, label, action) =>
         bar.append('button').attr('type', 'button').attr('aria-label', label).text(text).on('click', action);
-      button('−', 'zoom out', () => zoom(2, middle()));
-      button('+', 'zoom in', () => zoom(0.5, middle()));
-      const whole = button('whole run', 'show the whole run', () => set(fullRange));
+      button('−', inLanguage('zoom out', '缩小'), () => zoom(2, middle()));
+      button('+', inLanguage('zoom in', '放大'), () => zoom(0.5, middle()));
+      const whole = button(inLanguage('whole run', '全程'), inLanguage('show the whole run', '显示全程'), () =>
+        set(fullRange),
+      );
       const update = () => {
         whole.attr('aria-pressed', String(domain[0] <= 0 && domain[1] >= fullRange[1]));
-        range.text(formatTime(domain[0]) + ' to ' + formatTime(domain[1]));
+        range.text(formatTime(domain[0]) + inLanguage(' to ', ' 至 ') + formatTime(domain[1]));
       };
       changeListeners.push(update);
       update();
@@ -380,5 +390,19 @@ const page = (() => {
   );
   document.addEventListener('keydown', event => event.key === 'Escape' && hide());
   document.addEventListener('scroll', hide, { passive: true, capture: true });
-  return { data, OUTCOMES, show, hide, addTooltip, textWidth, fit, duration, formatTime, timeAxis, responsive, axis };
+  return {
+    data,
+    inLanguage,
+    OUTCOMES,
+    show,
+    hide,
+    addTooltip,
+    textWidth,
+    fit,
+    duration,
+    formatTime,
+    timeAxis,
+    responsive,
+    axis,
+  };
 })();

@@ -9,6 +9,30 @@ const REMARK_NANOS = STEP_NANOS * 0.95;
 /** Returns the number of the step of a schedule that a time of a run in lock-step belongs to. */
 const stepAt = time => Math.floor(time / STEP_NANOS);
 
+/**
+ * Returns the notes of a recording with the sentences of a lesson. A sentence at a breach of the lesson's requirements
+ * is the violation, and replaces the checker's words.
+ */
+function withRemarks(notes, { remarks, breaches }) {
+  const nameOf = ([first, second]) => (second ? t('breach.of', first, second) : first);
+  const describe = ({ fact, required, actual }) =>
+    t('breach', nameOf(fact.split('.').map(translateCall)), translateCall(required), translateCall(actual));
+  const untold = breaches.filter(breach => !remarks.some(remark => remark.step === breach.step));
+  return [
+    ...notes.filter(note => note.kind !== 'violation' || !breaches.length),
+    ...[...remarks, ...untold].map(({ step, text }) => {
+      const breach = breaches.find(each => each.step === step),
+        details = breach && describe(breach);
+      return {
+        time: step * STEP_NANOS + REMARK_NANOS,
+        kind: breach ? 'violation' : 'remark',
+        text: text ?? details,
+        details: text && details,
+      };
+    }),
+  ];
+}
+
 /** Returns the client calls of a recording. Where there are many, only those of the evidence are `notable`. */
 function callsOf({ timeline, lockStep }) {
   const FEW = 200;
@@ -22,7 +46,9 @@ function callsOf({ timeline, lockStep }) {
       from: from * 1e3,
       to: to < 0 ? Infinity : to * 1e3,
       outcome: timeline.outcomes[outcome],
-      label,
+      label: translateCall(label),
+      reads: /\bread\b/.test(label),
+      written: label.match(/\bwrite (\d+)$/)?.[1],
       offending: part === 2,
       notable: part > 0 || timeline.calls.length <= FEW,
     };
@@ -110,14 +136,14 @@ function flightsOf(events, { trace }) {
  */
 function entryNamesOf({ lockStep }, events, calls) {
   const names = {},
-    unnamed = new Set(calls.every(call => call.notable) ? calls.filter(call => !/\bread\b/.test(call.label)) : []);
+    unnamed = new Set(calls.every(call => call.notable) ? calls.filter(call => !call.reads) : []);
   for (const { time, member, before, state } of events) {
     const index = before?.log.last + 1;
     if (state?.role === 'leader' && state.log.last >= index && termOfEntry(state.log, index - 1) === state.term) {
       const open = [...unnamed].filter(call => call.from <= time && call.to >= time),
         own = open.filter(call => lockStep && call.node === member && stepAt(call.from) === stepAt(time));
       const [call, rival] = own.length ? own : open,
-        value = call?.label.match(/\bwrite (\d+)$/)?.[1];
+        value = call?.written;
       if (value && !rival) {
         names[index + '/' + state.term] = (lockStep ? 'w' : 'x=') + value;
         unnamed.delete(call);
@@ -293,6 +319,16 @@ function packetsAt({ events, flights, lockStep, moments, skipped }, first, last,
   ];
 }
 
+/** Returns the candidacies up to an event, in the terms after the last that had a leader. See splitVoteIn. */
+function candidaciesAt({ events }, last) {
+  const { members } = events[last],
+    states = members ? events.slice(0, last + 1).flatMap(event => event.state ?? []) : [],
+    led = d3.max(states, ({ role, term }) => (role === 'leader' ? term : 0));
+  return states
+    .filter(({ role, term }) => role === 'candidate' && term > led)
+    .map(({ name, term }) => ({ name, term, lost: members[name].role !== 'candidate' || members[name].term > term }));
+}
+
 /** Returns the frame after the events from `first` to `last`, for topology.js. */
 function frameAt(run, first, last, everything) {
   const RECENT_CALLS = 4,
@@ -336,5 +372,6 @@ function frameAt(run, first, last, everything) {
     ({ fate, message }) => !fate || !nodes.some(node => node.down && node.name === message.from),
   );
   const clients = [...new Set(run.calls.map(call => call.client))].filter(Boolean).sort();
-  return { time, clients, nodes, links, faults, packets, calls, changed: happened.filter(event => event.state) };
+  const changed = happened.filter(event => event.state);
+  return { time, clients, nodes, links, faults, packets, calls, changed, candidacies: candidaciesAt(run, last) };
 }

@@ -46,7 +46,12 @@ const TEXTS = {
     'No quorum: no node can reach {0} of the {1} nodes, so nothing can be committed.',
     '没有多数派：没有节点能联系到 {1} 个节点中的 {0} 个，因此无法提交。',
   ],
-  'split-vote': ['Split vote in term {0}: {1} each voted for itself.', '任期 {0} 出现分票：{1} 各自投给了自己。'],
+  'split-vote': [
+    'Split vote in term {0}: {1} each voted for itself, and the term gets no leader.',
+    '任期 {0} 出现分票：{1} 各自投给了自己，该任期选不出领导者。',
+  ],
+  'breach.of': ["{0}'s {1}", '{0} 的 {1}'],
+  breach: ['{0} should be {1}, but is {2}', '{0} 应为 {1}，实际为 {2}'],
   'message.pre-vote': ['pre-vote request', '预投票请求'],
   'message.pre-vote-response': ['pre-vote granted', '同意预投票'],
   'message.pre-vote-response.rejected': ['pre-vote refused', '拒绝预投票'],
@@ -95,6 +100,7 @@ const TEXTS = {
   'step.applied': ['{0} has the value {1}', '{0} 的值变为 {1}'],
   'step.injected': ['Fault: {0}', '故障：{0}'],
   'step.healed': ['Healed: {0}', '已恢复：{0}'],
+  'step.timeout': ['{0} times out', '{0} 超时'],
   'step.tick': ['One heartbeat interval passes for {0}', '{0} 经过一个心跳间隔'],
   'step.wait': ['{0} hears from no leader for an election timeout', '{0} 在一个选举超时内没有收到领导者的消息'],
   'step.heal': ['The network heals, and all nodes run', '网络恢复，所有节点继续运行'],
@@ -166,8 +172,36 @@ const TEXTS = {
   'viewer.step': ['step {0}', '第 {0} 步'],
 };
 
+/** The Chinese for the words with which Schism describes a call, and for the common nouns among the lessons' keys. */
+const CALL_WORDS = {
+  'lease for': '申请租约',
+  'watch from revision': '监听，起始修订版本',
+  'if no': '若不存在',
+  if: '若',
+  read: '读取',
+  write: '写入',
+  compact: '压缩',
+  compacted: '已压缩',
+  none: '无',
+  empty: '空',
+  list: '列表',
+  total: '总额',
+  lock: '锁',
+  file: '文件',
+  token: '令牌',
+};
+
+/** Returns the description of a call, or a key or value of one, in the page's language. */
+const translateCall = label =>
+  page.inLanguage(
+    label,
+    label.replace(
+      new RegExp(`(?<!\\S)(${Object.keys(CALL_WORDS).join('|')})(?![^\\s,:])`, 'g'),
+      word => CALL_WORDS[word],
+    ),
+  );
+
 const hasText = key => Object.hasOwn(TEXTS, key);
 
 /** Returns a text in the page's language. */
-const t = (key, ...values) =>
-  TEXTS[key][page.data.language === 'zh' ? 1 : 0].replace(/\{(\d)}/g, (placeholder, i) => values[i]);
+const t = (key, ...values) => TEXTS[key][page.inLanguage(0, 1)].replace(/\{(\d)}/g, (placeholder, i) => values[i]);

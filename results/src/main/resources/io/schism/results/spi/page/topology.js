@@ -91,12 +91,19 @@ function topology(element, onSelect, onPacket) {
     packetLayer = svg.append('g');
   /** The last message that was launched, by link and type. */
   const launched = new Map();
-  let places = new Map();
+  let places = new Map(),
+    /** Whether the clients are above the nodes, because the element is too narrow to have them at the side. */
+    upright = false;
 
   /** Places the client and the nodes on an ellipse, so that no link passes behind a card. */
   function layout(names) {
-    const all = [CLIENT, ...names],
-      [minWidth, minHeight] = all.length <= 4 ? [560, 320] : [120 * all.length, 68 * all.length];
+    const all = [CLIENT, ...names];
+    upright = all.length > 4 && element.clientWidth < element.clientHeight;
+    const [minWidth, minHeight] = upright
+      ? [540, 105 * all.length]
+      : all.length <= 4
+        ? [560, 320]
+        : [120 * all.length, 68 * all.length];
     const scale = Math.min(
       parseFloat(getComputedStyle(element).fontSize) / FONT,
       element.clientWidth / minWidth,
@@ -105,7 +112,7 @@ function topology(element, onSelect, onPacket) {
     const [width, height] =
       scale > 0 ? [element.clientWidth / scale, element.clientHeight / scale] : [minWidth, minHeight];
     const points = all
-      .map((name, i) => Math.PI + (2 * Math.PI * i) / all.length)
+      .map((name, i) => Math.PI * (upright ? 1.5 : 1) + (2 * Math.PI * i) / all.length)
       .map(angle => [Math.cos(angle), Math.sin(angle)].map(v => +v.toFixed(6)));
     const spread = (axis, size, card) =>
       d3.scaleLinear(
@@ -322,13 +329,20 @@ function topology(element, onSelect, onPacket) {
 
   /** Draws each client with its latest call, and a line to each node that it waits for or has just heard from. */
   function drawClients(calls, named) {
-    const PITCH = 76,
+    const GAP = 10,
       clients = named.length ? named : [CLIENT],
-      [x, middle] = places.get(CLIENT),
-      width = CARD.width + 12;
+      [x, y] = places.get(CLIENT),
+      [width, height] = [CARD.width + 12, 66];
+    const placeOf = client => {
+      const offset = clients.indexOf(client) - (clients.length - 1) / 2;
+      return upright ? [x + offset * (width + GAP), y] : [x, y + offset * (height + GAP)];
+    };
     const clientOf = call => call.client || CLIENT,
-      yOf = client => middle + PITCH * (clients.indexOf(client) - (clients.length - 1) / 2),
       route = call => clientOf(call) + '/' + call.node;
+    const start = call => {
+      const [cx, cy] = placeOf(clientOf(call));
+      return upright ? [cx, cy + height / 2] : [cx + width / 2, cy];
+    };
     const shown = [...new Map(calls.map(call => [route(call), call])).values()].filter(
       call => (call.pending || call.current) && places.has(call.node) && clients.includes(clientOf(call)),
     );
@@ -341,15 +355,15 @@ function topology(element, onSelect, onPacket) {
     const end = call => places.get(call.node);
     groups
       .select('line')
-      .attr('x1', x + width / 2)
-      .attr('y1', call => yOf(clientOf(call)))
+      .attr('x1', call => start(call)[0])
+      .attr('y1', call => start(call)[1])
       .attr('x2', call => end(call)[0])
       .attr('y2', call => end(call)[1]);
     groups
       .select('path')
       .attr('d', call => (call.pending ? 'M-11,-11L13,0L-11,11z' : 'M11,-11L-13,0L11,11z'))
       .attr('transform', call => {
-        const [ax, ay] = [x + width / 2, yOf(clientOf(call))],
+        const [ax, ay] = start(call),
           [dx, dy] = [end(call)[0] - ax, end(call)[1] - ay];
         return `translate(${ax + 0.3 * dx},${ay + 0.3 * dy}) rotate(${(Math.atan2(dy, dx) * 180) / Math.PI})`;
       });
@@ -361,17 +375,17 @@ function topology(element, onSelect, onPacket) {
           group
             .append('rect')
             .attr('x', -width / 2)
-            .attr('y', -33)
+            .attr('y', -height / 2)
             .attr('width', width)
-            .attr('height', 66)
-            .attr('rx', 33),
+            .attr('height', height)
+            .attr('rx', height / 2),
         ),
       )
-      .attr('transform', client => `translate(${x},${yOf(client)})`)
+      .attr('transform', client => `translate(${placeOf(client)})`)
       .each(function (client) {
         const own = shown.filter(call => clientOf(call) === client),
           latest = own.find(call => call.current) ?? own.at(-1),
-          text = latest && (latest.pending ? requestOf(latest) : latest.label).replace(/^(key|if) [^:]*: /, '');
+          text = latest && (latest.pending ? requestOf(latest) : latest.label).replace(/^(key|if|若\S*) [^:]*: /, '');
         d3.select(this)
           .attr('class', 'client ' + (latest ? kind(latest) : ''))
           .selectAll('text')

@@ -22,14 +22,24 @@ function updateLink(changes) {
  * @param {Function} [options.onPacket] called with a packet that was chosen; by default, the viewer goes to its message
  * @param {Function} [options.onMove] called after the cursor has moved
  * @param {Function} [options.onDraw] called with each frame before it is drawn
- * @param {Function} [options.onEnd] called when a lecturer steps beyond the last stop
+ * @param {Function} [options.onTurn] called when a lecturer steps back (-1) or on (1), and with whether the cursor is at
+ *   the last stop; returns true to keep the cursor where it is
  * @param {Function} [options.adjust] returns the frame to draw in place of a recorded one
  * @param {boolean} [options.ownsKeys] whether Home and End move the cursor even while the focus is elsewhere
  * @param {Function} [options.fetchLatest] resolves to the recording of a live cluster, when the user rewinds
  */
 function viewer(
   element,
-  { onSelect, onPacket, onMove = () => {}, onDraw, onEnd, adjust = frame => frame, fetchLatest, ownsKeys = false } = {},
+  {
+    onSelect,
+    onPacket,
+    onMove = () => {},
+    onDraw,
+    onTurn,
+    adjust = frame => frame,
+    fetchLatest,
+    ownsKeys = false,
+  } = {},
 ) {
   const STEP_MILLIS = 1100,
     MAX_NODES = 9,
@@ -60,11 +70,13 @@ function viewer(
       action();
     }
   };
+  const turn = direction =>
+    rewinding(() => (inLecture() && onTurn?.(direction, position === stops.length - 1)) || seek(position + direction));
   const actions = {
     first: rewinding(() => seek(0)),
-    back: rewinding(() => seek(position - 1)),
+    back: turn(-1),
     play: rewinding(() => (timer ? seek(position) : play())),
-    forward: rewinding(() => (onEnd && inLecture() && position === stops.length - 1 ? onEnd() : seek(position + 1))),
+    forward: turn(1),
     highlight: rewinding(() => seek(highlights().find(stop => stop > position) ?? Infinity)),
     previousHighlight: rewinding(() => seek(highlights().findLast(stop => stop < position) ?? 0)),
     last: rewinding(() => seek(Infinity)),
@@ -377,8 +389,14 @@ function viewer(
         ArrowLeft: event.shiftKey ? actions.previousHighlight : actions.back,
         ArrowRight: event.shiftKey ? actions.highlight : actions.forward,
         ...((inside || ownsKeys || inLecture()) && { Home: actions.first, End: actions.last }),
-        // A presenter's remote sends the page keys.
-        ...(inLecture() && { PageUp: actions.back, PageDown: actions.forward, Escape: () => setLecture(false) }),
+        // A presenter's remote sends the page keys, or arrows.
+        ...(inLecture() && {
+          PageUp: actions.back,
+          PageDown: actions.forward,
+          ArrowUp: actions.back,
+          ArrowDown: actions.forward,
+          Escape: () => setLecture(false),
+        }),
       }[event.key];
       const inView = box.bottom > 0 && box.top < innerHeight && (inside || !target.closest('.timed, .scroll, .paper'));
       if (action && inView && !typing && !event.ctrlKey && !event.metaKey && !event.altKey) {
@@ -395,5 +413,5 @@ function viewer(
   const time = () => (run ? now().time : null);
   /** Moves to the last stop up to a time, as the user would. */
   const goTo = target => seek(stops.findLastIndex(index => run.events[index].time <= target));
-  return { open, close, goTo, showLive, select, followLink, time };
+  return { open, close, goTo, showLive, select, followLink, time, inLecture };
 }

@@ -196,7 +196,7 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
                       if (!element || element.disabled) return null;
                       element.scrollIntoView({block: 'nearest'});
                       window.hit = false;
-                      window.onclick = event => window.hit = event.composedPath().some(part => part.matches?.('%1$s'));
+                      window.onclick = event => { window.hit = event.composedPath().some(part => part.matches?.('%1$s')); };
                       const box = element.getBoundingClientRect();
                       return [box.x + box.width / 2, box.y + box.height / 2];
                     })(document.querySelector('%1$s'))""".formatted(selector));

@@ -45,9 +45,9 @@ import org.junit.jupiter.api.io.TempDir;
 class LivePageIT {
     private static final String OVERFLOWS = "document.documentElement.scrollWidth > innerWidth";
 
-    /** The size in pixels of the smallest text that the viewer shows. */
+    /** The size in pixels of the smallest text that the viewer shows, subscripts aside. */
     private static final String SMALLEST_TYPE = """
-            Math.min(...[...$('viewer').querySelectorAll('*')]
+            Math.min(...[...$('viewer').querySelectorAll(':not(.entry * + .term)')]
               .filter(e => e.checkVisibility() && [...e.childNodes].some(child => child instanceof Text))
               .map(e => parseFloat(getComputedStyle(e).fontSize) * (e.getScreenCTM?.().a ?? 1)))""";
 
@@ -192,7 +192,7 @@ class LivePageIT {
     }
 
     @Test
-    void keepsSplitVoteWhileTimeStandsStillAndContinuesFromEarlierStep() throws IOException {
+    void keepsCandidatesWhileTimeStandsStillAndContinuesFromEarlierStep() throws IOException {
         Requires.etcd();
         SteppedProcess.unsupportedReason().ifPresent(Assumptions::abort);
         String empty = "system etcd\ncluster voters=3\nset pre-vote=off\n";
@@ -206,7 +206,7 @@ class LivePageIT {
                 browser.open((URI) CompletableFuture.anyOf(address, session).join());
                 step("#node-n2", 1);
                 step("#node-n3", 2);
-                assertThat(remark()).isEqualTo("Split vote in term 3: n2, n3 each voted for itself.");
+                assertThat(count(".member[data-role=candidate]")).isEqualTo(2);
 
                 // Ten election timeouts in real time. The step afterwards shows the term that the servers are in.
                 Polling.sleep(Duration.ofSeconds(10));

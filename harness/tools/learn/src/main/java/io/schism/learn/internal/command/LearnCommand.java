@@ -104,6 +104,7 @@ public final class LearnCommand extends Subcommand {
         try (LiveServer server = listen();
                 Interrupts interrupts = Interrupts.handledBy(stop::countDown)) {
             files.forEach(server::page);
+            server.refuseWith(LessonSite.restartPage(language));
             server.page("", Objects.requireNonNull(files.get(LessonSite.file("index", language))));
             out().println("Open " + server.address() + first + " (Ctrl-C to quit)");
             out().flush();

@@ -13,9 +13,11 @@ import java.util.regex.Pattern;
  * @param steps the lines of the steps, with their recordings
  * @param remarks the sentences that tell the story
  * @param marks the comments that start with {@code #:}
+ * @param comments all comments as they were written, in every language
  */
-record Commentary(List<String> steps, List<Remark> remarks, List<Mark> marks) {
+record Commentary(List<String> steps, List<Remark> remarks, List<Mark> marks, List<Remark> comments) {
     private static final Pattern TRANSLATION = Pattern.compile("# ([a-z]{2}): (.+)");
+    private static final Pattern STORY = Pattern.compile("#(?!:)|#:\\s*expect\\s");
     private static final Pattern HEADER = Pattern.compile("(system|cluster|set|old)\\s.*");
 
     /** A sentence, and the number of steps above it. */
@@ -30,6 +32,7 @@ record Commentary(List<String> steps, List<Remark> remarks, List<Mark> marks) {
         List<String> steps = new ArrayList<>();
         List<Remark> remarks = new ArrayList<>();
         List<Mark> marks = new ArrayList<>();
+        List<Remark> comments = new ArrayList<>();
         List<String> lines = schedule.lines().map(String::strip).toList();
         boolean begun = false;
         for (int i = 0; i < lines.size(); i++) {
@@ -42,7 +45,10 @@ record Commentary(List<String> steps, List<Remark> remarks, List<Mark> marks) {
             }
             if (!line.startsWith("#")) {
                 steps.add(line);
-            } else if (line.startsWith("#:")) {
+                continue;
+            }
+            comments.add(new Remark(steps.size(), line));
+            if (line.startsWith("#:")) {
                 marks.add(Mark.parse(i + 1, steps.size(), line.substring("#:".length())));
             } else if (!translation.matches()) {
                 remarks.add(new Remark(steps.size(), line.substring(1).strip()));
@@ -50,7 +56,21 @@ record Commentary(List<String> steps, List<Remark> remarks, List<Mark> marks) {
                 remarks.set(remarks.size() - 1, new Remark(steps.size(), translation.group(2)));
             }
         }
-        return new Commentary(steps, remarks, marks);
+        return new Commentary(steps, remarks, marks, comments);
+    }
+
+    /** Returns what concerns the first steps. The sentences, and the marks that back them, end at step {@code told}. */
+    Commentary upTo(int last, int told) {
+        return new Commentary(
+                steps.subList(0, last),
+                remarks.stream().filter(remark -> remark.step() <= told).toList(),
+                marks.stream()
+                        .filter(mark -> mark.step() <= (mark.kind() == Mark.Kind.EXPECT ? told : last))
+                        .toList(),
+                comments.stream()
+                        .filter(comment ->
+                                comment.step() <= (STORY.matcher(comment.text()).lookingAt() ? told : last))
+                        .toList());
     }
 
     /** Returns the last step that the learner sees before answering, if the schedule marks it. */

@@ -33,7 +33,8 @@ public final class LessonSite {
 
     private record Chapter(String title, List<Link> lessons) {}
 
-    private record Link(int number, String title, String file) {}
+    /** {@code id} is the name under which a browser keeps the learner's progress. */
+    private record Link(int number, String id, String title, String file) {}
 
     private record Content(
             Link link,
@@ -103,8 +104,25 @@ public final class LessonSite {
         return files;
     }
 
+    /** Returns the page for a URL of an earlier {@code schism learn}. It holds neither a lesson nor the token. */
+    public static String restartPage(String language) {
+        return Page.withScripts(
+                "Schism",
+                "<main><p id=\"restarted\"></p></main>",
+                "",
+                List.of(resource("storage.js"), resource("restart.js")),
+                Map.of("language", language));
+    }
+
     private static Link link(Lesson lesson, String language) {
-        return new Link(lesson.number(), lesson.text("title", language), file(lesson.number(), language));
+        // Courses can share an origin and a number, and answers mean nothing for other choices.
+        List<List<Boolean>> solution = lesson.questions().stream()
+                .map(question -> question.choices().stream()
+                        .map(choice -> choice.correct())
+                        .toList())
+                .toList();
+        String id = Integer.toHexString(Objects.hash(lesson.text("title", "en"), solution));
+        return new Link(lesson.number(), id, lesson.text("title", language), file(lesson.number(), language));
     }
 
     private static String page(
@@ -115,7 +133,7 @@ public final class LessonSite {
                 title,
                 resource("lesson.html"),
                 resource("/io/schism/learn/internal/play/live.css") + resource("lesson.css"),
-                List.of(resource("story.js"), resource("lesson.js")),
+                List.of(resource("storage.js"), resource("story.js"), resource("slides.js"), resource("lesson.js")),
                 new Data(language, translations, file("index", language), chapters, lesson));
     }
 

@@ -78,11 +78,19 @@ final class RecordedFacts {
     }
 
     /**
-     * Returns the facts after a step. Must be called for each step in order, from 0 on.
+     * Returns the facts before the first step, and after each. Must be called only once.
      *
      * @throws UsageException if a mark contradicts the recording
      */
-    Map<String, String> after(int step) {
+    List<Map<String, String>> all() {
+        List<Map<String, String>> facts = new ArrayList<>();
+        for (int step = 0; step <= commentary.steps().size(); step++) {
+            facts.add(after(step));
+        }
+        return facts;
+    }
+
+    private Map<String, String> after(int step) {
         Moment moment = recorded.moments().get(step);
         double now = moment.clock() / NANOS_PER_SECOND;
         String client = commentary.marks(Kind.CLIENT, step).stream()

@@ -43,10 +43,7 @@ record Storyboard(
      */
     static Storyboard of(Commentary commentary, Recorded recorded) {
         RecordedFacts follower = new RecordedFacts(commentary, recorded);
-        List<Map<String, String>> facts = new ArrayList<>();
-        for (int step = 0; step <= commentary.steps().size(); step++) {
-            facts.add(follower.after(step));
-        }
+        List<Map<String, String>> facts = follower.all();
         for (Mark mark : commentary.marks(Kind.EXPECT)) {
             compare(mark, facts.get(mark.step())).findFirst().ifPresent(wrong -> {
                 throw mark.error("the recording has " + wrong.fact() + "=" + wrong.actual() + ", not "
@@ -76,9 +73,18 @@ record Storyboard(
                 follower.entryNames(),
                 follower.calls(),
                 facts,
-                commentary.marks(Kind.REQUIRE).stream()
-                        .flatMap(mark -> compare(mark, facts.get(mark.step())))
-                        .toList());
+                breaches(commentary, facts));
+    }
+
+    /**
+     * Returns the requirements that the facts do not meet.
+     *
+     * @throws UsageException if one names no fact
+     */
+    static List<Breach> breaches(Commentary commentary, List<Map<String, String>> facts) {
+        return commentary.marks(Kind.REQUIRE).stream()
+                .flatMap(mark -> compare(mark, facts.get(mark.step())))
+                .toList();
     }
 
     private static Stream<Breach> compare(Mark mark, Map<String, String> facts) {

@@ -50,6 +50,9 @@ public final class LiveServer implements AutoCloseable {
     private final Map<String, Supplier<Reply>> resources = new ConcurrentHashMap<>();
     private final Map<String, Consumer<PageRequest>> commands = new ConcurrentHashMap<>();
 
+    private volatile Reply withoutToken =
+            Reply.text(403, "the token is missing or wrong; open the URL that Schism printed");
+
     private record Reply(int status, String type, String policy, String body) {
         static Reply text(int status, String line) {
             return new Reply(status, "text/plain; charset=utf-8", DATA_POLICY, line + "\n");
@@ -87,6 +90,11 @@ public final class LiveServer implements AutoCloseable {
                 () -> name.endsWith(".schedule")
                         ? Reply.text(200, content.get())
                         : new Reply(200, HTML, PAGE_POLICY, content.get()));
+    }
+
+    /** Sets the page that refuses a request without the token. Anyone on this machine can read it. */
+    public void refuseWith(String page) {
+        withoutToken = new Reply(403, HTML, PAGE_POLICY, page);
     }
 
     /** Serves a value as JSON; an empty one is {@code null}. */
@@ -146,7 +154,7 @@ public final class LiveServer implements AutoCloseable {
         String host = exchange.getRequestHeaders().getFirst("Host");
         String path = String.valueOf(exchange.getRequestURI().getRawPath());
         if (!hasToken(path)) {
-            return Reply.text(403, "the token is missing or wrong; open the URL that Schism printed");
+            return withoutToken;
         }
         String name = path.substring(prefix.length());
         Supplier<Reply> resource = resources.get(name);

@@ -12,6 +12,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A session of {@code schism play --lock-step}: a cluster whose time stands still, and the page on which the user
  * chooses its steps. To continue from an earlier step, it plays the steps up to there on a new cluster. Thread-safe.
+ *
+ * <p>A command names the version of the steps that its page shows, so an outdated tab cannot replace newer steps.
  */
 public final class SteppedPlay implements AutoCloseable {
     /** The steps that the page offers. */
@@ -33,11 +36,14 @@ public final class SteppedPlay implements AutoCloseable {
     private final Options options;
     private final Annotations annotations;
     private final LiveServer server;
-    private @Nullable State state;
+    private final Map<List<String>, Path> saved = new HashMap<>();
+    private @Nullable View view;
     private @Nullable Choice choice;
-    private @Nullable Path saved;
 
-    /** Whether {@link #state} is outdated, because the cluster is starting or a step is being applied. */
+    /** The steps as they were before the user last continued from an earlier one. */
+    private List<String> replaced = List.of();
+
+    /** Whether {@link #view} is outdated, because the cluster is starting or a step is being applied. */
     private boolean busy = true;
 
     private boolean stopped;
@@ -52,12 +58,24 @@ public final class SteppedPlay implements AutoCloseable {
     public record Options(
             Plugins plugins, String schedule, Optional<String> binary, Map<String, String> settings, Path runs) {}
 
-    /** A step, and the number of steps that it follows. */
-    private record Choice(int after, String step) {}
+    /** Steps to play, and the number of steps that they follow. There are several only after going back. */
+    private record Choice(int after, List<String> steps) {}
 
-    /** The data for {@code stepping.js}. {@code saved} is the file that has exactly these steps, if there is one. */
-    private record View(
-            State episode, Annotations lesson, @Nullable String saved) {}
+    /**
+     * An episode as the page shows it.
+     *
+     * @param version the number of choices that have been applied
+     * @param start the step at which a new tab opens
+     */
+    private record View(int version, int start, State episode, Annotations.Shown lesson) {}
+
+    /**
+     * The data for {@code stepping.js}.
+     *
+     * @param replaced the number of steps that {@code restore} brings back
+     * @param saved the files that have exactly the first steps, by the number of those
+     */
+    private record Data(View view, int replaced, Map<Integer, String> saved) {}
 
     /**
      * Starts serving the page.
@@ -68,13 +86,14 @@ public final class SteppedPlay implements AutoCloseable {
      */
     public SteppedPlay(Options options, String language, int port) {
         this.options = options;
-        annotations = Annotations.of(options.schedule(), language);
+        annotations = new Annotations(options.schedule(), language);
         server = new LiveServer(port);
         String page = Stage.page("stepping.html", List.of("stepping.js"), Map.of("language", language));
         server.page("", () -> page);
-        server.json("state", () -> Optional.of(view()));
+        server.json("state", () -> Optional.of(data()));
         server.command("step", this::choose);
-        server.command("save", request -> save());
+        server.command("save", this::saveFirst);
+        server.command("restore", this::restore);
     }
 
     /**
@@ -92,9 +111,12 @@ public final class SteppedPlay implements AutoCloseable {
                         options.plugins(), schedule, options.binary(), options.settings(), now -> next(now, ready));
                 synchronized (this) {
                     if (stopped || choice == null) {
-                        return last.verdict();
+                        return annotations.shownWith(last).verdict();
                     }
-                    schedule = text(last, choice.after()) + choice.step();
+                    schedule = last.header()
+                            + String.join("\n", last.steps().subList(0, choice.after()))
+                            + "\n"
+                            + String.join("\n", choice.steps());
                     choice = null;
                 }
             }
@@ -107,45 +129,82 @@ public final class SteppedPlay implements AutoCloseable {
 
     /** Shows a state, and waits for a step that follows it. Returns empty to stop, or to go back. */
     private synchronized Optional<String> next(State now, Consumer<URI> ready) {
-        if (state == null) {
+        Annotations.Shown lesson = annotations.shownWith(now);
+        if (view == null) {
+            view = new View(0, annotations.start(), now, lesson);
             ready.accept(server.address());
+        } else {
+            view = new View(view.version() + 1, now.steps().size(), now, lesson);
         }
-        state = now;
-        saved = null;
         busy = false;
         notifyAll();
         await(() -> choice != null);
         Choice chosen = choice;
-        if (stopped || chosen == null || chosen.after() < now.steps().size()) {
+        if (stopped
+                || chosen == null
+                || chosen.after() < now.steps().size()
+                || chosen.steps().size() != 1) {
             return Optional.empty();
         }
         choice = null;
-        return Optional.of(chosen.step());
+        return Optional.of(chosen.steps().get(0));
     }
 
     private synchronized void choose(PageRequest request) {
-        int after = request.number("after", settled().steps().size());
+        int after = request.number("after", current(request).size());
         String step = request.text("step");
         if (!STEP.matcher(step).matches()) {
             throw new UsageException("step (" + step + ") is not one that this page offers");
         }
-        choice = new Choice(after, step);
+        submit(new Choice(after, List.of(step)));
+    }
+
+    private synchronized void restore(PageRequest request) {
+        current(request);
+        if (replaced.isEmpty()) {
+            throw new IllegalStateException("no step has been replaced");
+        }
+        submit(new Choice(0, replaced));
+    }
+
+    private void submit(Choice next) {
+        List<String> steps = settled().episode().steps();
+        if (next.after() < steps.size()) {
+            replaced = steps;
+        }
+        choice = next;
         busy = true;
         notifyAll();
     }
 
-    private synchronized View view() {
-        State now = settled();
-        return new View(now, annotations.validFor(now.steps()), saved == null ? null : saved.toString());
+    /** Returns the steps, provided that the sender of a request has seen them. */
+    private synchronized List<String> current(PageRequest request) {
+        View now = settled();
+        if (request.number("version", Integer.MAX_VALUE) != now.version()) {
+            throw new IllegalStateException("another tab has changed the steps; look at them, and try again");
+        }
+        return now.episode().steps();
+    }
+
+    private synchronized Data data() {
+        View now = settled();
+        List<String> steps = now.episode().steps();
+        Map<Integer, String> files = new HashMap<>();
+        saved.forEach((first, file) -> {
+            if (first.size() <= steps.size() && first.equals(steps.subList(0, first.size()))) {
+                files.put(first.size(), file.toString());
+            }
+        });
+        return new Data(now, replaced.size(), files);
     }
 
     /** Waits until the latest choice has been applied. */
-    private synchronized State settled() {
+    private synchronized View settled() {
         await(() -> !busy);
-        if (state == null || stopped) {
+        if (view == null || stopped) {
             throw new IllegalStateException("the cluster has stopped");
         }
-        return state;
+        return view;
     }
 
     /** Waits until a condition holds, or the session stops. */
@@ -160,34 +219,44 @@ public final class SteppedPlay implements AutoCloseable {
     }
 
     /**
-     * Writes the steps to a new file, unless they have been saved already, and returns it; empty if there is no step.
+     * Writes all steps to a new file, unless they have been saved already, and returns it; empty if there is no step.
      *
      * @throws EnvironmentException if the file cannot be written
      */
     public synchronized Optional<Path> save() {
-        if (saved == null && state != null && !state.steps().isEmpty()) {
-            Path directory = options.runs().resolve("play");
-            int number = 1;
-            while (Files.exists(directory.resolve(number + ".schedule"))) {
-                number++;
-            }
-            try {
-                saved = Files.writeString(
-                        Files.createDirectories(directory).resolve(number + ".schedule"),
-                        "# Recorded on " + state.software() + ".\n"
-                                + text(state, state.steps().size()),
-                        StandardOpenOption.CREATE_NEW);
-            } catch (IOException e) {
-                throw new EnvironmentException("cannot save the steps in " + directory + " (" + e + "); see --runs", e);
-            }
-        }
-        return Optional.ofNullable(saved);
+        return view == null
+                ? Optional.empty()
+                : save(view.episode(), view.episode().steps().size());
     }
 
-    private static String text(State episode, int steps) {
-        StringBuilder text = new StringBuilder(episode.header());
-        episode.steps().subList(0, steps).forEach(step -> text.append(step).append('\n'));
-        return text.toString();
+    private synchronized void saveFirst(PageRequest request) {
+        save(settled().episode(), request.number("steps", current(request).size()));
+    }
+
+    private Optional<Path> save(State episode, int count) {
+        if (count == 0) {
+            return Optional.empty();
+        }
+        return Optional.of(saved.computeIfAbsent(
+                episode.steps().subList(0, count),
+                steps -> write("# Recorded on " + episode.software() + ".\n" + episode.header()
+                        + annotations.annotate(steps))));
+    }
+
+    private Path write(String schedule) {
+        Path directory = options.runs().resolve("play");
+        int number = 1;
+        while (Files.exists(directory.resolve(number + ".schedule"))) {
+            number++;
+        }
+        try {
+            return Files.writeString(
+                    Files.createDirectories(directory).resolve(number + ".schedule"),
+                    schedule,
+                    StandardOpenOption.CREATE_NEW);
+        } catch (IOException e) {
+            throw new EnvironmentException("cannot save the steps in " + directory + " (" + e + "); see --runs", e);
+        }
     }
 
     /** Makes {@link #run} return, after the current step. */

@@ -1,5 +1,5 @@
-// A lesson, or the list of lessons. See io.schism.learn.internal.lessons.LessonSite for the data. The learner's answers
-// are in the URL, so a link leads to the same place in the lesson.
+// A lesson, or the list of lessons. See io.schism.learn.internal.lessons.LessonSite for the data. The browser keeps the
+// learner's answers. They are in the URL too, so a link leads to the same place, but never replaces its reader's own.
 'use strict';
 
 Object.assign(TEXTS, {
@@ -13,6 +13,11 @@ Object.assign(TEXTS, {
   'lesson.number': ['Lesson {0}', '第 {0} 课'],
   'lesson.right': ['✓ That is right.', '✓ 答对了。'],
   'lesson.wrong': ['✗ That is not right.', '✗ 不对。'],
+  'lesson.solution': ['The right answer is {0}: {1}', '正确答案是 {0}：{1}'],
+  'lesson.restart': ['Start again', '重新开始'],
+  'lesson.linked': ['These answers come from a link, and do not count as yours.', '这些答案来自链接，不计入你的成绩。'],
+  'lesson.own': ['Go to mine', '回到我的答案'],
+  'lesson.first-score': ['Your first score, {0} of {1}, stays.', '你的首次成绩 {0}/{1} 保持不变。'],
   'lesson.again': ['Try another answer.', '请换一个答案。'],
   'lesson.recorded': ['Recorded on {0}. Choose Next to continue.', '录制于 {0}。点击“下一步”继续。'],
   'lesson.continue': ['Next ›', '下一步 ›'],
@@ -20,8 +25,8 @@ Object.assign(TEXTS, {
   'lesson.slide': ['Question', '问题'],
   'lesson.run': ['Run it yourself', '自己运行'],
   'lesson.lab': [
-    'In the lab, the case {0} tests this in a Raft node that you write. See {1}.',
-    '在实验中，用例 {0} 会在你自己编写的 Raft 节点上检验这一点。参见 {1}。',
+    'In the lab, the case {0} tests this in a Raft node that you write:',
+    '在实验中，用例 {0} 会在你自己编写的 Raft 节点上检验这一点：',
   ],
   'lesson.score': ['{0} of {1} at the first try', '一次答对 {0}/{1}'],
   'lesson.next': ['Next: {0}', '下一课：{0}'],
@@ -72,15 +77,9 @@ function withoutConcepts(frame, hidden) {
   const { language, translations, index, chapters, lesson } = page.data,
     LETTERS = 'abcd';
 
-  /** Reads or writes the score of a lesson. A browser may forbid that, which only loses the score. */
-  function score(number, text) {
-    try {
-      return text ? localStorage.setItem('schism-' + number, text) : localStorage.getItem('schism-' + number);
-    } catch {
-      return null;
-    }
+  if (TOKEN_PATH.test(location.pathname)) {
+    store(SERVED_AT, location.pathname.match(TOKEN_PATH)[0]);
   }
-
   document.documentElement.lang = language;
   document.body.className = lesson ? 'lesson' : 'index';
   $('home').setAttribute('href', index);
@@ -88,27 +87,52 @@ function withoutConcepts(frame, hidden) {
   $('languages').append(
     ...Object.entries(translations)
       .filter(([other]) => other !== language)
-      .map(([other, href]) => h('a', { href, lang: other }, other === 'zh' ? '中文' : 'English')),
+      .map(([other, href]) =>
+        h(
+          'a',
+          { href, lang: other, onclick: event => (event.target.hash = location.hash) },
+          other === 'zh' ? '中文' : 'English',
+        ),
+      ),
   );
   if (!lesson) {
-    const link = ({ number, title, file }) =>
-      h('a', { href: file }, h('span', { class: 'number' }, number), title, h('small', {}, score(number)));
-    $('text').append(
-      h('h2', {}, t('lessons.title')),
-      h('p', {}, t('lessons.about')),
+    const mark = (points = 0, questions = 0) => (points === questions ? '✓ ' : '') + points + '/' + questions;
+    const link = entry =>
       h(
-        'div',
-        { class: 'chapters' },
-        chapters.map(({ title, lessons }) => h('section', {}, h('h3', {}, title), lessons.map(link))),
-      ),
-    );
+        'a',
+        { href: entry.file },
+        h('span', { class: 'number' }, entry.number),
+        entry.title,
+        firstScore(entry) && h('small', { title: t('lesson.score', ...firstScore(entry)) }, mark(...firstScore(entry))),
+      );
+    const drawList = () =>
+      render(
+        $('text'),
+        chapters.map(({ lessons }) => lessons.map(firstScore)),
+        () => [
+          h('h2', {}, t('lessons.title')),
+          h('p', {}, t('lessons.about')),
+          h(
+            'div',
+            { class: 'chapters' },
+            chapters.map(({ title, lessons }) => h('section', {}, h('h3', {}, title), lessons.map(link))),
+          ),
+        ],
+      );
+    onStored(drawList);
+    drawList();
     return;
   }
 
   const experiments = lesson.experiments.map(experiment => ({ ...experiment, ...decodeExperiment(experiment) }));
-  /** The letters that the learner has chosen, in order, and which of those answers the viewer shows, or -1. */
+  /**
+   * The letters that the learner has chosen, in order, and which of those answers the viewer shows, or -1. A capital is
+   * an answer that a lecturer has revealed.
+   */
   let answers = '',
     shown = -1;
+  /** Whether the answers are those of a link, and not the learner's. */
+  let linked = false;
   /** The experiment in the viewer. */
   let current = experiments[0];
   /** The number of the last question whose situation the learner has seen in full, and how far the first is told. */
@@ -124,20 +148,24 @@ function withoutConcepts(frame, hidden) {
         $('text').scrollTop = $('text').scrollHeight;
       }
       markLine();
-      showSlide(false);
+      showSlide();
     },
-    onEnd: () => showSlide(true),
+    onTurn,
     adjust,
     ownsKeys: true,
     onDraw(frame) {
       $('viewer').setAttribute('data-hidden', hiddenAt(frame.time).join(' '));
       drawStory(current.story, frame);
+      if (!view.inLecture()) {
+        showSlide();
+      }
     },
   });
   $('moment').after(button('continue', t('lesson.continue'), tellNext, { class: 'primary' }));
   $('topology').before(h('div', { id: 'board' }));
   $('replication').before(h('div', { id: 'objects' }));
-  $('lecture').before(button('slide', t('lesson.slide'), () => showSlide(!$('text').classList.contains('slide'))));
+  $('lecture').before(button('slide', t('lesson.slide'), toggleSlide));
+  $('languages').before(button('restart', t('lesson.restart'), restart));
 
   const isAhead = line => line.time > view.time();
   const hiddenAt = time =>
@@ -156,8 +184,8 @@ function withoutConcepts(frame, hidden) {
     const next = current.lines.find(line => isAhead(line) && (shown >= 0 || line.time < current.question));
     if (next) {
       view.goTo(next.time + 10);
-    } else if ($('viewer').classList.contains('lecture')) {
-      showSlide(true);
+    } else if (view.inLecture()) {
+      leaveRecording();
     } else {
       readAt($('text').lastElementChild);
     }
@@ -169,15 +197,51 @@ function withoutConcepts(frame, hidden) {
     element.scrollIntoView({ block: 'nearest' });
   }
 
-  /** Covers the lecture with the text, at the result that the viewer shows or else at the open question. */
-  function showSlide(on) {
-    const opens = on && !$('text').classList.contains('slide');
-    $('text').classList.toggle('slide', on);
-    $('slide').setAttribute('aria-pressed', String(on));
-    if (opens) {
-      const start = $('result-' + shown) ?? /** @type {HTMLElement} */ ($('text').lastElementChild);
-      $('text').scrollTop = start.offsetTop - 12;
+  /** Covers the lecture with the answer that the viewer shows, or else with the open question. */
+  function toggleSlide() {
+    if (currentSlide()) {
+      showSlide();
+    } else if (shown >= 0) {
+      showSlide('attempt-' + shown);
+    } else {
+      view.goTo(Infinity);
+      leaveRecording();
     }
+  }
+
+  /** Goes on with a lecture after its recording: to the next situation, the open question or the summary. */
+  function leaveRecording() {
+    if ($('next-question')) {
+      look(-1);
+    } else {
+      showSlide($('text').lastElementChild.id);
+    }
+  }
+
+  /** Steps through a whole lecture, so that a remote's two keys suffice. Returns false to move the cursor instead. */
+  function onTurn(direction, atEnd) {
+    const slide = currentSlide();
+    if (!slide) {
+      if (direction < 0 || !atEnd) {
+        return false;
+      }
+      leaveRecording();
+    } else if (scrollSlide(direction)) {
+      // The rest of this slide comes first.
+    } else if (direction > 0 && slide === 'open-question') {
+      answer(
+        LETTERS[
+          progress()
+            .at(-1)
+            .question.choices.findIndex(choice => choice.correct)
+        ].toUpperCase(),
+      );
+    } else if (direction > 0 && slide === 'summary') {
+      $('next-lesson').click();
+    } else {
+      showSlide();
+    }
+    return true;
   }
 
   const prose = text =>
@@ -193,9 +257,10 @@ function withoutConcepts(frame, hidden) {
     for (const question of lesson.questions) {
       const step = { question, attempts: [], done: false };
       reached.push(step);
-      while (!step.done && question.choices[LETTERS.indexOf(answers[number])]) {
-        const choice = question.choices[LETTERS.indexOf(answers[number])];
-        step.attempts.push({ choice, number: number++ });
+      const chosen = () => question.choices[LETTERS.indexOf(answers[number]?.toLowerCase())];
+      while (!step.done && chosen()) {
+        const choice = chosen();
+        step.attempts.push({ choice, revealed: !LETTERS.includes(answers[number]), number: number++ });
         step.done = choice.correct || !question.fix;
       }
       if (!step.done) {
@@ -206,6 +271,8 @@ function withoutConcepts(frame, hidden) {
   }
 
   const attempts = () => progress().flatMap(step => step.attempts);
+  const points = () =>
+    progress().flatMap(({ attempts: [first] }) => (first ? [+(first.choice.correct && !first.revealed)] : []));
   const situationOf = ({ lines, question }) => lines.filter(line => line.time < question);
 
   /** Opens the recording of an answer, or else the situation that the open question is about. */
@@ -213,7 +280,8 @@ function withoutConcepts(frame, hidden) {
     shown = attempts()[number] ? number : -1;
     current = experiments[(attempts()[shown]?.choice ?? progress().at(-1).question.choices[0]).experiment];
     if (shown >= 0) {
-      view.open(current.recording, current.violation && current.story ? undefined : current.question - 1);
+      const atViolation = current.violation && current.story && !view.inLecture();
+      view.open(current.recording, atViolation ? undefined : current.question - 1);
     } else {
       const [first] = answers ? [] : situationOf(current);
       view.open(beforeAnswer(current), first ? first.time + 10 : current.question - 1);
@@ -240,12 +308,36 @@ function withoutConcepts(frame, hidden) {
     lines.forEach(line => line.setAttribute('aria-current', String(line === latest)));
   }
 
-  function answer(choice) {
-    answers += LETTERS[choice];
+  function keepAnswers() {
+    if (!linked) {
+      storeAnswers(lesson.link, answers, points(), lesson.questions.length);
+    }
+  }
+
+  function answer(letter) {
+    answers += letter;
+    keepAnswers();
     draw();
     shown = -1;
     look(answers.length - 1);
-    readAt($('result-' + shown));
+    if (view.inLecture()) {
+      showSlide('attempt-' + shown);
+    } else {
+      readAt($('result-' + shown));
+    }
+  }
+
+  /** Shows the answers that the browser keeps. */
+  function showOwn() {
+    updateLink({ answers: null, show: null, t: null, step: null });
+    followLink();
+  }
+
+  /** Takes the lesson again, which leaves the first score as it is. */
+  function restart() {
+    answers = '';
+    keepAnswers();
+    showOwn();
   }
 
   /** Lists sentences, each of which leads to its moment in the recording of an answer. */
@@ -280,13 +372,19 @@ function withoutConcepts(frame, hidden) {
     );
   }
 
-  function drawResult({ choice, number }, question) {
+  function drawResult({ choice, revealed, number }, question) {
     const experiment = experiments[choice.experiment],
-      { lines, schedule, run } = experiment;
+      { lines, schedule, run } = experiment,
+      right = question.choices.findIndex(each => each.correct);
+    const response = [
+      !revealed && t(choice.correct ? 'lesson.right' : 'lesson.wrong'),
+      (revealed || !(choice.correct || question.fix)) &&
+        t('lesson.solution', LETTERS[right], question.choices[right].text),
+    ];
     return h(
       'div',
       { class: 'result', id: 'result-' + number, tabindex: -1 },
-      h('div', { class: 'response' }, h('p', {}, h('b', {}, t(choice.correct ? 'lesson.right' : 'lesson.wrong')))),
+      h('div', { class: 'response' }, h('p', {}, h('b', {}, present(response).join(' ')))),
       prose(choice.why),
       prose(question.why),
       h(
@@ -306,18 +404,38 @@ function withoutConcepts(frame, hidden) {
   }
 
   function drawQuestion({ question, attempts: tried, done }, number) {
-    const choices = (attempt, open) =>
-      question.choices.map((choice, i) =>
-        button(
-          open ? 'choice-' + LETTERS[i] : null,
-          [h('span', { class: 'number' }, done && choice.correct ? '✓' : LETTERS[i]), h('span', {}, choice.text)],
-          () => answer(i),
-          {
-            class: 'choice',
-            disabled: !open || tried.some(each => each.choice === choice),
-            'aria-pressed': String(attempt?.choice === choice),
-          },
-        ),
+    const drawChoice = (choice, i, attempt) => {
+      const right = attempt && choice.correct && (attempt.choice === choice || !question.fix),
+        chosen = attempt?.choice === choice && !attempt.revealed;
+      return button(
+        attempt ? null : 'choice-' + LETTERS[i],
+        [
+          h('span', { class: 'number' }, LETTERS[i]),
+          h('span', {}, choice.text),
+          (right || chosen) && h('b', {}, right ? '✓' : '✗'),
+        ],
+        () => answer(LETTERS[i]),
+        {
+          class: right ? 'choice right' : 'choice',
+          disabled: !!attempt || tried.some(each => each.choice === choice),
+          'aria-pressed': String(chosen),
+        },
+      );
+    };
+    /** Returns an attempt with its result, or without one, the open choices. Each can be a slide. */
+    const part = (attempt, i) =>
+      h(
+        'div',
+        {
+          class: i ? 'question again' : 'question',
+          id: attempt ? 'attempt-' + attempt.number : 'open-question',
+          role: 'group',
+          tabindex: -1,
+        },
+        h('div', {}, prose(question.text)),
+        i > 0 && h('p', { class: 'prompt' }, t('lesson.again')),
+        question.choices.map((choice, place) => drawChoice(choice, place, attempt)),
+        attempt && drawResult(attempt, question),
       );
     // A prediction is about an experiment of its own, which the learner sees first.
     if (!question.fix && !done && number > seen) {
@@ -330,64 +448,81 @@ function withoutConcepts(frame, hidden) {
         h('p', { tabindex: -1 }, button('next-question', t('lesson.next-question'), show, { class: 'primary' }))
       );
     }
+    return [...tried, ...(done ? [] : [null])].map(part);
+  }
+
+  function drawSummary() {
+    const score = [d3.sum(points()), lesson.questions.length],
+      first = firstScore(lesson.link) ?? score,
+      keepLecture = event => (event.target.hash = lesson.next && view.inLecture() ? 'lecture' : '');
     return h(
       'div',
-      { class: 'question', role: 'group', tabindex: -1 },
-      h('div', {}, prose(question.text)),
-      tried.map((attempt, i) => [
-        i > 0 && h('p', {}, t('lesson.again')),
-        choices(attempt, false),
-        drawResult(attempt, question),
-      ]),
-      !done && [tried.length > 0 && h('p', {}, t('lesson.again')), choices(null, true)],
+      { class: 'question', id: 'summary', tabindex: -1 },
+      h(
+        'div',
+        { class: 'score' },
+        h('p', {}, t('lesson.score', ...score)),
+        first[0] !== score[0] && h('small', {}, t('lesson.first-score', ...first)),
+      ),
+      prose(lesson.summary),
+      lesson.lab && [
+        h('p', {}, t('lesson.lab', lesson.lab.name)),
+        h('pre', {}, './schism maelstrom raft --bin NODE --case ' + lesson.lab.name),
+      ],
+      h(
+        'p',
+        {},
+        h(
+          'a',
+          { id: 'next-lesson', href: lesson.next?.file ?? index, onclick: keepLecture },
+          lesson.next ? t('lesson.next', lesson.next.title) : t('lessons.all'),
+        ),
+      ),
     );
   }
 
   function draw() {
     const reached = progress(),
-      finished = reached.length === lesson.questions.length && reached.at(-1).done,
-      points = reached.filter(step => step.attempts[0]?.choice.correct).length;
-    if (finished) {
-      score(lesson.link.number, `✓ ${points}/${reached.length}`);
-    }
-    const situation = situationOf(experiments[0]).filter(line => answers || line.time <= toldUntil);
-    render($('text'), [answers, seen, situation.length], () => [
+      situation = situationOf(experiments[0]).filter(line => answers || line.time <= toldUntil);
+    $('restart').hidden = linked || !answers;
+    render($('text'), [answers, linked, seen, situation.length], () => [
       h('div', { id: 'introduction' }, h('h2', {}, lesson.link.title), prose(lesson.introduction)),
       drawSituation(reached[0], situation),
       reached.map(drawQuestion),
-      finished &&
-        h(
-          'div',
-          { class: 'question', id: 'summary', tabindex: -1 },
-          h('div', {}, h('p', {}, t('lesson.score', points, reached.length))),
-          prose(lesson.summary),
-          lesson.lab && [
-            h('p', {}, t('lesson.lab', lesson.lab.name, 'docs/' + lesson.lab.guide)),
-            h('pre', {}, './schism maelstrom raft --bin NODE --case ' + lesson.lab.name),
-          ],
-          h(
-            'p',
-            {},
-            h(
-              'a',
-              { href: lesson.next?.file ?? index },
-              lesson.next ? t('lesson.next', lesson.next.title) : t('lessons.all'),
-            ),
-          ),
-        ),
+      reached.at(-1).done && drawSummary(),
     ]);
+    render($('linked'), linked, () => linked && [t('lesson.linked'), ' ', button('own', t('lesson.own'), showOwn)]);
   }
 
+  /** Opens the place that the URL names. An earlier link of the learner's own leads into the answers that are kept. */
   function followLink() {
-    const link = linkParameters();
-    answers = link.get('answers') ?? '';
+    const link = linkParameters(),
+      own = ownAnswers(lesson.link),
+      given = link.get('answers') ?? '';
+    linked = own !== undefined && !own.startsWith(given);
+    answers = linked || own === undefined ? given : own;
     answers = answers.slice(0, attempts().length);
+    [seen, toldUntil] = [-1, 0];
     draw();
-    openRecording(+(link.get('show') ?? answers.length - 1));
-    $('text').scrollTop = ($('result-' + shown)?.offsetTop ?? 0) - 12;
-    view.followLink();
+    // A moment in a link without answers is one of the first situation.
+    const number = link.get('show') ?? (link.has('step') && !given ? 0 : (given || answers).length - 1);
+    openRecording(+number < 0 && given !== answers ? given.length : +number);
+    $('text').scrollTop = ($('attempt-' + shown)?.offsetTop ?? 0) - 12;
+    if (!view.followLink() && view.inLecture() && !answers) {
+      showSlide('introduction');
+    }
   }
 
+  document.addEventListener('keydown', ({ key, ctrlKey, metaKey, altKey }) => {
+    if (currentSlide() === 'open-question' && !ctrlKey && !metaKey && !altKey) {
+      $('choice-' + key.toLowerCase())?.click();
+    }
+  });
+  onStored(() => {
+    if (!linked && (ownAnswers(lesson.link) ?? answers) !== answers) {
+      showOwn();
+    }
+  });
   addEventListener('hashchange', followLink);
   followLink();
 })();

@@ -5,7 +5,6 @@
 Object.assign(TEXTS, {
   'story.store': ['{0} servers', '{0} 台服务器'],
   'story.revision': ['revision {0}', '修订版本 {0}'],
-  'story.total': ['total', '总额'],
   'story.free': ['free', '空闲'],
   'story.lease': ['lease: {0} s left', '租约剩余 {0} 秒'],
   'story.clock': ['clock', '时钟'],
@@ -15,8 +14,6 @@ Object.assign(TEXTS, {
   'story.precondition': ['refused', '被拒绝'],
   'story.disks': ['On disk', '磁盘上'],
   'story.backup': ['backup', '备份'],
-  'story.of': ["{0}'s {1}", '{0} 的 {1}'],
-  'story.breach': ['{0} should be {1}, but is {2}', '{0} 应为 {1}，实际为 {2}'],
 });
 
 /** Outlines in a square of 24 units. */
@@ -35,17 +32,7 @@ const ICONS = {
 function withStory(run, moments, story) {
   const { timeline } = run,
     nodes = timeline.nodes.map(node => node.name);
-  const nameOf = fact => (fact.includes('.') ? t('story.of', ...fact.split('.')) : fact);
-  const remarks = story.remarks.map(({ step, text }) => {
-    const breach = story.breaches.find(each => each.step === step);
-    return {
-      time: step * STEP_NANOS + REMARK_NANOS,
-      kind: breach ? 'violation' : 'remark',
-      text,
-      details: breach && t('story.breach', nameOf(breach.fact), breach.required, breach.actual),
-    };
-  });
-  // A story that tells the violation replaces the checker's words. The last call is to blame if it touched the fact.
+  // The last call is to blame for a breach if it touched the fact.
   const [told] = story.breaches,
     latest = told && story.calls.findLast(call => call.to >= 0 && stepAt(call.to) <= told.step),
     blamed = latest && (told.fact === 'total' || told.fact.split('.').at(-1) in latest.learned) && latest;
@@ -67,7 +54,7 @@ function withStory(run, moments, story) {
     })),
     entryNames: story.entryNames,
     skipped: story.hidesServers ? d3.range(moments.length) : story.skipped,
-    notes: [...run.notes.filter(note => !told || note.kind !== 'violation'), ...remarks],
+    notes: withRemarks(run.notes, story),
   };
 }
 
@@ -81,7 +68,7 @@ function shownValue(kind, value) {
   if (value === 'none') {
     return kind === 'lock' ? t('story.free') : '–';
   }
-  return kind === 'account' ? value + ' €' : value;
+  return kind === 'account' ? value + ' €' : translateCall(value);
 }
 
 /** Returns a card for each key of the store, and for the total of the accounts. `wrong` names the facts to flag. */
@@ -91,7 +78,7 @@ function objectCards({ keys }, facts, wrong) {
       'div',
       { class: 'object' + (wrong.includes(key) ? ' offending' : ''), 'data-key': key },
       picture && icon(picture),
-      h('span', {}, name),
+      h('span', {}, translateCall(name)),
       h('b', {}, shownValue(kind, facts[key])),
       facts[key + '.ttl'] &&
         h(
@@ -105,7 +92,7 @@ function objectCards({ keys }, facts, wrong) {
     Object.entries(keys).map(([key, kind]) =>
       card(key, kind, kind === 'lock' && facts[key] === 'none' ? 'unlocked' : kind, key),
     ),
-    Object.values(keys).includes('account') && card('total', 'account', null, t('story.total')),
+    Object.values(keys).includes('account') && card('total', 'account', null, 'total'),
   ];
 }
 
@@ -148,7 +135,7 @@ function clientCard(client, { keys }, facts, wrong) {
       'p',
       { class: wrong.includes(client + '.' + key) ? 'offending' : own(key) !== facts[key] && 'info' },
       icon(kind),
-      h('span', {}, key),
+      h('span', {}, translateCall(key)),
       h('b', {}, shownValue(kind, own(key))),
       own(key) !== facts[key] && h('i', {}, t('story.outdated')),
     );

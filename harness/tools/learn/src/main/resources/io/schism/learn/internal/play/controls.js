@@ -266,7 +266,16 @@ function drawFailovers(failovers) {
             'div',
             {},
             bar,
-            h('small', {}, t('failovers.row', failover.fault, failover.leader, failover.term)),
+            h(
+              'small',
+              {},
+              t(
+                'failovers.row',
+                nameOfFault({ family: failover.fault.split(/\W/)[0], name: failover.fault }),
+                failover.leader,
+                failover.term,
+              ),
+            ),
             h(
               'small',
               {},

@@ -107,7 +107,7 @@
     const LINGER_NANOS = 2e9;
     return calls.slice(-nodes.length).map(({ node, f, value, type, completed }) => ({
       node: nodes[node].name,
-      label: f === 'write' ? 'write ' + value : type === 'ok' ? 'read → ' + value : f,
+      label: translateCall(f === 'write' ? 'write ' + value : type === 'ok' ? 'read → ' + value : f),
       pending: type === 'invoke',
       current: time - completed < LINGER_NANOS,
       outcome: type === 'fail' ? 'unavailable' : type,

@@ -80,18 +80,18 @@ function withRaft(frame, raft) {
       : { ...node, raft: member };
   });
   const packets = queued(raft.held.map(({ id, message }) => ({ message, heldId: id, fate: 'held' })));
-  // Candidates move on to later terms, but a request that is held still shows whom its sender voted for.
-  const candidacies = [
-    ...nodes.filter(node => node.role === 'candidate' && !node.down).map(({ name, term }) => ({ from: name, term })),
-    ...raft.held.map(({ message }) => message).filter(message => message.type === 'vote'),
-  ];
-  const split = d3
-    .rollups(
-      candidacies,
-      some => [...new Set(some.map(each => each.from))].sort(),
-      each => each.term,
+  // Candidates move on to later terms, but their held requests show that they stood, and who cannot have voted for them.
+  const candidacies = d3
+    .flatRollup(
+      raft.held.map(({ message }) => message).filter(message => message.type === 'vote'),
+      requests => new Set(requests.map(request => request.to)).size,
+      request => request.from,
+      request => request.term,
     )
-    .findLast(([, rivals]) => rivals.length > 1);
-  const remark = split ? t('split-vote', split[0], split[1].join(', ')) : '';
-  return { ...frame, nodes, packets, remark };
+    .map(([name, term, unasked]) => ({
+      name,
+      term,
+      lost: nodes.some(node => node.name === name && node.term > term) && nodes.length - unasked < quorumOf(frame),
+    }));
+  return { ...frame, nodes, packets, candidacies };
 }

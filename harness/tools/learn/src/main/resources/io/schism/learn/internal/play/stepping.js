@@ -5,14 +5,24 @@
   /** What a click can do, and what the user has chosen. */
   const TOOLS = { node: ['timeout', 'tick', 'wait', 'write', 'read', 'stop', 'isolate'], message: ['deliver', 'drop'] },
     tool = { node: 'timeout', message: 'deliver' };
-  /** What the server last sent. `lesson` has the sentences and entry names of the schedule's comments. */
+  /** What the server last sent. `lesson` has what the schedule's comments add, and `version` counts the changes. */
   let episode = null,
     lesson = null,
-    saved = null;
+    version = -1,
+    replaced = 0,
+    saved = {};
+  /** The notes of the episode and the lesson. */
+  let notes = [];
+  /** The clicks that have yet to be carried out, of which the first is under way, and whether that one goes back. */
+  const clicks = [];
+  let replaying = false;
 
   const view = viewer($('viewer'), {
-    onSelect: ([node, other]) => act(() => (other ? toggleLinks(node, [other]) : useTool(node))),
-    onPacket: packet => packet.step && act(() => settle(packet, tool.message)),
+    onSelect([node, other]) {
+      const kind = tool.node;
+      act(() => (other ? toggleLinks(node, [other]) : useTool(node, kind)));
+    },
+    onPacket: packet => packet.step && choosePacket(packet),
     onDraw: draw,
     // A waiting message is not lost yet, whatever happened to it in the steps after this one.
     adjust: frame => ({
@@ -36,19 +46,41 @@
   /** Returns whether a waiting message is of an earlier term than the cluster's latest. */
   const isOutdated = ({ message }, { nodes }) => message.term > 0 && nodes.some(node => node.term > message.term);
 
-  /** Opens the steps at the last one, or if `atStart`, at the question of their lesson. */
-  async function load(atStart = false) {
-    ({ episode, lesson, saved } = await get('state'));
-    const { recording, moments } = episode,
-      remarks = lesson.remarks.map(({ step, text }) => ({
-        time: step * STEP_NANOS + REMARK_NANOS,
-        kind: 'remark',
-        text,
-      }));
-    view.open(
-      { ...recording, moments, notes: [...recording.notes, ...remarks], entryNames: namedEntries(recording) },
-      atStart ? (lesson.start + 1) * STEP_NANOS - 1 : Infinity,
-    );
+  /** Fetches the steps. If they have changed, opens them where the session is, and resolves to true. */
+  async function load() {
+    const state = await get('state'),
+      changed = state.view.version !== version;
+    ({ replaced, saved } = state);
+    if (changed) {
+      if (episode) {
+        updateLink({ step: null, t: null });
+      }
+      ({ episode, lesson, version } = state.view);
+      const { recording, moments } = episode;
+      notes = withRemarks(recording.notes, lesson);
+      view.open(
+        { ...recording, moments, notes, entryNames: namedEntries(recording) },
+        (state.view.start + 1) * STEP_NANOS - 1,
+      );
+    }
+    drawSession();
+    return changed;
+  }
+
+  /** Sends a command about the steps that this tab shows, and resolves to whether it was accepted. */
+  async function command(name, body, goesBack = false) {
+    replaying = goesBack;
+    drawSession();
+    const accepted = await send(name, { ...body, version }),
+      changed = await load().finally(() => (replaying = false));
+    drawSession();
+    if (!accepted) {
+      clicks.splice(1); // They were meant for another picture.
+      if (changed) {
+        toast(t('outdated'));
+      }
+    }
+    return accepted;
   }
 
   /** Returns the names that the lesson gives to the last entries of a log after a step, by "index/term". */
@@ -69,11 +101,9 @@
   /** Applies a step at the cursor, and resolves to whether it applied. */
   async function apply(step) {
     const after = cursor();
-    if (!(await send('step', { after, step }))) {
+    if (!(await command('step', { after, step }, after < episode.steps.length))) {
       return false;
     }
-    await load();
-    updateLink({ step: null, t: null });
     if (episode.steps.length <= after) {
       toast(t('not-applied'));
     }
@@ -83,6 +113,15 @@
   /** Delivers or drops a waiting message. One for a node that is down can only be lost. */
   const settle = ({ step, message }, kind) => apply(step.replace('deliver', isDown(message.to) ? 'drop' : kind));
 
+  /** Settles a message once it is this click's turn, by which time the step that names it may be another. */
+  function choosePacket({ message }) {
+    const kind = tool.message;
+    return act(() => {
+      const packet = waiting().find(other => JSON.stringify(other.message) === JSON.stringify(message));
+      return packet ? settle(packet, kind) : toast(t('not-applied'));
+    });
+  }
+
   /** Cuts the links between a node and some others in both directions, or heals them if all are cut. */
   async function toggleLinks(node, others) {
     const links = others.flatMap(other => [
@@ -91,15 +130,17 @@
       ]),
       open = links.filter(([from, to]) => !isCut(from, to));
     for (const link of open.length ? open : links) {
-      await apply([open.length ? 'cut' : 'heal-link', ...link].join(' '));
+      if (!(await apply([open.length ? 'cut' : 'heal-link', ...link].join(' ')))) {
+        return;
+      }
     }
   }
 
-  function useTool(node) {
+  function useTool(node, kind) {
     const others = [...Object.keys(moment().timers), ...moment().down].filter(other => other !== node);
-    return tool.node === 'isolate' && !isDown(node)
+    return kind === 'isolate' && !isDown(node)
       ? toggleLinks(node, others)
-      : apply((isDown(node) ? 'start' : tool.node) + ' ' + node);
+      : apply((isDown(node) ? 'start' : kind) + ' ' + node);
   }
 
   /** Draws the tools inside the viewer, so that a lecture has them too. */
@@ -133,16 +174,20 @@
     }
   }
 
-  /** Does one thing at a time, because each step follows the last. */
+  /** Carries out the clicks one at a time and in order, because each step follows the last. */
   async function act(action) {
-    if ($('app').ariaBusy !== 'true') {
+    if (clicks.push(action) === 1) {
       $('app').ariaBusy = 'true';
-      await action().catch(() => toast(t('offline')));
+      for (; clicks.length; clicks.shift()) {
+        try {
+          await clicks[0]();
+        } catch {
+          toast(t('offline'));
+        }
+      }
       $('app').ariaBusy = 'false';
     }
   }
-
-  const save = async () => (await send('save')) && load();
 
   const deliveryButton = ({ step, message }) =>
     button(
@@ -151,21 +196,34 @@
         h('b', {}, `${message.from} → ${message.to}: ${nameOfMessage(message)}`),
         h('small', {}, fieldsOfMessage(message)),
       ],
-      () => act(() => settle({ step, message }, tool.message)),
+      () => choosePacket({ message }),
       { class: 'delivery' },
     );
 
+  /** Draws the verdict on the steps up to the cursor, and what can be done with them. */
+  function drawSession() {
+    const steps = cursor(),
+      later = episode.steps.length - steps,
+      violations = notes.filter(note => note.kind === 'violation'),
+      ahead = violations.length > 0 && violations.every(note => stepAt(note.time) > steps),
+      before = episode.verdict === 'unknown' ? 'unknown' : 'valid',
+      verdict = ahead ? before : lesson.verdict;
+    drawVerdict(verdict, t(verdict === 'valid' ? 'verdict.so-far' : 'verdict.' + verdict));
+    const save = () => act(() => command('save', { steps: cursor() })),
+      restore = () => act(() => command('restore', {}, true));
+    render($('session'), [saved, steps, later, replaced], () => [
+      replaced > 0 && button('restore', t('restore', replaced), restore, { title: t('restore.about') }),
+      saved[steps]
+        ? h('code', { id: 'saved' }, t('saved', saved[steps]))
+        : button('save', t(later ? 'save.first' : 'save', steps), save, { disabled: !steps }),
+    ]);
+    setText($('instruction'), replaying ? t('replaying') : later ? t('branching', later) : t('stopped'));
+  }
+
   function draw(frame) {
-    const later = episode.steps.length - cursor(),
-      settings = episode.header.match(/(?<=^set ).*/gm) ?? [];
+    const settings = episode.header.match(/(?<=^set ).*/gm) ?? [];
     setText($('subject'), [episode.software, ...settings].join(' · '));
-    drawVerdict(episode.verdict, t(episode.verdict === 'valid' ? 'verdict.so-far' : 'verdict.' + episode.verdict));
-    render($('session'), [saved, !episode.steps.length], () =>
-      saved
-        ? h('code', { id: 'saved' }, t('saved', saved))
-        : button('save', t('save'), () => act(save), { disabled: !episode.steps.length }),
-    );
-    setText($('instruction'), later ? t('branching', later) : t('stopped'));
+    drawSession();
     drawTools();
     const newestFirst = waiting().toReversed(),
       outdated = newestFirst.filter(packet => isOutdated(packet, frame));
@@ -184,5 +242,6 @@
     .querySelector('.scene')
     .after(h('div', { id: 'tools' }));
   addEventListener('hashchange', view.followLink);
-  act(() => load(true).then(view.followLink));
+  document.addEventListener('visibilitychange', () => document.hidden || act(load));
+  act(() => load().then(view.followLink));
 })();

@@ -134,6 +134,16 @@ Object.assign(TEXTS, {
     '时间已静止。选择工具，再点击节点或消息。点击链路可切断或恢复，点击已停止的节点可启动它。',
   ],
   branching: ['A step from here replaces the {0} that follow.', '从这里继续会替换后面的 {0} 步。'],
+  replaying: [
+    'Playing the steps on new servers. Your clicks follow in order.',
+    '正在新的服务器上重放这些步骤，你的点击会依次执行。',
+  ],
+  outdated: [
+    'Another tab has changed the steps. These are the current ones.',
+    '另一个标签页更改了步骤，现在显示的是最新步骤。',
+  ],
+  restore: ['Back to the {0} earlier steps', '恢复先前的 {0} 步'],
+  'restore.about': ['Swap these steps for those that they replaced', '把当前步骤与被它们替换的步骤互换'],
   'not-applied': ['This step does not apply now.', '这一步现在无法执行。'],
   'tools.node': ['Node', '节点'],
   'tools.message': ['Message', '消息'],
@@ -163,5 +173,6 @@ Object.assign(TEXTS, {
   'undelivered.about': ['A message that you never deliver is lost.', '从不投递的消息即为丢失。'],
   'deliver.all': ['Deliver all', '全部投递'],
   save: ['Save the steps', '保存步骤'],
+  'save.first': ['Save up to step {0}', '保存到第 {0} 步'],
   saved: ['Saved as {0}', '已保存为 {0}'],
 });

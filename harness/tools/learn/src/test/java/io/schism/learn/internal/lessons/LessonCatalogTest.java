@@ -124,11 +124,11 @@ class LessonCatalogTest {
 
     @Test
     void readsCommentsAsFarAsTheyAreTranslated() {
-        assertThat(Commentary.of(SCHEDULE, "zh"))
-                .isEqualTo(new Commentary(
-                        List.of("timeout n2", "timeout n3"),
-                        List.of(new Remark(1, "n2 参选。"), new Remark(2, "So does n3.")),
-                        List.of(new Mark(8, 1, Mark.Kind.QUESTION, List.of()))));
+        Commentary commentary = Commentary.of(SCHEDULE, "zh");
+
+        assertThat(commentary.steps()).containsExactly("timeout n2", "timeout n3");
+        assertThat(commentary.remarks()).containsExactly(new Remark(1, "n2 参选。"), new Remark(2, "So does n3."));
+        assertThat(commentary.marks()).containsExactly(new Mark(8, 1, Mark.Kind.QUESTION, List.of()));
     }
 
     @Test
