@@ -59,8 +59,8 @@ final class QueuedInput extends InputStream {
             readIndex = 0;
             ended = current == END;
         }
-        if (ended && toProgram) {
-            // docker-java's own thread now flushes a connection that is being closed, and may die of that.
+        if (toProgram) {
+            // docker-java's own thread dies if it writes or flushes after the program's end, which the reader reports.
             Thread.currentThread().setUncaughtExceptionHandler((thread, closed) -> {});
         }
         return !ended;
