@@ -256,7 +256,7 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
 
     /** See {@link Tappable#journal}. */
     public Tappable.Journal journal(Pattern paths) throws IOException {
-        if (lossUnsupportedReason().isPresent()) {
+        if (mounts.isEmpty()) {
             return Tappable.Journal.NONE;
         }
         Path file = ScratchFiles.file("journal", "");
