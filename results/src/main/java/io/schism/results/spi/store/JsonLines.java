@@ -18,7 +18,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
@@ -83,12 +85,13 @@ public final class JsonLines implements Closeable {
         return List.copyOf(records);
     }
 
-    /** Reads a file of immutable records repeatedly, and parses it only when its content has changed. Thread-safe. */
+    /** Reads a file of immutable records repeatedly, and parses only the lines that have changed. Thread-safe. */
     public static final class CachingReader<T> {
         private final Path file;
         private final Json.Parser<T> parser;
         private byte[] parsed = new byte[0];
         private List<T> records = List.of();
+        private Map<String, T> byLine = Map.of();
 
         /** Creates a reader of a file that need not exist yet. */
         public CachingReader(Path file, Class<T> type) {
@@ -107,7 +110,15 @@ public final class JsonLines implements Closeable {
             try (InputStream in = open(file)) {
                 byte[] content = in.readAllBytes();
                 if (!Arrays.equals(content, parsed)) {
-                    records = parseLines(file, new ByteArrayInputStream(content), parser, Integer.MAX_VALUE);
+                    Map<String, T> present = new HashMap<>();
+                    Json.Parser<T> reusing = line -> {
+                        T known = byLine.get(line);
+                        T record = known == null ? parser.parse(line) : known;
+                        present.put(line, record);
+                        return record;
+                    };
+                    records = parseLines(file, new ByteArrayInputStream(content), reusing, Integer.MAX_VALUE);
+                    byLine = present;
                     parsed = content;
                 }
                 return records;

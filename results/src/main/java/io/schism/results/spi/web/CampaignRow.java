@@ -1,6 +1,10 @@
 package io.schism.results.spi.web;
 
 import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.format.CampaignLine;
+import io.schism.results.spi.format.ResultFormats;
+import io.schism.results.spi.format.StoredFormat;
+import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.verdict.Failure;
@@ -35,11 +39,12 @@ record CampaignRow(
         String reason) {
     private static final String RUNS = "campaign.jsonl";
     private static final String PAGE = "campaign.html";
+    private static final StoredFormat<Run> FORMAT = Json.withSameKeys(CampaignLine.FORMAT, Run.class);
 
     /** The number of runs with one verdict. */
     record Count(String verdict, long runs) {}
 
-    /** What the list shows of a line of {@code campaign.jsonl}. The canary has the number 0. */
+    /** What the list shows of a line of {@code campaign.jsonl}. */
     private record Run(
             Map<String, Object> purpose, String target, Instant started, String verdict, List<Failure> failures) {}
 
@@ -65,7 +70,7 @@ record CampaignRow(
 
     private static Instant started(Path path) {
         try {
-            return JsonLines.readFirst(path.resolve(RUNS), Run.class)
+            return JsonLines.readFirst(path.resolve(RUNS), FORMAT)
                     .map(Run::started)
                     .orElse(Instant.MAX);
         } catch (RunStoreException damaged) {
@@ -76,9 +81,11 @@ record CampaignRow(
     private static CampaignRow of(Path path) {
         try {
             return of(
-                    path, JsonLines.read(path.resolve(RUNS), Run.class), ResultFile.read(path.resolve("summary.json")));
+                    path,
+                    JsonLines.read(path.resolve(RUNS), FORMAT),
+                    ResultFile.read(path.resolve("summary.json"), ResultFormats.SUMMARY));
         } catch (RunStoreException e) {
-            return of(path, List.of(), ResultFile.damaged(path.resolve(RUNS)));
+            return of(path, List.of(), ResultFile.unreadable(path.resolve(RUNS), e));
         }
     }
 

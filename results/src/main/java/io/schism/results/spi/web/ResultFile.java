@@ -1,39 +1,38 @@
 package io.schism.results.spi.web;
 
+import io.schism.results.spi.format.FormatException;
+import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunStoreException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import shaded.schism.com.fasterxml.jackson.databind.node.MissingNode;
 
 /** The JSON file in which a tool stored its result. A missing file has no keys. */
-record ResultFile(JsonNode content) {
-    static ResultFile read(Path file) {
+record ResultFile(Map<?, ?> content) {
+    static ResultFile read(Path file, StoredFormat<Object> format) {
         try {
             return new ResultFile(
                     Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
-                            ? Json.readFile(file, JsonNode.class).orElse(MissingNode.getInstance())
-                            : MissingNode.getInstance());
+                            ? (Map<?, ?>) Json.readFile(file, format).orElse(Map.of())
+                            : Map.of());
         } catch (RunStoreException e) {
-            return damaged(file);
+            return unreadable(file, e);
         }
     }
 
     /** Returns an unknown result whose reason names the file. */
-    static ResultFile damaged(Path file) {
-        return new ResultFile(JsonNodeFactory.instance
-                .objectNode()
-                .put("verdict", "unknown")
-                .put("reason", file.getFileName() + " is damaged"));
+    static ResultFile unreadable(Path file, RunStoreException failure) {
+        String problem =
+                failure.getCause() instanceof FormatException refusal ? refusal.getOriginalMessage() : "is damaged";
+        return new ResultFile(Map.of("verdict", "unknown", "reason", file.getFileName() + " " + problem));
     }
 
     Optional<String> text(String key) {
-        return Optional.ofNullable(content.path(key).textValue());
+        return content.get(key) instanceof String text ? Optional.of(text) : Optional.empty();
     }
 
     /** Returns the id of the verdict, which is unknown unless the file states another. */

@@ -1,6 +1,7 @@
 package io.schism.results.spi.web;
 
 import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.format.ResultFormats;
 import io.schism.results.spi.store.RunStoreException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,7 +41,7 @@ record TuningRow(
 
     private static TuningRow of(Path directory) {
         String name = String.valueOf(directory.getFileName());
-        ResultFile result = ResultFile.read(directory.resolve("tune.json"));
+        ResultFile result = ResultFile.read(directory.resolve("tune.json"), ResultFormats.TUNING);
         return new TuningRow(
                 name,
                 RunFiles.encode(name),

@@ -66,18 +66,20 @@ class RunServerTest {
     void listsCampaignsAndTuningResultsWithVersionAndSettings() throws IOException {
         Path campaign = Files.createDirectories(directory.resolve("runs/campaigns/2026-12-17"));
         String line = """
-                {"purpose":{"kind":"%s"},"target":"%s","started":"2026-12-17T20:00:00Z","verdict":"%s",\
-                "failures":[%s],"explanation":{}}
+                {"purpose":%s,"target":"%s","started":"2026-12-17T20:00:00Z","verdict":"%s","failures":[%s],\
+                "workload":"set","faults":[],"arguments":[],"test":{},"durationMs":1,"failedFast":false,"directory":"",\
+                "metrics":{},"verifiedFaults":[],"reason":"","incomplete":"",\
+                "explanation":{"cause":"","bug":"","reason":"","workaround":""}}
                 """;
+        String planned = "{\"kind\":\"planned\",\"number\":1}";
+        String failure = """
+                {"checker":"replay","anomaly":"stale-read","bug":"","count":1,"message":"",\
+                "comparison":{"basis":"no-reference"}}""";
         Files.writeString(
                 campaign.resolve("campaign.jsonl"),
-                line.formatted("canary", "the canary", "invalid", "")
-                        + line.formatted(
-                                "planned",
-                                "store 1.2, local, read=stale",
-                                "invalid",
-                                "{\"checker\":\"replay\",\"anomaly\":\"stale-read\",\"count\":1}")
-                        + line.formatted("planned", "store 1.3, local", "valid", ""));
+                line.formatted("{\"kind\":\"canary\"}", "the canary", "invalid", "")
+                        + line.formatted(planned, "store 1.2, local, read=stale", "invalid", failure)
+                        + line.formatted(planned, "store 1.3, local", "valid", ""));
         for (int day = 1; day <= 6; day++) {
             Files.createDirectories(directory.resolve("runs/tune/2026120" + day));
         }
@@ -96,6 +98,15 @@ class RunServerTest {
         assertThat(get("/")).contains("chip valid\">valid<", "all accepted");
         assertThat(get("/?all=true")).contains("20261201");
         assertThat(get("/runs/tune/20261206/tune.html")).contains("text/html");
+
+        String newer = "{\"formatVersion\":99,\"verdict\":\"valid\"}";
+        Files.writeString(campaign.resolve("summary.json"), newer);
+        Files.writeString(tuning.resolve("tune.json"), newer);
+        assertThat(get("/"))
+                .contains("summary.json has format version 99", "tune.json has format version 99")
+                .doesNotContain(">change<", "all accepted");
+        Files.writeString(campaign.resolve("campaign.jsonl"), newer);
+        assertThat(get("/")).contains("campaign.jsonl has format version 99");
     }
 
     @Test

@@ -6,6 +6,9 @@ import io.schism.core.spi.run.Replayer.Finding;
 import io.schism.core.spi.run.Replayer.Recording;
 import io.schism.core.spi.run.Replayer.Trial;
 import io.schism.nemesis.spi.thread.DaemonThread;
+import io.schism.results.spi.format.StoredFormat;
+import io.schism.results.spi.format.TrialLine;
+import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,6 +29,8 @@ import java.util.function.Consumer;
  * resumes. Thread-safe.
  */
 public final class TrialRunner {
+    private static final StoredFormat<Logged> LOGGED = Json.withSameKeys(TrialLine.FORMAT, Logged.class);
+
     private final Consumer<String> progress;
     private final Optional<Duration> budget;
     private final Optional<Path> log;
@@ -97,7 +102,7 @@ public final class TrialRunner {
                 Trial::finding,
                 TrialSeries.MAX_INCONCLUSIVE);
         log.stream()
-                .flatMap(file -> JsonLines.read(file, Logged.class).stream())
+                .flatMap(file -> JsonLines.read(file, LOGGED).stream())
                 .filter(logged -> logged.key.equals(key))
                 .forEach(logged -> series.restore(logged.trial()));
         return series;
@@ -133,7 +138,7 @@ public final class TrialRunner {
     }
 
     private synchronized void append(Logged trial) {
-        log.ifPresent(file -> JsonLines.add(file, trial));
+        log.ifPresent(file -> JsonLines.add(file, LOGGED.write(trial)));
     }
 
     /** Ends the current trials, and starts no other. */

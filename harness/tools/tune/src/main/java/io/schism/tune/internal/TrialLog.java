@@ -4,9 +4,12 @@ import io.schism.api.system.timeouts.Timeouts;
 import io.schism.nemesis.spi.thread.Uninterrupted;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
+import io.schism.results.spi.format.StoredFormat;
+import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.tune.internal.Measurement.Consistency;
 import io.schism.tune.internal.Measurement.Failover;
+import io.schism.tune.internal.format.TrialsFile;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -22,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 record TrialLog(List<Event> events, List<RoleChange> roles, boolean over, String problem, Consistency consistency) {
     private static final String NAME = "trials.json";
+    private static final StoredFormat<TrialLog> FORMAT = Json.withSameKeys(TrialsFile.FORMAT, TrialLog.class);
 
     /**
      * A leader fault on the clock of the run, and whether it caused an election.
@@ -43,12 +47,12 @@ record TrialLog(List<Event> events, List<RoleChange> roles, boolean over, String
     }
 
     void write(Path directory) {
-        Uninterrupted.run(() -> JsonLines.add(directory.resolve(NAME), this));
+        Uninterrupted.run(() -> JsonLines.add(directory.resolve(NAME), FORMAT.write(this)));
     }
 
     /** Reads the log; empty if it is missing or torn. */
     static Optional<TrialLog> read(Path directory) {
-        return JsonLines.read(directory.resolve(NAME), TrialLog.class).stream().findFirst();
+        return JsonLines.readFirst(directory.resolve(NAME), FORMAT);
     }
 
     /** Returns this log without the interruption, which is no problem once the search resumes. */

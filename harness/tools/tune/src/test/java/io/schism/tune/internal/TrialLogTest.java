@@ -3,6 +3,7 @@ package io.schism.tune.internal;
 import static io.schism.tune.internal.SampleDeployments.evaluator;
 import static io.schism.tune.internal.SampleDeployments.measured;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.Verdict;
@@ -49,6 +50,38 @@ class TrialLogTest {
         assertThat(measured.spuriousElections()).isOne();
         assertThat(measured.problem()).contains("interrupted");
         assertThat(measured.violatesConsistency()).isTrue();
+    }
+
+    @Test
+    void readsAnUnversionedLogAndWritesItsKeys() throws IOException {
+        Path stored = Path.of("src/test/resources/io/schism/tune/internal/stored");
+
+        TrialLog log = TrialLog.read(stored).orElseThrow();
+        log.write(directory);
+
+        assertThat(log.measurement(FIRST).lost())
+                .extracting(Measurement.Failover::outage)
+                .containsExactly(Duration.ofNanos(1_354_223_313));
+        assertThat(log.consistency().verdict()).isEqualTo(Verdict.VALID);
+        assertThat(Files.readString(directory.resolve("trials.json")))
+                .isEqualTo("{\"formatVersion\":1,"
+                        + Files.readString(stored.resolve("trials.json")).substring(1));
+        assertThat(TrialLog.read(directory)).contains(log);
+    }
+
+    @Test
+    void refusesALogThatItCouldMisread() throws IOException {
+        new TrialLog(List.of(Event.failure(1, 2)), List.of(), true, "", new Consistency(Verdict.VALID, "", 9))
+                .write(directory);
+        Path file = directory.resolve("trials.json");
+        String content = Files.readString(file);
+
+        Files.writeString(file, content.replace("\"until\"", "\"to\""));
+        assertThatThrownBy(() -> TrialLog.read(directory))
+                .hasMessageStartingWith(file + " lacks the key \"events.until\"");
+
+        Files.writeString(file, content.replace("\"formatVersion\":1", "\"formatVersion\":99"));
+        assertThatThrownBy(() -> TrialLog.read(directory)).hasMessageStartingWith(file + " has format version 99");
     }
 
     @Test

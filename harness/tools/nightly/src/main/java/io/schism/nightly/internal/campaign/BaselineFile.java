@@ -228,13 +228,13 @@ public final class BaselineFile {
         campaign.write(
                 COPY,
                 baseline.entries().stream()
-                        .map(entry -> Json.line(entry) + "\n")
+                        .map(entry -> Json.line(CampaignFormats.BASELINE.write(entry)) + "\n")
                         .collect(Collectors.joining()));
     }
 
     /** Returns the baseline that the campaign in a directory used. */
     static Baseline storedIn(Path campaign) {
-        return new Baseline(JsonLines.read(campaign.resolve(COPY), KnownBug.class));
+        return new Baseline(JsonLines.read(campaign.resolve(COPY), CampaignFormats.BASELINE));
     }
 
     /**

@@ -36,12 +36,12 @@ record CampaignJob(Runner runner, CampaignDirectory directory) {
     record Attempt(CampaignJob job, Assignment assignment, RunProcess.ProcessOutcome outcome) {}
 
     void assign(Assignment assignment) {
-        directory.write(FILE, Json.line(assignment) + "\n");
+        directory.write(FILE, Json.line(CampaignFormats.ASSIGNMENT.write(assignment)) + "\n");
     }
 
     /** Returns the attempt that has not been {@linkplain #release released}. */
     Optional<Assignment> assignment() {
-        return JsonLines.readFirst(directory.path().resolve(FILE), Assignment.class);
+        return JsonLines.readFirst(directory.path().resolve(FILE), CampaignFormats.ASSIGNMENT);
     }
 
     /** Confirms that the attempt is recorded or discarded. */

@@ -1,10 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.api.environment.EnvironmentException;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.results.spi.store.Json;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -35,20 +32,11 @@ record CampaignShard(
     }
 
     void write(CampaignDirectory campaign) {
-        campaign.write(FILE, Json.line(this) + "\n");
+        campaign.write(FILE, Json.line(CampaignFormats.SHARD.write(this)) + "\n");
     }
 
     /** Reads the progress from a campaign's directory; empty if none is stored. */
     static Optional<CampaignShard> read(Path campaign) {
-        Path file = campaign.resolve(FILE);
-        if (!Files.exists(file)) {
-            return Optional.empty();
-        }
-        try {
-            return Optional.of(Json.read(Files.readString(file), CampaignShard.class)
-                    .orElseThrow(() -> new EnvironmentException(file + " is corrupt; delete it to continue")));
-        } catch (IOException e) {
-            throw new EnvironmentException("cannot read " + file + ": " + e.getMessage(), e);
-        }
+        return Json.readFile(campaign.resolve(FILE), CampaignFormats.SHARD);
     }
 }

@@ -21,7 +21,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -62,13 +61,11 @@ record CampaignTarget(
     private static final Scenarios SCENARIOS = Scenarios.forCluster(FaultCatalog.standard());
 
     CampaignTarget {
-        options = Objects.requireNonNullElse(options, TestSpec.EMPTY);
         name = Secrets.anonymize(name);
         exploredAs = Secrets.anonymize(exploredAs);
         workloads = List.copyOf(workloads);
         faults = List.copyOf(faults);
         leftOut = Collections.unmodifiableMap(new TreeMap<>(leftOut));
-        builds = Objects.requireNonNullElse(builds, PinnedBuilds.UNKNOWN);
     }
 
     /** Creates a target whose builds are not {@linkplain #pinned pinned} yet. */
@@ -360,12 +357,13 @@ record CampaignTarget(
     /** Stores the targets in the campaign's directory, so that another machine can compute the coverage. */
     static void write(List<CampaignTarget> targets, CampaignDirectory campaign) {
         StringBuilder lines = new StringBuilder();
-        targets.forEach(target -> lines.append(Json.line(target)).append('\n'));
+        targets.forEach(target ->
+                lines.append(Json.line(CampaignFormats.TARGET.write(target))).append('\n'));
         campaign.write(FILE, lines.toString());
     }
 
     /** Reads the targets that {@link #write} stored; empty if the file is missing. */
     static List<CampaignTarget> read(Path campaign) {
-        return JsonLines.read(campaign.resolve(FILE), CampaignTarget.class);
+        return JsonLines.read(campaign.resolve(FILE), CampaignFormats.TARGET);
     }
 }

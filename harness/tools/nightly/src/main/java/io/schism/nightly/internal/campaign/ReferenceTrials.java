@@ -120,8 +120,8 @@ final class ReferenceTrials {
         this.reference = reference;
         this.options = options;
         this.context = context;
-        this.plan =
-                Json.readFile(options.runs().resolve(Choice.FILE), Choice.class).map(this::reproducer);
+        this.plan = Json.readFile(options.runs().resolve(Choice.FILE), CampaignFormats.CHOICE)
+                .map(this::reproducer);
     }
 
     /**
@@ -261,7 +261,7 @@ final class ReferenceTrials {
         ReplayedRun replay = playOnBuild(reproducer(new Choice(true)));
         Choice choice = new Choice(suspects.stream().allMatch(suspect -> shows(replay, suspect)));
         if (choice.excerpt || replays == EXCERPT_PROBES) {
-            AtomicFile.write(options.runs().resolve(Choice.FILE), Json.line(choice));
+            AtomicFile.write(options.runs().resolve(Choice.FILE), Json.line(CampaignFormats.CHOICE.write(choice)));
             plan = Optional.of(reproducer(choice));
         }
         report("this build, last faults only", replay, suspects);

@@ -7,6 +7,7 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.report.PathAliases;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
@@ -40,6 +41,7 @@ public final class RemoteShards implements AutoCloseable {
 
     private static final String DIRECTORY = "shards";
     private static final String SETTINGS_FILE = "settings.json";
+    private static final String JOB_FILE = "job.json";
     private static final String PATHS_FILE = "paths.json";
     private static final String LOST_NODES_FILE = "lost-nodes.jsonl";
 
@@ -58,10 +60,8 @@ public final class RemoteShards implements AutoCloseable {
 
     private volatile boolean scheduled;
 
-    private record LostNode(String name) {}
-
-    /** The options that must not change when the campaign is resumed. */
-    private record Settings(String options) {}
+    /** Identifies the Kubernetes Job that runs the shards. Its name is empty once it is deleted. */
+    public record Job(String name, String context, String namespace) {}
 
     private RemoteShards(
             Matrix matrix,
@@ -121,16 +121,16 @@ public final class RemoteShards implements AutoCloseable {
     }
 
     private void requireSameSettings(String settings) {
-        Optional<Settings> stored = read(SETTINGS_FILE, Settings.class);
+        Optional<String> stored = read(SETTINGS_FILE, CampaignFormats.SETTINGS);
         if (stored.isEmpty()) {
             matrix.file().write(state);
-            write(SETTINGS_FILE, new Settings(settings));
+            write(SETTINGS_FILE, CampaignFormats.SETTINGS, settings);
             return;
         }
         boolean sameMatrix = MatrixFile.of(matrix.plugins(), state).definesSameCampaign(matrix);
-        if (!sameMatrix || !stored.get().options().equals(settings)) {
+        if (!sameMatrix || !stored.get().equals(settings)) {
             throw new UsageException("the unfinished campaign " + campaign.name() + " was started with "
-                    + (sameMatrix ? stored.get().options() : "another --matrix")
+                    + (sameMatrix ? stored.get() : "another --matrix")
                     + "; repeat that command to resume it, or choose a new --name");
         }
     }
@@ -150,14 +150,22 @@ public final class RemoteShards implements AutoCloseable {
         return CampaignDirectory.at(state.path().resolve(Integer.toString(number)));
     }
 
-    /** Reads a record that {@link #write} has stored; empty if there is none. */
-    public <T> Optional<T> read(String name, Class<T> type) {
-        return JsonLines.readFirst(state.path().resolve(name), type);
+    /** Returns the Job that {@link #rememberJob} has stored; empty if there is none, or it is deleted. */
+    public Optional<Job> job() {
+        return read(JOB_FILE, CampaignFormats.JOB).filter(job -> !job.name().isEmpty());
     }
 
-    /** Stores a record until the campaign has finished. */
-    public void write(String name, Object record) {
-        state.write(name, Json.line(record) + "\n");
+    /** Stores the Job. Call this before creating it, so that a killed caller can attach again. */
+    public void rememberJob(Job job) {
+        write(JOB_FILE, CampaignFormats.JOB, job);
+    }
+
+    private <T> Optional<T> read(String name, StoredFormat<T> format) {
+        return JsonLines.readFirst(state.path().resolve(name), format);
+    }
+
+    private <T> void write(String name, StoredFormat<T> format, T value) {
+        state.write(name, Json.line(format.write(value)) + "\n");
     }
 
     private boolean hasPlan() {
@@ -172,12 +180,19 @@ public final class RemoteShards implements AutoCloseable {
      */
     public synchronized void plan(Supplier<String> remotePlan, Consumer<String> progress) {
         if (!hasPlan()) {
-            List<CampaignTarget> targets = Json.read(remotePlan.get(), StoredPlan.class)
-                    .orElseThrow(() -> new EnvironmentException("a shard has written a plan that cannot be read"))
-                    .targets();
+            List<CampaignTarget> targets = targetsOf(remotePlan.get());
             StoredPlan plan = StoredPlan.of(matrix.plugins(), campaign, targets, options.seed(), matrix.gate(baseline));
             store(plan);
             progress.accept(plan.describe());
+        }
+    }
+
+    private static List<CampaignTarget> targetsOf(String remotePlan) {
+        try {
+            return CampaignFormats.PLAN.read(remotePlan).targets();
+        } catch (IOException e) {
+            throw new EnvironmentException(
+                    "a shard has written a plan that cannot be read; --image must have this build of Schism", e);
         }
     }
 
@@ -216,12 +231,12 @@ public final class RemoteShards implements AutoCloseable {
 
     /** Stores the user's paths of the files that the shards get, for the commands in the report. */
     public void rememberPaths(PathAliases paths) {
-        write(PATHS_FILE, paths);
+        write(PATHS_FILE, CampaignFormats.PATHS, paths);
     }
 
     /** Takes note that a node has stopped responding, for the report. */
     public synchronized void nodeLost(String node) {
-        JsonLines.add(state.path().resolve(LOST_NODES_FILE), new LostNode(node));
+        JsonLines.add(state.path().resolve(LOST_NODES_FILE), CampaignFormats.LOST_NODE.write(node));
     }
 
     /**
@@ -290,10 +305,9 @@ public final class RemoteShards implements AutoCloseable {
             throw new EnvironmentException("no shard had started");
         }
         MergedCampaign.Circumstances known = new MergedCampaign.Circumstances(
-                JsonLines.readFirst(copies.path().resolve(PATHS_FILE), PathAliases.class)
+                JsonLines.readFirst(copies.path().resolve(PATHS_FILE), CampaignFormats.PATHS)
                         .orElse(PathAliases.NONE),
-                JsonLines.read(copies.path().resolve(LOST_NODES_FILE), LostNode.class).stream()
-                        .map(LostNode::name)
+                JsonLines.read(copies.path().resolve(LOST_NODES_FILE), CampaignFormats.LOST_NODE).stream()
                         .distinct()
                         .toList(),
                 LostNights.losses(copies));

@@ -82,7 +82,7 @@ public final class RunProcess implements Runner {
      * A started child process. It is stored on disk so that, if the parent Schism process is killed, the next one can
      * adopt the run's outcome.
      */
-    private record StartedRun(long pid, Instant at, List<String> command, TestSpec test) {
+    record StartedRun(long pid, Instant at, List<String> command, TestSpec test) {
         StartedRun {
             Objects.requireNonNull(test, "test");
             Objects.requireNonNull(at, "at");
@@ -196,7 +196,8 @@ public final class RunProcess implements Runner {
         try {
             Owned.recognized(
                             markerFile(),
-                            own -> JsonLines.readFirst(own, StartedRun.class).isPresent())
+                            own -> JsonLines.readFirst(own, CampaignFormats.RUNNING)
+                                    .isPresent())
                     .delete();
         } catch (IOException e) {
             throw new EnvironmentException("cannot remove " + markerFile() + ": " + e.getMessage(), e);
@@ -237,7 +238,7 @@ public final class RunProcess implements Runner {
             StartedRun startedRun = new StartedRun(process.pid(), Instant.now(), command, test);
             last = Optional.of(startedRun);
             try {
-                AtomicFile.write(markerFile(), Json.line(startedRun));
+                AtomicFile.write(markerFile(), Json.line(CampaignFormats.RUNNING.write(startedRun)));
             } catch (RunStoreException e) {
                 // The run continues, but cannot be adopted if this process is killed.
             }
@@ -259,7 +260,7 @@ public final class RunProcess implements Runner {
 
     private Optional<ProcessOutcome> adoptOrphan(Predicate<StartedRun> wanted) {
         Optional<StartedRun> startedRun =
-                JsonLines.read(markerFile(), StartedRun.class).stream().findFirst();
+                JsonLines.read(markerFile(), CampaignFormats.RUNNING).stream().findFirst();
         // The marker may have come from another machine, and must not make this one end an unrelated process.
         boolean unrelated = startedRun
                 .flatMap(StartedRun::process)

@@ -1,12 +1,12 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.api.spi.process.Sha256;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.EarlierCampaigns;
 import io.schism.nightly.internal.report.Gate;
+import io.schism.results.spi.format.FormatException;
 import io.schism.results.spi.store.Json;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
 
 /**
  * The content of {@code plan.json}: everything that determines a campaign's {@linkplain CampaignPlan sequence of runs}.
@@ -28,8 +29,6 @@ import java.util.Optional;
 record StoredPlan(
         String name, long seed, List<CampaignTarget> targets, List<Rerun> reruns, RunChooser.History history) {
     static final String FILE = "plan.json";
-
-    private static final int DIGEST_DIGITS = 12;
 
     StoredPlan {
         targets = List.copyOf(targets);
@@ -62,11 +61,17 @@ record StoredPlan(
      * @throws UsageException if the file is unreadable or is not a plan
      */
     static StoredPlan read(Path file) {
+        String hint = "write one with schism nightly --write-plan";
         try {
-            return Json.read(Files.readString(file), StoredPlan.class)
-                    .filter(plan -> plan.targets.stream().anyMatch(CampaignTarget::usable))
-                    .orElseThrow(() -> new UsageException(
-                            file + " is not a campaign plan; write one with schism nightly --write-plan"));
+            StoredPlan plan = CampaignFormats.PLAN.read(Files.readString(file));
+            if (plan.targets.stream().noneMatch(CampaignTarget::usable)) {
+                throw new UsageException(file + " is not a campaign plan; " + hint);
+            }
+            return plan;
+        } catch (FormatException e) {
+            throw new UsageException(file + " " + e.getOriginalMessage(), e);
+        } catch (JsonProcessingException e) {
+            throw new UsageException(file + " is not a campaign plan; " + hint, e);
         } catch (IOException e) {
             throw new UsageException(file + " cannot be read; check the path and its permissions", e);
         }
@@ -107,25 +112,12 @@ record StoredPlan(
     }
 
     String json() {
-        return Json.line(this) + "\n";
+        return Json.line(CampaignFormats.PLAN.write(this)) + "\n";
     }
 
     /** Returns 12 hex digits of a SHA-256 hash. Plans with the same digest have the same sequence of runs. */
     String digest() {
-        // Hash only what the choice of runs depends on, because the rest of a target may differ between machines.
-        List<List<Object>> usable = targets.stream()
-                .filter(CampaignTarget::usable)
-                .map(target -> List.<Object>of(
-                        target.name(),
-                        target.options(),
-                        target.workloads(),
-                        target.faults(),
-                        target.weight(),
-                        target.allowsTargetedFaults(),
-                        target.exploredAs(),
-                        target.builds()))
-                .toList();
-        return Sha256.ofText(Json.line(List.of(name, seed, usable, reruns, history)), DIGEST_DIGITS);
+        return CampaignFormats.digest(this);
     }
 
     /** Describes the plan in one line, for the start of a campaign's output. */

@@ -25,7 +25,6 @@ import java.util.stream.IntStream;
  * merges. Call {@link #run} once. {@link #stop} is thread-safe.
  */
 public final class KubernetesCampaign {
-    private static final String JOB_FILE = "job.json";
 
     /** The interval at which the Job is polled while a shard has no connection. */
     private static final Duration POLL_PERIOD = Duration.ofSeconds(2);
@@ -49,9 +48,6 @@ public final class KubernetesCampaign {
     private final Consumer<String> progress;
     private final Semaphore changed = new Semaphore(0);
     private volatile boolean stopped;
-
-    /** Identifies the Job. It is stored before the Job is created, so that a killed caller can attach again. */
-    private record JobReference(String name, String context, String namespace) {}
 
     /**
      * Prepares a campaign without contacting the cluster.
@@ -121,15 +117,14 @@ public final class KubernetesCampaign {
                 throw new UsageException("the shards need a secret; put it in the environment variable " + variable);
             }
         }
-        Optional<JobReference> previous = shards.read(JOB_FILE, JobReference.class)
-                .filter(job -> !job.name().isEmpty());
+        Optional<RemoteShards.Job> previous = shards.job();
         Kubectl kubectl = previous.map(job -> new Kubectl(program, job.context(), job.namespace()))
                 .orElseGet(() -> new Kubectl(program, options.context(), options.namespace()));
         Map<Integer, String> problems;
         try {
             kubectl = kubectl.pinned();
             kubectl.requireAccess();
-            problems = runJob(kubectl, previous.map(JobReference::name));
+            problems = runJob(kubectl, previous.map(RemoteShards.Job::name));
         } catch (RuntimeException e) {
             // Ctrl-C also reaches kubectl, which then fails.
             if (!stopped || !(e instanceof EnvironmentException)) {
@@ -156,9 +151,7 @@ public final class KubernetesCampaign {
 
     /** Forgets a campaign that has nothing to resume, so that the user can correct its options. */
     private void discardIfEmpty() {
-        boolean hasJob = shards.read(JOB_FILE, JobReference.class)
-                .filter(job -> !job.name().isEmpty())
-                .isPresent();
+        boolean hasJob = shards.job().isPresent();
         if (!hasJob && !shards.hasRuns() && !(stopped && options.night().isPresent())) {
             shards.discard();
         }
@@ -172,7 +165,7 @@ public final class KubernetesCampaign {
             previous.ifPresent(ended -> remove(kubectl, ended));
         }
         String job = attach ? previous.get() : jobName(shards.campaign().name());
-        shards.write(JOB_FILE, new JobReference(job, kubectl.context(), kubectl.namespace()));
+        shards.rememberJob(new RemoteShards.Job(job, kubectl.context(), kubectl.namespace()));
         Optional<String> outage = Optional.empty();
         try {
             if (!attach) {
@@ -272,7 +265,7 @@ public final class KubernetesCampaign {
     private void remove(Kubectl kubectl, String job) {
         try {
             kubectl.require("delete job " + job, "", "delete", "jobs.batch", job, "--ignore-not-found", "--wait=false");
-            shards.write(JOB_FILE, new JobReference("", "", ""));
+            shards.rememberJob(new RemoteShards.Job("", "", ""));
             checkIn(false);
             boolean left = Polling.until(
                     anythingLeft -> !anythingLeft,

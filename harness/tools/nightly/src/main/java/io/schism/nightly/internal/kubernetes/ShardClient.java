@@ -14,7 +14,6 @@ import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.EarlierCampaigns;
 import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.report.PathAliases;
-import io.schism.results.spi.store.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /**
  * The caller's end of the connections to one pod; see {@link PodProtocol} for the messages. Starts the shard in the
@@ -181,10 +179,8 @@ final class ShardClient {
     private void sendEarlierFailures(PodProtocol wire) throws IOException {
         for (EarlierCampaigns.Campaign earlier :
                 EarlierCampaigns.before(shards.campaign()).campaigns()) {
-            String failures = earlier.runs().stream()
-                    .filter(CampaignRun::hasFailure)
-                    .map(run -> Json.line(run) + "\n")
-                    .collect(Collectors.joining());
+            String failures = CampaignDirectory.lines(
+                    earlier.runs().stream().filter(CampaignRun::hasFailure).toList());
             if (!failures.isEmpty() && !earlier.name().equals(name())) {
                 wire.sendFile(
                         PodDirectory.campaign(earlier.name()) + "/" + RUNS_FILE,

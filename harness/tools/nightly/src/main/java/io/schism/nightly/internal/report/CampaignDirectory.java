@@ -2,6 +2,8 @@ package io.schism.nightly.internal.report;
 
 import io.schism.checkers.UsageException;
 import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.format.CampaignLine;
+import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
@@ -25,6 +27,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The directory of one campaign (the series of runs made by the {@code nightly} command), such as
@@ -45,13 +48,16 @@ public final class CampaignDirectory {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
     private static final Pattern DATE_NAME = Pattern.compile("(\\d{4}-\\d\\d-\\d\\d)(-\\d+)?");
 
+    private static final StoredFormat<CampaignRun> RUN = Json.withSameKeys(
+            StoredTests.checked(CampaignLine.FORMAT, line -> Stream.of(line.test())), CampaignRun.class);
+
     private final Path path;
 
     private final JsonLines.CachingReader<CampaignRun> runsReader;
 
     private CampaignDirectory(Path path) {
         this.path = path;
-        runsReader = new JsonLines.CachingReader<>(path.resolve(RUNS_FILE), CampaignRun.class);
+        runsReader = new JsonLines.CachingReader<>(path.resolve(RUNS_FILE), RUN);
     }
 
     /**
@@ -118,7 +124,7 @@ public final class CampaignDirectory {
     private Position position() {
         Optional<Instant> began;
         try {
-            began = JsonLines.readFirst(runsFile(), CampaignRun.class).map(CampaignRun::started);
+            began = JsonLines.readFirst(runsFile(), RUN).map(CampaignRun::started);
         } catch (RunStoreException damaged) {
             // It stays in the list, so that reading its runs reports the damage.
             began = Optional.of(Instant.EPOCH);
@@ -233,12 +239,17 @@ public final class CampaignDirectory {
 
     /** Replaces all records. */
     public void replace(List<CampaignRun> runs) {
-        write(RUNS_FILE, runs.stream().map(run -> Json.line(run) + "\n").collect(Collectors.joining()));
+        write(RUNS_FILE, lines(runs));
+    }
+
+    /** Returns the content of a {@code campaign.jsonl} with these runs. */
+    public static String lines(List<CampaignRun> runs) {
+        return runs.stream().map(run -> Json.line(RUN.write(run)) + "\n").collect(Collectors.joining());
     }
 
     /** Appends a run to {@code campaign.jsonl}. */
     public void add(CampaignRun run) {
-        JsonLines.add(runsFile(), run);
+        JsonLines.add(runsFile(), RUN.write(run));
     }
 
     /** Writes a file in this directory atomically. */

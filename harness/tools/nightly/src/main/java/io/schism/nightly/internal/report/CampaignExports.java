@@ -1,7 +1,9 @@
 package io.schism.nightly.internal.report;
 
 import io.schism.checkers.spi.Formats;
+import io.schism.nightly.internal.format.SummaryFile;
 import io.schism.results.spi.comparison.SideBySide;
+import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.report.ChangeAnswer;
 import io.schism.results.spi.report.MarkdownText;
@@ -25,6 +27,8 @@ final class CampaignExports {
 
     /** The verdicts in the order of their exit codes. */
     private static final List<String> VERDICT_VALUES = List.of("valid", "invalid", "unknown");
+
+    private static final StoredFormat<Summary> SUMMARY = Json.withSameKeys(SummaryFile.FORMAT, Summary.class);
 
     private CampaignExports() {}
 
@@ -208,7 +212,7 @@ final class CampaignExports {
                         kind.card(),
                         kind.builds()))
                 .toList();
-        return Json.indented(new Summary(
+        return Json.indented(SUMMARY.write(new Summary(
                         campaign.status(),
                         campaign.reason(),
                         campaign.name(),
@@ -227,7 +231,7 @@ final class CampaignExports {
                                 campaign.completeness().groups(),
                                 campaign.scope().omitted(),
                                 campaign.scope().leftOut(),
-                                campaign.scope().lostNodes())))
+                                campaign.scope().lostNodes()))))
                 + "\n";
     }
 

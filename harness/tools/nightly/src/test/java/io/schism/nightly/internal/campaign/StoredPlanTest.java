@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.report.SampleRuns;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestSpec;
 import java.io.IOException;
@@ -58,7 +59,7 @@ class StoredPlanTest {
 
     @Test
     void rejectsOtherFiles() throws IOException {
-        for (String text : List.of("", "{}", "targets: []")) {
+        for (String text : List.of("", "[]", "targets: []")) {
             Path file = Files.writeString(runs.resolve("other"), text);
 
             assertThatThrownBy(() -> StoredPlan.read(file)).hasMessageContaining("is not a campaign plan");
@@ -97,18 +98,19 @@ class StoredPlanTest {
     }
 
     private void addFailure(String target, String workload, String fault, String seed) {
-        CampaignDirectory.named(runs, "earlier").write("campaign.jsonl", """
+        CampaignDirectory.named(runs, "earlier")
+                .write("campaign.jsonl", SampleRuns.completed("""
                 {"purpose":{"kind":"planned","number":1},"target":"%s","workload":"%s","faults":["%s"],"verdict":"invalid",\
                 "test":{"binary":"/bin/true","seed":"%s"},"failures":[{"bug":"some-bug"}],\
-                "started":"2026-12-20T21:04:05Z","explanation":{}}
-                """.formatted(target, workload, fault, seed));
+                "started":"2026-12-20T21:04:05Z"}
+                """.formatted(target, workload, fault, seed)));
     }
 
     private void addEarlierCampaign() {
-        CampaignDirectory.named(runs, "earlier").write("campaign.jsonl", """
+        CampaignDirectory.named(runs, "earlier").write("campaign.jsonl", SampleRuns.completed("""
                 {"purpose":{"kind":"planned","number":1},"target":"ratis, local","workload":"set","faults":["kill@one"],"verdict":"valid",\
-                "started":"2026-12-20T21:04:05Z","explanation":{}}
-                """);
+                "started":"2026-12-20T21:04:05Z"}
+                """));
     }
 
     private StoredPlan plan(String name, Optional<Long> seed) {

@@ -3,6 +3,7 @@ package io.schism.nightly.internal.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.cli.CommandRun;
+import io.schism.nightly.internal.report.SampleRuns;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,13 +18,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Accepts the failures of a recorded campaign, and merges it again to get its new verdict. */
 class NightlyAcceptCommandTest {
     /** A canary, and a run with a known lease bug and a lost write. */
-    private static final String RUNS = """
-            {"purpose":{"kind":"canary"},"target":"canary","started":"2026-12-17T20:00:00Z","verdict":"invalid","explanation":{}}
+    private static final String RUNS = SampleRuns.completed("""
+            {"purpose":{"kind":"canary"},"target":"canary","started":"2026-12-17T20:00:00Z","verdict":"invalid"}
             {"purpose":{"kind":"planned","number":1},"target":"etcd 3.7.5, local","workload":"store","started":"2026-12-17T20:01:00Z",\
-            "verdict":"invalid","explanation":{},"failures":[\
+            "verdict":"invalid","failures":[\
             {"checker":"replay","anomaly":"lease-expired-early","bug":"etcd-leases-after-pause","count":2},\
             {"checker":"replay","anomaly":"lost-write","count":1}]}
-            """;
+            """);
 
     @TempDir
     Path directory;

@@ -50,13 +50,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ShardClientTest {
     private static final String PROBE = """
             echo 'skipped docker: no engine'
-            echo '{"name": "x", "history": {}, "targets":
-              [{"name": "in the image", "workloads": ["set"], "faults": ["kill@one"], "weight": 1}]}' >probed-plan.json
+            build='{"description": "", "version": "", "sha256": ""}'
+            echo '{"name": "x", "seed": 0, "reruns": [], "history": {"runs": {}, "covered": {}}, "targets": [
+              {"name": "in the image", "options": {}, "workloads": ["set"], "faults": ["kill@one"], "weight": 1,
+               "leftOut": {}, "exploredAs": "", "builds": {"tested": '"$build"', "reference": '"$build"',
+               "against": "", "released": false, "identical": false, "problem": ""}}]}' >probed-plan.json
             """;
 
     private static final String RUN = """
             {"purpose":%s,"target":"in the image","workload":"set","verdict":"%s","directory":"runs/set/%s",\
-            "started":"2026-12-20T21:04:0%d.%dZ","explanation":{}}
+            "started":"2026-12-20T21:04:0%d.%dZ"}
             """;
 
     /** The runs from this number on have the same failure. */
@@ -348,7 +351,7 @@ class ShardClientTest {
             String verdict = run == 0 || run >= FAILING ? "invalid" : "valid";
             Files.writeString(
                     campaign.resolve("campaign.jsonl"),
-                    RUN.formatted(Json.line(Purposes.of(run)), verdict, run, run, shard),
+                    SampleRuns.completed(RUN.formatted(Json.line(Purposes.of(run)), verdict, run, run, shard)),
                     StandardOpenOption.CREATE,
                     StandardOpenOption.APPEND);
         }

@@ -23,7 +23,8 @@ class CampaignDirectoryTest {
     private static final String BROKEN = """
             {"purpose":{"kind":"planned","number":3},"target":"etcd 3.5.9, local","workload":"store","faults":["kill@one"],"verdict":"invalid",\
             "reason":"replay: Stale read",\
-            "failures":[{"checker":"replay","anomaly":"stale-read","bug":"stale","count":1,"message":"replay: Stale read"}],\
+            "failures":[{"checker":"replay","anomaly":"stale-read","bug":"stale","count":1,"message":"replay: Stale read",\
+            "comparison":{"basis":"no-reference"}}],"incomplete":"","failedFast":false,\
             "started":"2026-12-20T21:03:04.005Z",\
             "durationMs":61500,"directory":"runs/store-1","metrics":{"okPerSecond":420.5,"outageMs":7},\
             "verifiedFaults":["kill@one"],"explanation":{"cause":"n1 led on","bug":"stale","reason":"the symptoms match","workaround":"read on"},\
@@ -31,7 +32,7 @@ class CampaignDirectoryTest {
             """;
 
     private static final String FAILED = """
-            {"purpose":{"kind":"planned","number":4},"target":"ratis, local","workload":"register","faults":[],"verdict":"failed","reason":"no disk",\
+            {"formatVersion":1,"purpose":{"kind":"planned","number":4},"target":"ratis, local","workload":"register","faults":[],"verdict":"failed","reason":"no disk",\
             "failures":[],"incomplete":"no disk","failedFast":false,\
             "started":"2026-12-20T21:04:05Z","durationMs":9,"directory":"","metrics":{},"verifiedFaults":[],\
             "explanation":{"cause":"","bug":"","reason":"","workaround":""},"arguments":[],"test":{}}

@@ -4,11 +4,15 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
 import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.spec.TestSpec;
+import io.schism.results.spi.store.Json;
 import io.schism.results.spi.verdict.Diagnosis;
 import io.schism.results.spi.verdict.Failure;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import shaded.schism.com.fasterxml.jackson.databind.node.ArrayNode;
+import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
 /** Runs and failures for the tests of the gate. */
 public final class SampleRuns {
@@ -20,6 +24,23 @@ public final class SampleRuns {
             new Diagnosis("cause", "Title", "", Anomaly.LOST_WRITE, new Needs(List.of(), Map.of(), false));
 
     private SampleRuns() {}
+
+    /** Completes lines of {@code campaign.jsonl} that have only the keys that a test cares about. */
+    public static String completed(String lines) {
+        return lines.lines().map(line -> completed(object(line)) + "\n").collect(Collectors.joining());
+    }
+
+    private static ObjectNode completed(ObjectNode line) {
+        ObjectNode run = object(CampaignDirectory.lines(List.of(run(1, "", false, List.of(), LOST))));
+        ObjectNode failure = (ObjectNode) run.path("failures").get(0);
+        ArrayNode failures = run.arrayNode();
+        line.path("failures").forEach(given -> failures.add(failure.deepCopy().<ObjectNode>setAll((ObjectNode) given)));
+        return run.<ObjectNode>setAll(line).set("failures", failures);
+    }
+
+    private static ObjectNode object(String json) {
+        return Json.read(json, ObjectNode.class).orElseThrow();
+    }
 
     static CampaignRun obstructed(int number, String incomplete, String obstacle) {
         return run(number, incomplete, false, List.of(), CampaignRun.Explanation.NONE.withObstacles(List.of(obstacle)));

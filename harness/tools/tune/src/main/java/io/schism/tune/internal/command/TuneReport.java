@@ -2,6 +2,7 @@ package io.schism.tune.internal.command;
 
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.Verdict;
+import io.schism.results.spi.format.ResultFormats;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.Json;
@@ -304,7 +305,7 @@ final class TuneReport {
     }
 
     String json() {
-        return Json.line(data()) + "\n";
+        return Json.line(Json.withSameKeys(ResultFormats.TUNING, Object.class).write(data())) + "\n";
     }
 
     private Map<String, @Nullable Object> data() {

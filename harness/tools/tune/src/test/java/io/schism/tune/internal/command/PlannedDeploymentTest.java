@@ -219,6 +219,15 @@ class PlannedDeploymentTest {
                 .contains("Keep the current setting, 200 ms/2 s", "Ignored in the configuration: name.");
     }
 
+    @Test
+    void storedDeploymentKeepsItsDecisionAndTheKeysOfItsResult() throws IOException {
+        String json =
+                tune(file(StoredResults.read("deployment.yaml")), "--json").out();
+
+        assertThat(json).startsWith("{\"formatVersion\":1,\"verdict\":\"valid\",\"decision\":\"keep\"");
+        assertThat(StoredResults.keysOf(json)).containsAll(StoredResults.keysOf(StoredResults.read("advice.json")));
+    }
+
     private String file(String yaml) throws IOException {
         return Files.writeString(directory.resolve("deployment.yaml"), yaml).toString();
     }

@@ -51,7 +51,12 @@ class TuneReportTest {
                 .contains(reason, "pause of 500 ms: 0 of " + failovers);
         assertThat(Files.readString(directory.resolve("junit.xml"))).contains(counts);
         assertThat(Files.readString(directory.resolve("summary.md"))).startsWith("## Timeouts: " + verdict);
-        assertThat(Files.readString(directory.resolve("tune.json"))).startsWith("{\"verdict\":\"" + verdict.id());
+        assertThat(Files.readString(directory.resolve("tune.json")))
+                .startsWith("{\"formatVersion\":1,\"verdict\":\"" + verdict.id());
+        assertThat(StoredResults.keysOf(report.json()))
+                .containsAll(StoredResults.keysOf(StoredResults.read("check.json")).stream()
+                        .filter(key -> !key.startsWith("/measured/virtual/"))
+                        .toList());
         assertThat(Files.readString(directory.resolve("tune.html")))
                 // AssertJ's containsSubsequence takes quadratic time in the length of the page.
                 .containsPattern(

@@ -1,0 +1,44 @@
+package io.schism.nightly.internal.format;
+
+import io.schism.api.spi.process.Sha256;
+import io.schism.results.spi.format.StoredFormat;
+import io.schism.results.spi.store.Json;
+import java.util.List;
+import java.util.Map;
+
+/** The content of {@code plan.json}. */
+public record PlanFile(String name, long seed, List<TargetLine> targets, List<Rerun> reruns, History history) {
+    public static final StoredFormat<PlanFile> FORMAT = StoredFormat.of(PlanFile.class);
+
+    private static final int DIGEST_DIGITS = 12;
+
+    /** The run of an earlier campaign whose failure is unresolved. */
+    public record Rerun(String target, String workload, List<String> faults, long seed) {}
+
+    /** What earlier campaigns have covered. */
+    public record History(Map<String, Long> runs, Map<String, Long> covered) {}
+
+    /**
+     * A target on which the plan makes runs.
+     *
+     * @param targeted whether they may use targeted faults
+     */
+    public record Usable(TargetLine target, boolean targeted) {}
+
+    /** Returns the digest that {@link ShardFile} holds. Shards of one plan can be merged only while it stays the same. */
+    public String digest(List<Usable> usable) {
+        // Hash only what the choice of runs depends on, because the rest of a target may differ between machines.
+        List<List<Object>> choices = usable.stream()
+                .map(each -> List.<Object>of(
+                        each.target.name(),
+                        each.target.options(),
+                        each.target.workloads(),
+                        each.target.faults(),
+                        each.target.weight(),
+                        each.targeted,
+                        each.target.exploredAs(),
+                        each.target.builds()))
+                .toList();
+        return Sha256.ofText(Json.line(List.of(name, seed, choices, reruns, history)), DIGEST_DIGITS);
+    }
+}

@@ -1,0 +1,25 @@
+package io.schism.nightly.internal.format;
+
+import io.schism.results.spi.format.StoredFormat;
+import java.util.List;
+import java.util.Map;
+
+/** A line of {@code targets.jsonl}, and a target in {@link PlanFile}. A change needs a migration of both formats. */
+public record TargetLine(
+        String name,
+        Map<String, Object> options,
+        List<String> workloads,
+        List<String> faults,
+        int weight,
+        Map<String, String> leftOut,
+        String exploredAs,
+        Builds builds) {
+    public static final StoredFormat<TargetLine> FORMAT = StoredFormat.of(TargetLine.class);
+
+    /** The tested build and its reference. */
+    public record Builds(
+            Build tested, Build reference, String against, boolean released, boolean identical, String problem) {}
+
+    /** One of the {@link Builds}. */
+    public record Build(String description, String version, String sha256) {}
+}

@@ -1,0 +1,28 @@
+package io.schism.nightly.internal.report;
+
+import io.schism.nemesis.spi.input.InputValue;
+import io.schism.results.spi.format.StoredFormat;
+import io.schism.results.spi.spec.TestKey;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Checks the tests in stored records, which have the keys of a test file. */
+public final class StoredTests {
+    private static final List<String> KEYS =
+            TestKey.all().stream().map(TestKey::name).toList();
+
+    private StoredTests() {}
+
+    /** Returns a format that refuses a record if one of its tests has an unknown key. */
+    public static <S> StoredFormat<S> checked(StoredFormat<S> format, Function<S, Stream<Map<String, Object>>> tests) {
+        return format.as(
+                stored -> {
+                    tests.apply(stored)
+                            .forEach(test -> InputValue.of("the test", test).requireKeysAmong(KEYS));
+                    return stored;
+                },
+                Function.identity());
+    }
+}
