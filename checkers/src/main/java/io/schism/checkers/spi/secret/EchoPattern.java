@@ -9,6 +9,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Finds one secret in arbitrary text, as it is or escaped for JSON, a URL, HTML, Markdown or a shell. Immutable.
@@ -20,13 +21,20 @@ final class EchoPattern {
     private static final Pattern ORDINARY =
             Pattern.compile(".{0,5}|[A-Z]{6,7}|(?=.{6,11}$)([A-Za-z][a-z._ -]*|[\\d.:-]+[a-z]{0,2})");
 
+    private static final String QUOTE = "(?:\\\\*+(?:['\"]|&quot;|&#x27;|&#39;))";
+
     /** What presents a value as a secret. An unquoted JSON value is left alone, because only a number can be one. */
     private static final String ANNOUNCEMENT = "(?i:(?:" + SecretRule.NAME + "|(?<!\\S)-a)"
-            + "(?:\\\\*+\" ?: ?\\\\*+\"|(?:=|:? )\\\\*+['\"]?)"
+            + "(?:" + QUOTE + " ?: ?" + QUOTE + "|(?:=|&#x3D;|%3D|\\\\+u003D|:? )" + QUOTE + "?)"
             + "|(?:://|--user[ =]|-u )[^\\s/:@]{0,64}:)";
 
     private static final Pattern PATH_CHARACTER = Pattern.compile("[\\w./@+~-]");
     private static final int MAX_PATH_LENGTH = 4096;
+
+    /** Ends a text that a report has shortened, perhaps in the middle of a secret. */
+    private static final String CUT = "…";
+
+    private static final int MIN_EXCERPT = 3;
 
     private final String value;
     private final Pattern pattern;
@@ -36,7 +44,11 @@ final class EchoPattern {
 
     EchoPattern(String value) {
         this.value = value;
-        String escaped = value.codePoints().mapToObj(EchoPattern::spellings).collect(Collectors.joining());
+        List<String> characters =
+                value.codePoints().mapToObj(EchoPattern::spellings).toList();
+        String escaped = IntStream.range(0, characters.size())
+                .mapToObj(i -> i < MIN_EXCERPT ? characters.get(i) : "(?:" + characters.get(i) + "|(?=" + CUT + "))")
+                .collect(Collectors.joining());
         if (ORDINARY.matcher(value).matches()) {
             pattern = Pattern.compile(ANNOUNCEMENT + "(" + escaped + ")(?![A-Za-z0-9])");
         } else if (value.matches("\\p{XDigit}+")) {
@@ -67,7 +79,7 @@ final class EchoPattern {
                 .chars()
                 .mapToObj(unit -> "\\\\+u(?i:" + HexFormat.of().toHexDigits((char) unit) + ")")
                 .collect(Collectors.joining()));
-        forms.add("&#?\\w{2,7};");
+        forms.add("\\\\*+(?:&|(?<=\\\\)u0026)(?:amp;)*#?\\w{2,7};");
         forms.add(
                 switch (codePoint) {
                     case '\\' -> "(?:\\\\\\\\){1,2}|\\\\";
@@ -79,12 +91,12 @@ final class EchoPattern {
         if (bytes.length > 1) {
             forms.add(Pattern.quote(new String(bytes, StandardCharsets.ISO_8859_1))); // a log is read byte by byte
         }
-        return "(?:" + String.join("|", forms) + ")";
+        return "(?:" + String.join("|", forms) + ")\\u200b?"; // a job summary defuses mentions with that space
     }
 
     /** Returns the text with each occurrence replaced by a function of it. */
     String replaceIn(String text, UnaryOperator<String> replacement) {
-        if (!text.contains(literal)) {
+        if (!text.contains(literal) && !text.contains(CUT)) {
             return text;
         }
         StringBuilder result = new StringBuilder();

@@ -69,8 +69,10 @@ public final class Secrets {
         int copied = 0;
         for (SecretRule.Span span : RULE.find(name, value)) {
             String secret = value.substring(span.start(), span.end());
+            boolean whole = span.name().equals(name) || name.isEmpty();
+            String label = whole ? span.name() : name + "-" + span.name();
             sealed.append(value, copied, span.start())
-                    .append(REFERENCE.matcher(secret).find() ? secret : reference(variableFor(span.name(), secret)));
+                    .append(REFERENCE.matcher(secret).find() ? secret : reference(variableFor(label, secret)));
             copied = span.end();
         }
         return mask(sealed.append(value, copied, value.length()).toString());

@@ -93,6 +93,13 @@ class SecretsTest {
     }
 
     @Test
+    void masksWhatIsLeftOfASecretInAShortenedText() {
+        Secrets.watch(Map.of("CUT_PASSWORD", "Wv8-long-enough"));
+
+        assertThat(Secrets.blank("returned Wv8-lo…")).isEqualTo("returned ******…");
+    }
+
+    @Test
     void leavesThePathOfAFileThatIsNamedLikeASecret(@TempDir Path directory) throws IOException {
         String path = Files.createDirectory(directory.resolve("project42")) + "/runs/new";
         Secrets.watch(Map.of("PATH_PASSWORD", "project42"));
@@ -114,6 +121,7 @@ class SecretsTest {
                     secret,
                     URLEncoder.encode(secret, StandardCharsets.UTF_8),
                     secret.replace("&", "&amp;").replace("<", "&lt;").replace("'", "&#39;"),
+                    secret.replace("&", "&amp;amp;").replace("<", "\\&lt;").replace("@", "\\@\u200b"),
                     secret.replace("'", "'\\''"),
                     new String(secret.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1))) {
                 assertThat(Secrets.mask("(" + echo + ")")).as(secret).isEqualTo("(" + reference + ")");

@@ -12,7 +12,6 @@ import java.util.List;
  * A {@link DatabaseProvider} that can test a running cluster, given with {@code --endpoints}. Such a cluster has other
  * users, so the database must confine its clients to data of their own, remove that data in {@link Lifecycle#finish}
  * or say that it remains, and send no administrative requests.
- * Credentials must not come from settings, which runs record.
  */
 @FunctionalInterface
 public interface Attachable {

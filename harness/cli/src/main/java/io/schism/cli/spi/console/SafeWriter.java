@@ -20,14 +20,14 @@ public final class SafeWriter extends PrintWriter {
     }
 
     /**
-     * Prints text without escaping, for Schism's own escape sequences. Any external text in it must already be
+     * Prints text masked, but without escaping, for Schism's own escape sequences. Any external text in it must already be
      * sanitized.
      */
     static void printTrusted(PrintWriter out, String text) {
         if (out instanceof SafeWriter safe) {
             printTrusted(safe.target, text);
         } else {
-            out.print(text);
+            out.print(Secrets.mask(text));
         }
     }
 

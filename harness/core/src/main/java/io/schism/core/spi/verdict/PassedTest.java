@@ -1,5 +1,6 @@
 package io.schism.core.spi.verdict;
 
+import io.schism.checkers.spi.secret.Secrets;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.verdict.RunVerdict;
 import java.nio.file.Path;
@@ -25,6 +26,6 @@ public final class PassedTest {
         tolerated.forEach(failure -> lines.add("  failure  " + failure));
         run.notes().forEach(note -> lines.add("  note     " + note));
         lines.add("  report   " + directory.toAbsolutePath().resolve("report.html"));
-        System.out.println(String.join(System.lineSeparator(), lines));
+        System.out.println(Secrets.mask(String.join(System.lineSeparator(), lines)));
     }
 }

@@ -2,6 +2,7 @@ package io.schism.docker.internal;
 
 import com.github.dockerjava.api.DockerClient;
 import io.schism.checkers.UsageException;
+import io.schism.checkers.spi.secret.Secrets;
 import io.schism.docker.internal.owned.OwnedResources;
 import io.schism.linux.spi.image.ImageSpec;
 import java.io.File;
@@ -52,6 +53,17 @@ final class ComposeModel {
     ComposeModel(Path file, ObjectNode root) {
         this.file = file;
         this.root = root;
+        for (JsonNode service : root.path("services")) {
+            Map<String, String> variables = new HashMap<>();
+            service.path("environment").forEachEntry((name, value) -> variables.put(name, value.asText("")));
+            for (String key : List.of("entrypoint", "command")) {
+                variables.put(
+                        key,
+                        service.path(key).valueStream().map(JsonNode::asText).collect(Collectors.joining(" ")));
+            }
+            variables.replaceAll((name, value) -> value.replace("$$", "$")); // Compose prints them escaped
+            Secrets.watch(variables);
+        }
         // A service may run the image that another builds. It needs the same build, even if the other is left out.
         for (String builder : services().stream().filter(this::isBuilt).toList()) {
             services().stream()

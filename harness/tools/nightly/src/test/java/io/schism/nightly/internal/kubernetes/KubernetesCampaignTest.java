@@ -53,6 +53,8 @@ class KubernetesCampaignTest {
     @TempDir
     Path directory;
 
+    private final PortableCommand command = new PortableCommand();
+
     @Test
     void reportsMissingKubectl() {
         assertThatThrownBy(() -> run(List.of(directory.resolve("kubectl").toString()), false))
@@ -72,6 +74,25 @@ class KubernetesCampaignTest {
                 .hasMessageStartingWith(
                         "you may not delete jobs.batch, create pods/exec in namespace ci of context staging; ");
         assertThat(directory.resolve("calls")).content(StandardCharsets.UTF_8).doesNotContain("--filename");
+    }
+
+    @Test
+    void sendsSecretsInASecretThatTheJobOwns() throws IOException {
+        command.addFile(
+                "--matrix", Files.writeString(directory.resolve("m.yaml"), "set: {pod-password: f0r-the-pods}"));
+
+        failure("*jsonpath*) tee sent-job >job; echo 42 ;; *' create --'*) cat >sent-secret ;;", "{}", """
+                {"phase": "Pending", "containerStatuses": [{"state": {"waiting": {"reason": "ErrImagePull"}}}]}""");
+
+        assertThat(directory.resolve("sent-job"))
+                .content(StandardCharsets.UTF_8)
+                .contains("secretKeyRef", "SCHISM_SECRET_POD_PASSWORD")
+                .doesNotContain("f0r-the-pods");
+        assertThat(directory.resolve("sent-secret"))
+                .content(StandardCharsets.UTF_8)
+                .contains("\"uid\":\"42\"", "\"SCHISM_SECRET_POD_PASSWORD\":\"f0r-the-pods\"");
+        assertThat(command.files().values())
+                .noneMatch(content -> new String(content, StandardCharsets.UTF_8).contains("f0r-the-pods"));
     }
 
     @Test
@@ -180,8 +201,8 @@ class KubernetesCampaignTest {
                 PlanOptions.shard(1, 1),
                 Baseline.EMPTY,
                 "")) {
-            KubernetesCampaign campaign = new KubernetesCampaign(
-                    kubectl, new Manifests(options), shards, new PortableCommand(), 1, line -> {});
+            KubernetesCampaign campaign =
+                    new KubernetesCampaign(kubectl, new Manifests(options), shards, command, 1, line -> {});
             if (stopped) {
                 campaign.stop();
             }

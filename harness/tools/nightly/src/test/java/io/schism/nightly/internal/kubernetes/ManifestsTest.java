@@ -44,8 +44,8 @@ class ManifestsTest {
                 .extracting(reference -> reference.path("name").asText() + " "
                         + reference.path("key").asText())
                 .containsExactly(
-                        "schism-nightly SCHISM_SECRET_MANIFEST_PASSWORD",
-                        "schism-nightly SCHISM_SECRET_MANIFEST_TOKEN");
+                        "schism-nightly SCHISM_SECRET_FLAG_MANIFEST_TOKEN",
+                        "schism-nightly SCHISM_SECRET_MANIFEST_PASSWORD");
     }
 
     @Test
