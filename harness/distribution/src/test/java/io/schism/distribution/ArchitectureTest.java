@@ -2,6 +2,7 @@ package io.schism.distribution;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -9,6 +10,7 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -31,6 +33,11 @@ class ArchitectureTest {
             .importPackages("io.schism");
 
     private static final String[] COMMAND_LINE = {"io.schism.cli..", "io.schism.*.internal.command.."};
+
+    /** The readers and writers of stored records outside the {@code store} and {@code format} packages. */
+    private static final String READERS_AND_WRITERS =
+            ".*\\.(BaselineFile|CampaignDirectory|CampaignExports|CampaignFormats|CampaignRow|Recordings"
+                    + "|RemoteShards|ResultFile|StoredPlan|TrialLog|TrialRunner|TuneReport|TuningRow)(\\$.*)?";
 
     @ParameterizedTest
     @EnumSource
@@ -120,6 +127,23 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideOutsideOfPackages("io.schism.simulation..", "java..", "org.jspecify..")),
+        ONLY_READERS_AND_WRITERS_USE_STORED_RECORDS(() -> noClasses()
+                .that()
+                .resideOutsideOfPackages("io.schism..format", "io.schism..store")
+                .and()
+                .haveNameNotMatching(READERS_AND_WRITERS)
+                .should()
+                .dependOnClassesThat(storedRecords())),
+        STORED_RECORDS_HOLD_NO_TYPE_OF_THE_PROGRAM(() -> noFields()
+                .that()
+                .areDeclaredInClassesThat(storedRecords())
+                .and()
+                .areNotStatic()
+                .should(ArchCondition.from(DescribedPredicate.<JavaField>describe(
+                        "hold a type of the program",
+                        field -> field.getAllInvolvedRawTypes().stream()
+                                .map(JavaClass::getPackageName)
+                                .anyMatch(name -> name.startsWith("io.schism.") && !name.endsWith(".format")))))),
         PACKAGES_HAVE_NO_CYCLES(
                 () -> slices().matching("io.schism.(**)").should().beFreeOfCycles()),
         OPTIONAL_CAPABILITIES_ARE_INTERFACES(() -> noMethods()
@@ -158,6 +182,11 @@ class ArchitectureTest {
                 "the target matches " + regex,
                 access -> pattern.matcher(access.getTargetOwner().getName() + "." + access.getName())
                         .matches());
+    }
+
+    private static DescribedPredicate<JavaClass> storedRecords() {
+        return JavaClass.Predicates.resideInAPackage("io.schism..format")
+                .and(JavaClass.Predicates.RECORDS.or(JavaClass.Predicates.INTERFACES));
     }
 
     private static ArchRule onlyIn(List<String> packages, String... libraries) {

@@ -16,6 +16,7 @@ import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.SideBySide;
+import io.schism.results.spi.store.RunFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -268,7 +269,7 @@ final class ChangeAnalysis {
                 fixed,
                 fixes.unplayed(),
                 failure.orElse(null));
-        run.store(ChangeReport.FILE, report);
+        run.store(RunFile.CHANGE, report);
         return report;
     }
 }

@@ -9,6 +9,7 @@ import io.schism.explore.internal.compare.Suspect;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.comparison.ReferenceComparison.Finding;
+import io.schism.results.spi.store.RunFile;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence.Sampled;
 import java.io.IOException;
@@ -58,7 +59,7 @@ record FailureListing(ReferenceComparison comparison, Optional<Hit> firstOld) {
                 undecidedEpisodes.size(),
                 save(run, "old-", oldCauses),
                 save(run, "undecided-", diagnoser.unshrunk(mostSuspectFirst)));
-        run.store(ReferenceComparison.FILE, comparison);
+        run.store(RunFile.COMPARISON, comparison);
         return new FailureListing(comparison, oldCauses.stream().findFirst().map(Cause::example));
     }
 

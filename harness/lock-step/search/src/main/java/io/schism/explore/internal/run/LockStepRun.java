@@ -31,8 +31,9 @@ import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.store.AtomicFile;
-import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.RoleLog;
 import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunFile;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.verdict.Failure;
@@ -219,8 +220,12 @@ final class LockStepRun {
     }
 
     /** Stores a value as a JSON file of the run. */
-    void store(String file, Record value) throws IOException {
-        var unused = write(directory.path().resolve(file), Json.indented(value));
+    <T> void store(RunFile<T> file, T value) throws IOException {
+        try {
+            file.write(directory.path(), value);
+        } catch (RunStoreException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     /** Replaces a file atomically, and returns it. */
@@ -331,8 +336,9 @@ final class LockStepRun {
                 lines.writeRaw('\n');
             }
         }
-        Files.write(
-                directory.rolesFile(), episode.roles().stream().map(Json::line).toList());
+        try (RoleLog roles = RoleLog.create(directory.rolesFile())) {
+            episode.roles().forEach(change -> roles.append(change.node(), change.time(), change.role(), change.term()));
+        }
         directory.writeSteps(episode.lines().stream().map(String::valueOf).toList());
         Path trace = directory.path().resolve(RaftTraceReader.COMPRESSED_FILE);
         try (RaftTraceWriter writer = new RaftTraceWriter(new GZIPOutputStream(Files.newOutputStream(trace)))) {
