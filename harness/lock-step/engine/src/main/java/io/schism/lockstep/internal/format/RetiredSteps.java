@@ -6,8 +6,10 @@ import java.util.regex.Pattern;
 
 /** Migrates the steps of a schedule that only earlier builds could take. Stateless. */
 public final class RetiredSteps {
+    private static final String INVARIANTS = "check-invariants";
+
     /** These settled the cluster before they checked it. */
-    private static final Pattern CHECK = Pattern.compile("check-invariants|runbook( [a-z-]+){1,2}");
+    private static final Pattern CHECK = Pattern.compile(INVARIANTS + "|runbook( [a-z-]+){1,2}");
 
     private static final Pattern HANDOVER = Pattern.compile("(restart n\\d) handover");
 
@@ -25,5 +27,10 @@ public final class RetiredSteps {
             return Optional.of(restart.group(1));
         }
         return CHECK.matcher(step).matches() ? Optional.of("settle") : Optional.empty();
+    }
+
+    /** Returns whether a retired step did something to the cluster that its successor does not. */
+    public static boolean acts(String step) {
+        return !step.equals(INVARIANTS);
     }
 }

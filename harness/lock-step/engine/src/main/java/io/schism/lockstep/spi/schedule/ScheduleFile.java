@@ -55,8 +55,7 @@ public record ScheduleFile(
         /** Returns the line as a file has it. */
         @Override
         public String toString() {
-            return reaction.map(text -> ("%-" + STEP_WIDTH + "s %s %s").formatted(step, ARROW, text))
-                    .orElse(step.toString());
+            return line(step.toString(), reaction);
         }
     }
 
@@ -64,9 +63,9 @@ public record ScheduleFile(
      * A step of the file that Schism cannot take. The schedule has another in its place, without the checks of this one.
      *
      * @param number its position, counted from 1
-     * @param recorded whether the file has a reaction to it
+     * @param reaction what the file has recorded for it
      */
-    public record Substitution(int number, String original, boolean recorded) {}
+    public record Substitution(int number, String original, Optional<String> reaction) {}
 
     public ScheduleFile {
         substitutions = List.copyOf(substitutions);
@@ -90,11 +89,15 @@ public record ScheduleFile(
         return lines.stream().map(Line::step).toList();
     }
 
-    /** Returns the substitution for the step in which the recording failed; empty if that step is intact. */
-    public Optional<Substitution> substitutedFailure() {
+    /**
+     * Returns the first substitution without which the recorded failure may not occur: that for the failing step, or
+     * for an earlier one that acted on the cluster.
+     */
+    public Optional<Substitution> essentialSubstitution() {
+        int failing = shows.map(Occurrence::step).orElse(lines.size());
         return substitutions.stream()
-                .filter(step -> shows.map(violation -> violation.step() == step.number)
-                        .orElse(step.recorded && step.number == lines.size()))
+                .filter(step -> shows.isPresent() || step.reaction.isPresent())
+                .filter(step -> step.number == failing || (step.number < failing && RetiredSteps.acts(step.original)))
                 .findFirst();
     }
 
@@ -114,8 +117,16 @@ public record ScheduleFile(
         old.forEach(violation -> text.add("old " + violation.step() + " " + violation.anomaly()));
         shows.ifPresent(violation -> text.add("shows " + violation.step() + " " + violation.anomaly()));
         text.add("");
+        int header = text.size();
         lines.forEach(line -> text.add(line.toString()));
+        // A copy keeps the retired steps, so that its replay claims no more than that of the original.
+        substitutions.forEach(step -> text.set(header + step.number - 1, line(step.original, step.reaction)));
         return String.join("\n", text) + "\n";
+    }
+
+    private static String line(String step, Optional<String> reaction) {
+        return reaction.map(text -> ("%-" + STEP_WIDTH + "s %s %s").formatted(step, ARROW, text))
+                .orElse(step);
     }
 
     /**
@@ -238,7 +249,7 @@ public record ScheduleFile(
                     .ifPresentOrElse(
                             successor -> {
                                 lines.add(new Line(ScheduleStep.parse(successor), Optional.empty()));
-                                substitutions.add(new Substitution(lines.size(), words, reaction.isPresent()));
+                                substitutions.add(new Substitution(lines.size(), words, reaction));
                             },
                             () -> lines.add(new Line(ScheduleStep.parse(parts[0]), reaction)));
         }

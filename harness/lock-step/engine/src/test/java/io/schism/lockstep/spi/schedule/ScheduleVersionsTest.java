@@ -3,7 +3,10 @@ package io.schism.lockstep.spi.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.nemesis.spi.input.InputValue;
+import io.schism.results.spi.spec.TestFile;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,7 +50,12 @@ class ScheduleVersionsTest {
         ScheduleFile schedule = ScheduleFile.parse(HEADER + "write n1\n" + retired + " -> passed\nheal\n");
 
         assertThat(schedule.lines()).map(String::valueOf).containsExactly("write n1", successor, "heal");
-        assertThat(schedule.substitutions()).containsExactly(new ScheduleFile.Substitution(2, retired, true));
+        assertThat(schedule.substitutions())
+                .containsExactly(new ScheduleFile.Substitution(2, retired, Optional.of("passed")));
+        assertThat(ScheduleFile.parse(schedule.format(List.of()))).isEqualTo(schedule);
+        assertThat(ScheduleFile.of(InputValue.parse(TestFile.format(schedule.toTest()))))
+                .as("the test.yaml of its replay")
+                .isEqualTo(schedule);
     }
 
     @ParameterizedTest
@@ -55,13 +63,16 @@ class ScheduleVersionsTest {
         "write n1;check-invariants, false",
         "write n1;check-invariants -> failed, true",
         "check-invariants -> passed;write n1 -> nothing, false",
+        "runbook alarms -> passed;write n1 -> n1 exits, true",
+        "restart n1 handover -> n2 leads;write n1 -> n1 exits, true",
+        "runbook alarms;write n1, false",
         "shows 1 crash;runbook alarms -> failed;write n1, true",
         "shows 1 crash;write n1 -> n1 exits;runbook alarms -> passed, false"
     })
-    void knowsWhetherTheRecordingFailedInARetiredStep(String lines, boolean failed) {
+    void knowsWhetherTheRecordingDependsOnARetiredStep(String lines, boolean depends) {
         assertThat(ScheduleFile.parse(HEADER + lines.replace(';', '\n'))
-                        .substitutedFailure()
+                        .essentialSubstitution()
                         .isPresent())
-                .isEqualTo(failed);
+                .isEqualTo(depends);
     }
 }

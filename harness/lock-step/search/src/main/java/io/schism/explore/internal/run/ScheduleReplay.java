@@ -193,8 +193,8 @@ public final class ScheduleReplay {
                                 .map(
                                         shown ->
                                                 "the replay diverged, and no command succeeded; if their encoding has changed, record the schedule again"))
-                .or(() -> schedule.substitutedFailure()
-                        .map(step -> "the recording failed in a step that Schism lacks: " + describe(step)
+                .or(() -> schedule.essentialSubstitution()
+                        .map(step -> "the recording depends on a step that Schism lacks: " + describe(step)
                                 + "; replace that step in the file if the rest is enough"))
                 .map(reason -> CheckResult.unknown("recording", reason))
                 .orElseGet(() -> CheckResult.valid(
