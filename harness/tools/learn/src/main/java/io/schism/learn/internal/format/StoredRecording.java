@@ -11,7 +11,8 @@ import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
  * @param run what the viewer plays
  */
 public record StoredRecording(String software, JsonNode run, String verdict, List<State> moments, List<Request> calls) {
-    public static final StoredFormat<StoredRecording> FORMAT = StoredFormat.of(StoredRecording.class);
+    public static final StoredFormat<StoredRecording> FORMAT =
+            StoredFormat.of(StoredRecording.class).amended(recording -> recording.remove("lines"));
 
     /** The cluster after a step. A recording lists no waiting message. */
     public record State(
