@@ -94,12 +94,6 @@ public final class JsonLines implements Closeable {
         private Map<String, T> byLine = Map.of();
 
         /** Creates a reader of a file that need not exist yet. */
-        public CachingReader(Path file, Class<T> type) {
-            this.file = file;
-            this.parser = Json.parser(type);
-        }
-
-        /** Creates a reader of a file of a versioned format. */
         public CachingReader(Path file, StoredFormat<T> format) {
             this.file = file;
             this.parser = format::read;
@@ -126,11 +120,6 @@ public final class JsonLines implements Closeable {
                 throw new RunStoreException("cannot read", file, e);
             }
         }
-    }
-
-    /** Reads the first record that {@link #read(Path, Class)} would return, without reading the rest of the file. */
-    public static <T> Optional<T> readFirst(Path file, Class<T> type) {
-        return read(file, Json.parser(type), 1).stream().findFirst();
     }
 
     /** Reads the first record of a versioned format, without reading the rest of the file. */

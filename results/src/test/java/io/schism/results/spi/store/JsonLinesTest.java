@@ -3,6 +3,7 @@ package io.schism.results.spi.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.results.spi.format.StoredFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +47,7 @@ class JsonLinesTest {
     @Test
     void parsesAgainOnlyAfterAChange(@TempDir Path directory) {
         Path file = directory.resolve("lines.jsonl");
-        JsonLines.CachingReader<Line> reader = new JsonLines.CachingReader<>(file, Line.class);
+        JsonLines.CachingReader<Line> reader = new JsonLines.CachingReader<>(file, StoredFormat.of(Line.class));
         assertThat(reader.read()).isEmpty();
 
         JsonLines.add(file, new Line(1));
