@@ -22,6 +22,12 @@ public final class TextFormat {
     /** The entries of a baseline. */
     public static final TextFormat BASELINE = new TextFormat(1);
 
+    /** {@code nightly.yaml}. */
+    public static final TextFormat MATRIX = new TextFormat(1);
+
+    /** The deployment files of {@code tune}. */
+    public static final TextFormat DEPLOYMENT = new TextFormat(1);
+
     private final int version;
 
     private TextFormat(int version) {

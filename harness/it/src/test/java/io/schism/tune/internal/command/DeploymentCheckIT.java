@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.cli.CommandRun;
 import io.schism.cli.PublishedSchemas;
 import io.schism.linux.Requires;
+import io.schism.results.spi.format.TextFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +34,8 @@ class DeploymentCheckIT {
     void theSchemaHasTheKeysOfTheParser() throws IOException {
         assertThat(PublishedSchemas.DEPLOYMENT.at("/properties").fieldNames())
                 .toIterable()
+                .startsWith(TextFormat.KEY)
+                .filteredOn(key -> !key.equals(TextFormat.KEY))
                 .containsExactlyElementsOf(DeploymentFile.KEYS);
         assertThat(PublishedSchemas.DEPLOYMENT.validate(Files.readString(Path.of("../../examples/three-regions.yaml"))))
                 .isEmpty();

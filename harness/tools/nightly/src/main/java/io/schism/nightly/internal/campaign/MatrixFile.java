@@ -13,6 +13,7 @@ import io.schism.nemesis.spi.input.InputValue;
 import io.schism.nemesis.spi.input.Spelling;
 import io.schism.nightly.internal.campaign.Matrix.Entry;
 import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.results.spi.format.TextFormat;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
@@ -67,7 +68,8 @@ record MatrixFile(Optional<Path> path, String text, InputValue root, TestSpec ov
     static Matrix read(Plugins plugins, Optional<Path> file, TestSpec overrides, List<String> switches) {
         try {
             String text = file.isPresent() ? Files.readString(file.get()) : "";
-            return new MatrixFile(file, text, InputValue.parse(text), overrides, switches).matrix(plugins);
+            InputValue root = TextFormat.MATRIX.read(InputValue.parse(text));
+            return new MatrixFile(file, text, root, overrides, switches).matrix(plugins);
         } catch (IOException e) {
             throw new UsageException(
                     "--matrix " + file.orElseThrow() + " cannot be read; check the path and its permissions", e);
@@ -234,6 +236,7 @@ record MatrixFile(Optional<Path> path, String text, InputValue root, TestSpec ov
     void write(CampaignDirectory directory) {
         if (!overrides.equals(TestSpec.EMPTY) || !switches.isEmpty()) {
             Map<Object, Object> all = new LinkedHashMap<>((Map<?, ?>) root.toJson());
+            all.put(TextFormat.KEY, TextFormat.MATRIX.version());
             switches.forEach(key -> all.put(key, true));
             if (!overrides.equals(TestSpec.EMPTY)) {
                 Map<Object, Object> target = new LinkedHashMap<>();

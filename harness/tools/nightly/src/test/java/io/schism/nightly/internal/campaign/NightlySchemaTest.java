@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -25,7 +26,8 @@ class NightlySchemaTest {
                 Stream.of(
                         PublishedSchemas.examples("how-to/run-nightly-campaigns.md", "yaml")
                                 .get(0),
-                        "targets: [{system: etcd, env: ssh, hosts: [a], binary: 3.5}]"),
+                        "targets: [{system: etcd, env: ssh, hosts: [a], binary: 3.5}]",
+                        "format-version: 1\nworkloads: [store]"),
                 Stream.of("2s", "1m30s", "0.5s", "250ms").map(limit -> "max-p99: " + limit));
     }
 
@@ -43,6 +45,8 @@ class NightlySchemaTest {
                 "workload: [store]",
                 "workloads: []",
                 "seed: 1",
+                "format-version: 2",
+                "targets: [{system: etcd, format-version: 1}]",
                 "targets: [{system: etcd, extra: 1}]",
                 "targets: [{system: etcd, weight: 0}]",
                 "max-p99: soon",
@@ -51,6 +55,14 @@ class NightlySchemaTest {
     void bothReject(String yaml) {
         assertThat(NIGHTLY.validate(yaml)).isNotEmpty();
         assertThatIllegalArgumentException().isThrownBy(() -> read(yaml));
+    }
+
+    @Test
+    void refusesANewerVersionByName() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> read("later: true\nformat-version: 2"))
+                .withMessageEndingWith("nightly.yaml, line 2: the file has format version 2,"
+                        + " but this Schism reads only up to version 1; upgrade Schism");
     }
 
     private Matrix read(String yaml) throws IOException {

@@ -3,6 +3,7 @@ package io.schism.tune.internal.command;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.spi.input.Durations;
 import io.schism.nemesis.spi.input.InputValue;
+import io.schism.results.spi.format.TextFormat;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.tune.internal.SearchPreferences;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Model.OptionSpec;
 final class DeploymentFile {
     static final DeploymentFile NONE = new DeploymentFile(Path.of(""), Map.of());
 
-    /** The keys, as in {@code docs/reference/schemas/deployment.schema.json}. */
+    /** The keys besides the version, as in {@code docs/reference/schemas/deployment.schema.json}. */
     static final List<String> KEYS = List.of(
             "system",
             "binary",
@@ -94,7 +95,7 @@ final class DeploymentFile {
         Predicate<String> given = command.commandLine().getParseResult()::hasMatchedOption;
         Map<String, InputValue> applied = new HashMap<>();
         try {
-            InputValue root = InputValue.parse(read(path));
+            InputValue root = TextFormat.DEPLOYMENT.read(InputValue.parse(read(path)));
             if (root.isScalar() || root.isList() || root.members().isEmpty()) {
                 throw new UsageException("it is not a deployment file; write one option per line, such as rtt: 70ms");
             }

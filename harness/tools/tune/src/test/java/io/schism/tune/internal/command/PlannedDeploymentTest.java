@@ -189,6 +189,15 @@ class PlannedDeploymentTest {
     }
 
     @Test
+    void readsVersion1AndRefusesANewerOneByName() throws IOException {
+        String deployment = "rtt: 2ms\ncurrent: 100ms/1s\n";
+
+        assertThat(tune(file("format-version: 1\n" + deployment)).out()).startsWith("KEEP");
+        assertThat(tune(file("later: true\nformat-version: 2\n" + deployment)).err())
+                .contains("deployment.yaml: line 2: the file has format version 2,");
+    }
+
+    @Test
     void passesTheConfigurationToTheServersAndNamesTheRest() {
         Conditions ratis = SampleConditions.of("ratis", 3, Duration.ZERO, Duration.ZERO, 0, Duration.ZERO);
         ServerConfiguration read = ServerConfiguration.of(
