@@ -51,6 +51,7 @@ class CleanCommandTest {
         List<Path> notes = List.of(write("data/n1/NOTES.md", "x", 0), write("data/early.md", "x", 0));
 
         assertThat(clean()).contains("that no node is known to have written");
+        clean();
         assertThat(wal).doesNotExist();
         assertThat(notes).allMatch(Files::exists);
     }

@@ -9,10 +9,10 @@ import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.format.TrialLine;
 import io.schism.results.spi.store.Json;
+import io.schism.results.spi.file.Owned;
 import io.schism.results.spi.store.JsonLines;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -155,7 +155,8 @@ public final class TrialRunner {
     public void forget() {
         log.ifPresent(file -> {
             try {
-                Files.deleteIfExists(file);
+                Owned.recognized(file, own -> JsonLines.readFirst(own, LOGGED).isPresent())
+                        .delete();
             } catch (IOException e) {
                 throw new UncheckedIOException("cannot delete " + file, e);
             }

@@ -150,6 +150,12 @@ public final class LearnCommand extends Subcommand {
         LessonCatalog catalog = new LessonCatalog(Optional.ofNullable(lessons));
         Map<String, Supplier<String>> files = site(catalog);
         try {
+            for (String name : files.keySet()) {
+                if (LessonSite.isForeignPage(directory.resolve(name))) {
+                    throw new UsageException("--export would overwrite " + directory.resolve(name)
+                            + ", which is not a lesson; choose another directory");
+                }
+            }
             Files.createDirectories(directory);
             for (Map.Entry<String, Supplier<String>> file : files.entrySet()) {
                 Files.writeString(

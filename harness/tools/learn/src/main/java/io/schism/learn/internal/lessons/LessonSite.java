@@ -7,6 +7,10 @@ import io.schism.learn.internal.lessons.Experiment.Stepped;
 import io.schism.learn.internal.lessons.Recordings.Recorded;
 import io.schism.results.spi.file.ResourceText;
 import io.schism.results.spi.page.Page;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -76,6 +80,13 @@ public final class LessonSite {
     /** Returns the name of a page: {@code index} or a number, in a language. */
     public static String file(Object name, String language) {
         return name + (language.equals(Lesson.LANGUAGES.get(0)) ? "" : "." + language) + ".html";
+    }
+
+    /** Returns whether a file is an HTML page without the heading that every lesson has. */
+    public static boolean isForeignPage(Path file) throws IOException {
+        return file.toString().endsWith(".html")
+                && Files.exists(file)
+                && !Files.readString(file, StandardCharsets.ISO_8859_1).contains("<a id=\"home\">Schism");
     }
 
     /** Returns the content of each file by its name. */

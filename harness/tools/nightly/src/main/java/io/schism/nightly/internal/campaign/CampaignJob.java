@@ -4,12 +4,12 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Purpose;
+import io.schism.results.spi.file.Owned;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunStoreException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,7 +49,7 @@ record CampaignJob(Runner runner, CampaignDirectory directory) {
         runner.recorded();
         Path file = directory.path().resolve(FILE);
         try {
-            Files.deleteIfExists(file);
+            Owned.recognized(file, own -> assignment().isPresent()).delete();
         } catch (IOException e) {
             throw new EnvironmentException("cannot remove " + file + ": " + e.getMessage(), e);
         }

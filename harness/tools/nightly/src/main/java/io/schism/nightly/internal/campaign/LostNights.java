@@ -74,7 +74,7 @@ final class LostNights {
                     "the earlier campaign " + other.name() + " was lost with its caller on node " + caller.node
                             + trySalvage(other, salvage));
         }
-        DirectoryTree.remove(other.path());
+        RemoteShards.discard(other);
     }
 
     /** Returns a clause for each loss that keeps the campaign with this state from passing. */

@@ -6,8 +6,8 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
-import io.schism.results.spi.file.DirectoryTree;
 import io.schism.results.spi.format.StoredFormat;
+import io.schism.results.spi.file.Owned;
 import io.schism.results.spi.report.PathAliases;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
@@ -21,6 +21,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -44,6 +46,11 @@ public final class RemoteShards implements AutoCloseable {
     private static final String JOB_FILE = "job.json";
     private static final String PATHS_FILE = "paths.json";
     private static final String LOST_NODES_FILE = "lost-nodes.jsonl";
+
+    /** The records of a state and of its copies of the shards. */
+    private static final Pattern RECORDS = Pattern.compile("(\\d+/)?((settings|paths|job|caller|plan|shard)\\.json"
+            + "|(campaign|targets|baseline|lost-nodes|losses)\\.jsonl|nightly\\.yaml|(jobs/[^/]+/)?baseline\\.yaml"
+            + "|\\.lock|(.*/)?\\.[^/]+\\.part)");
 
     private final Matrix matrix;
     private final PlanOptions options;
@@ -96,7 +103,8 @@ public final class RemoteShards implements AutoCloseable {
         Optional<StoredPlan> given = options.file().map(StoredPlan::read);
         CampaignDirectory campaign = first;
         for (int i = 2;
-                !Files.exists(stateOf(campaign).path()) && !campaign.runs().isEmpty();
+                !Files.exists(stateOf(campaign).path().resolve(SETTINGS_FILE))
+                        && !campaign.runs().isEmpty();
                 i++) {
             campaign = first.another(i);
         }
@@ -248,7 +256,7 @@ public final class RemoteShards implements AutoCloseable {
      */
     public void checkIn(String node, boolean reported) {
         scheduled = true;
-        if (Files.isDirectory(state.path())) {
+        if (Files.exists(state.path().resolve(SETTINGS_FILE))) {
             new LostNights.Caller(node, Instant.now(), reported).write(state);
         }
     }
@@ -323,11 +331,30 @@ public final class RemoteShards implements AutoCloseable {
     /** Removes the copies, after which the campaign cannot be resumed. */
     public void discard() {
         try {
-            DirectoryTree.remove(state.path());
+            discard(state);
         } catch (IOException e) {
             throw new EnvironmentException("cannot remove " + state.path() + ": " + e.getMessage(), e);
         }
-        var unused = state.path().resolve("..").normalize().toFile().delete(); // succeeds only if it is empty
+    }
+
+    /**
+     * Removes the records of a state whose settings or caller have been read, and those files of its runs that the merged
+     * campaign has too.
+     */
+    static void discard(CampaignDirectory state) throws IOException {
+        Path merged =
+                state.path().resolve("../../campaigns").resolve(state.name()).normalize();
+        Owned.listed(state.path(), file -> RECORDS.matcher(file.toString()).matches() || isMerged(file, merged))
+                .delete();
+        Owned.deleteIfEmpty(state.path().resolve("..").normalize());
+    }
+
+    private static boolean isMerged(Path file, Path merged) {
+        Matcher inShard = Pattern.compile("(\\d{1,9})/(runs/.+)").matcher(file.toString());
+        return inShard.matches()
+                && Files.exists(
+                        MergedCampaign.partOf(CampaignDirectory.at(merged), Integer.parseInt(inShard.group(1)) - 1)
+                                .resolve(inShard.group(2)));
     }
 
     private IntStream numbers() {

@@ -192,9 +192,23 @@ public final class CampaignDirectory {
      * Locks the directory for this process.
      *
      * @throws RunStoreException if it is already locked
+     * @throws UsageException if it holds no campaign yet, but a file that one would overwrite
      */
     public Lock lock() {
         Path file = path.resolve(".lock");
+        if (Stream.of(".lock", RUNS_FILE, "targets.jsonl", "shard.json")
+                .map(path::resolve)
+                .noneMatch(Files::exists)) {
+            Stream.concat(REPORTS.stream(), Stream.of("nightly.yaml", "plan.json", "baseline.yaml", "baseline.jsonl"))
+                    .map(path::resolve)
+                    .filter(Files::exists)
+                    .sorted()
+                    .findFirst()
+                    .ifPresent(foreign -> {
+                        throw new UsageException("a campaign would overwrite " + foreign
+                                + "; move that file, or choose another directory with --runs");
+                    });
+        }
         try {
             Files.createDirectories(path);
             FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);

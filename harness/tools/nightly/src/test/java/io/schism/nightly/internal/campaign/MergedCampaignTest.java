@@ -208,6 +208,16 @@ class MergedCampaignTest {
                 .containsExactly("", "part-2/runs/set/a", "", "part-1/runs/set/b");
     }
 
+    @Test
+    void refusesToOverwriteAFileInADestinationThatIsNoCampaign() throws IOException {
+        Path one = shard("one", Verdict.INVALID, run(1, "", Verdict.VALID));
+        Path summary = StoredRuns.write(merged().path().resolve("summary.md"), "mine");
+
+        assertThatThrownBy(() -> MergedCampaign.of(Plugins.installed(), List.of(one), merged()))
+                .hasMessageContaining("would overwrite " + summary);
+        assertThat(summary).hasContent("mine");
+    }
+
     private CampaignDirectory merged() {
         return CampaignDirectory.named(
                 root.resolve("whole"), LocalDate.of(2026, 12, 17).toString());
