@@ -5,7 +5,7 @@ import static io.schism.results.spi.store.Json.withSameKeys;
 
 import io.schism.nightly.internal.format.BaselineLine;
 import io.schism.nightly.internal.format.CallerFiles;
-import io.schism.nightly.internal.format.PlanFile;
+import io.schism.nightly.internal.format.CampaignPlanFile;
 import io.schism.nightly.internal.format.ResumeFiles;
 import io.schism.nightly.internal.format.ShardFile;
 import io.schism.nightly.internal.format.TargetLine;
@@ -20,7 +20,8 @@ final class CampaignFormats {
     static final StoredFormat<CampaignTarget> TARGET =
             withSameKeys(checked(TargetLine.FORMAT, line -> Stream.of(line.options())), CampaignTarget.class);
     static final StoredFormat<StoredPlan> PLAN = withSameKeys(
-            checked(PlanFile.FORMAT, plan -> plan.targets().stream().map(TargetLine::options)), StoredPlan.class);
+            checked(CampaignPlanFile.FORMAT, plan -> plan.targets().stream().map(TargetLine::options)),
+            StoredPlan.class);
     static final StoredFormat<CampaignShard> SHARD = withSameKeys(ShardFile.FORMAT, CampaignShard.class);
     static final StoredFormat<KnownBug> BASELINE =
             BaselineLine.FORMAT.as(keys -> KnownBug.fromMap((Map<?, ?>) keys), KnownBug::toMap);
@@ -50,11 +51,11 @@ final class CampaignFormats {
 
     /** Hashes the stored form of a plan, so that later builds get the same digest. */
     static String digest(StoredPlan plan) {
-        return PlanFile.FORMAT
+        return CampaignPlanFile.FORMAT
                 .bind(PLAN.members(plan))
                 .digest(plan.targets().stream()
                         .filter(CampaignTarget::usable)
-                        .map(target -> new PlanFile.Usable(
+                        .map(target -> new CampaignPlanFile.Usable(
                                 TargetLine.FORMAT.bind(TARGET.members(target)), target.allowsTargetedFaults()))
                         .toList());
     }

@@ -4,7 +4,7 @@ import io.schism.results.spi.format.StoredFormat;
 import java.util.List;
 import java.util.Map;
 
-/** A line of {@code targets.jsonl}, and a target in {@link PlanFile}. A change needs a migration of both formats. */
+/** A line of {@code targets.jsonl}, and a target in {@link CampaignPlanFile}. A change needs a migration of both formats. */
 public record TargetLine(
         String name,
         Map<String, Object> options,

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /** The content of {@code plan.json}. */
-public record PlanFile(String name, long seed, List<TargetLine> targets, List<Rerun> reruns, History history) {
-    public static final StoredFormat<PlanFile> FORMAT = StoredFormat.of(PlanFile.class);
+public record CampaignPlanFile(String name, long seed, List<TargetLine> targets, List<Rerun> reruns, History history) {
+    public static final StoredFormat<CampaignPlanFile> FORMAT = StoredFormat.of(CampaignPlanFile.class);
 
     private static final int DIGEST_DIGITS = 12;
 
