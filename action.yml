@@ -119,15 +119,18 @@ runs:
         ARGS: ${{ inputs.args }}
       run: |
         runs=$RUNNER_TEMP/$ID-runs
+        # Only campaigns build on earlier results.
+        [ "$SUBCOMMAND" = nightly ] || runs=$(mktemp -d "$runs-XXXXXX")
         command=(schism ${PLUGIN:+--plugin "$PLUGIN"} "$SUBCOMMAND")
         case $SUBCOMMAND in
           nightly)
-            # Keep the history of the last 60 campaigns. Their names sort by date.
+            # Of the records that the cache has restored, keep the last 60. Their names sort by date.
             shopt -s nullglob
-            earlier=("$runs"/campaigns/*)
-            if [ ${#earlier[@]} -gt 60 ]; then
-              rm -rf -- "${earlier[@]:0:${#earlier[@]}-60}"
-            fi
+            earlier=("$runs"/campaigns/????-??-??.*.*/campaign.jsonl)
+            for ((i = 0; i < ${#earlier[@]} - 60; i++)); do
+              rm -- "${earlier[i]}"
+              rmdir -- "${earlier[i]%/*}" 2>/dev/null || true
+            done
             name=$(date -u +%F).$GITHUB_RUN_NUMBER.$GITHUB_RUN_ATTEMPT
             directory=$runs/campaigns/$name
             command+=(--name "$name" --runs "$runs" --budget "${BUDGET:-1h}")
@@ -139,7 +142,6 @@ runs:
               exit 64
             fi
             directory=$runs/explore/latest
-            rm -f -- "$directory"
             command+=(--runs "$runs" --time-limit "${BUDGET:-5m}")
             ;;
           tune)
@@ -148,7 +150,6 @@ runs:
               exit 64
             fi
             directory=$runs/tune
-            rm -rf -- "$directory"
             command+=("$FILE" --check --runs "$runs" --budget "${BUDGET:-10m}")
             ;;
           *)

@@ -178,16 +178,21 @@ class GitHubActionIT {
     }
 
     @Test
-    void keepsTheNewestHistory() throws Exception {
+    void keepsTheNewestHistoryAndOtherFiles() throws Exception {
         Path campaigns = workspace.resolve("schism-runs/campaigns");
-        for (int year = 1900; year <= 1960; year++) {
-            Files.createDirectories(campaigns.resolve(year + "-01-01.1.1"));
+        for (int year = 1900; year <= 1961; year++) {
+            Files.createFile(Files.createDirectories(campaigns.resolve(year + "-01-01.1.1"))
+                    .resolve("campaign.jsonl"));
         }
+        Path notes = Files.createFile(campaigns.resolve("1901-01-01.1.1/NOTES.md"));
+        Path foreign = Files.createFile(campaigns.resolve("0-plan.txt"));
 
         assertThat(runSteps()).as(log()).isZero();
 
         assertThat(campaigns.resolve("1900-01-01.1.1")).doesNotExist();
-        assertThat(campaigns.resolve("1901-01-01.1.1")).exists();
+        assertThat(notes.resolveSibling("campaign.jsonl")).doesNotExist();
+        assertThat(List.of(notes, foreign, campaigns.resolve("1902-01-01.1.1/campaign.jsonl")))
+                .allMatch(Files::exists);
         assertThat(context).containsKey("cached");
     }
 

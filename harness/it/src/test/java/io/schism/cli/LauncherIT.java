@@ -146,14 +146,47 @@ class LauncherIT {
     }
 
     @Test
-    void runsFromAnArchiveThroughALinkWithoutACacheAndNamesItself() throws Exception {
+    void removesOnlyItsOwnFilesFromOldCaches() throws Exception {
+        Path link = unpack();
+        Path caches = home.resolve("cache/schism/jvm");
+        List<String> names = List.of("foreign", "annotated", "oldest", "third", "second", "newest");
+        for (String name : names) {
+            Path cache = Files.createDirectories(caches.resolve(name));
+            Files.createFile(cache.resolve("classes.jsa"));
+            Files.writeString(cache.resolve("options-1 2"), name.equals("foreign") ? "mine\n" : "shared\n");
+            if (name.equals("annotated")) {
+                Files.createFile(cache.resolve("NOTES.md"));
+            }
+            Files.setLastModifiedTime(cache, FileTime.from(Instant.ofEpochSecond(names.indexOf(name))));
+        }
+
+        for (int start = 0; start < 2; start++) {
+            assertThat(launch(link, Map.of("JAVA_HOME", recordingJdk()), "--version")
+                            .exit())
+                    .isZero();
+        }
+
+        assertThat(Stream.of("oldest", "annotated/classes.jsa").map(caches::resolve))
+                .noneMatch(Files::exists);
+        assertThat(Stream.of("foreign/classes.jsa", "annotated/NOTES.md", "third/classes.jsa")
+                        .map(caches::resolve))
+                .allMatch(Files::exists);
+    }
+
+    /** Lays the files out like a release, and returns a link to its launcher. */
+    private Path unpack() throws IOException {
         Path archive = home.resolve("un packed");
         Files.delete(home.resolve("schism"));
         Files.move(
                 home.resolve(SHIPPED),
                 Files.createDirectories(archive.resolve("bin")).resolve("schism"));
         Files.move(jar.getParent(), archive.resolve("lib"));
-        Path link = Files.createSymbolicLink(home.resolve("schism"), Path.of("un packed/bin/schism"));
+        return Files.createSymbolicLink(home.resolve("schism"), Path.of("un packed/bin/schism"));
+    }
+
+    @Test
+    void runsFromAnArchiveThroughALinkWithoutACacheAndNamesItself() throws Exception {
+        Path link = unpack();
         Map<String, String> environment =
                 Map.of("XDG_CACHE_HOME", "/dev/null/cache", "PATH", home + ":" + System.getenv("PATH"));
 
