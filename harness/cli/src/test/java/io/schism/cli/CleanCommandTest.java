@@ -69,6 +69,16 @@ class CleanCommandTest {
         assertThat(notes).allMatch(Files::exists);
     }
 
+    @Test
+    void keepsTheDataOfACopyWithNewTimesAndWithoutInventory() throws IOException {
+        write("run.json", INFO, 3600);
+        write("history.jsonl", "", 3600);
+        Path notes = write("data/n1/NOTES.md", "x", 3600);
+
+        assertThat(clean()).contains("that no node is known to have written");
+        assertThat(notes).exists();
+    }
+
     private String clean() {
         CommandRun clean = CommandRun.of("clean", "--run", "exp1", "--runs", runs.toString());
         assertThat(clean.exit()).as(clean.err()).isZero();

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 /**
  * What the nodes of a stored run wrote into {@code data/NODE/}. Nodes choose their own file names, so the proof is the
  * inventory that the reaper takes once it has ended them. If there is none, as after a power failure, a file is a
- * node's if it was last written while the run was in progress.
+ * node's if it was last written while the run was in progress. A copy of the run with new times proves nothing.
  */
 public final class NodeData {
     /**
@@ -32,15 +32,21 @@ public final class NodeData {
     /** How long nodes can outlive the last write of a killed harness. */
     private static final Duration GRACE = Duration.ofSeconds(5);
 
+    /** How long after its last recorded time {@code run.json} can be written, by the clock of a file server. */
+    private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
+
     private final RunDirectory run;
     private final Set<String> nodes;
     private final Instant started;
+    private final Instant lastRecorded;
     private final Path data;
 
-    NodeData(RunDirectory run, List<String> nodes, Instant started) {
+    /** Takes the first and the last time in {@code run.json}. */
+    NodeData(RunDirectory run, List<String> nodes, Instant started, Instant lastRecorded) {
         this.run = run;
         this.nodes = new HashSet<>(nodes);
         this.started = started;
+        this.lastRecorded = lastRecorded;
         this.data = run.path().resolve("data");
     }
 
@@ -82,6 +88,9 @@ public final class NodeData {
 
     /** Returns whether a file was last written between the start of the run and the last growth of its records. */
     private Predicate<Path> writtenDuring(List<Path> records) {
+        if (modified(run.infoFile()).isAfter(lastRecorded.plus(CLOCK_SKEW))) {
+            return file -> false;
+        }
         Instant end = records.stream()
                 .map(NodeData::modified)
                 .reduce(started, (one, other) -> one.isAfter(other) ? one : other)

@@ -39,12 +39,14 @@ public final class OwnedRun {
     private final RunDirectory directory;
     private final Identity identity;
 
-    /** The keys that every {@code run.json} has had. */
+    /** The keys that every {@code run.json} has had, and the times that a run adds later. */
     private record Identity(
             int formatVersion,
             @Nullable String workload,
             @Nullable Long seed,
             @Nullable Instant started,
+            @Nullable Instant origin,
+            @Nullable Instant ended,
             @Nullable List<String> nodes) {
         boolean isComplete() {
             return formatVersion >= 1 && workload != null && seed != null && started != null && nodes != null;
@@ -143,7 +145,10 @@ public final class OwnedRun {
 
     /** Deletes what the nodes wrote, and their mount points. The run must not be {@linkplain #isLive live}. */
     public void deleteNodeData() throws IOException {
-        new NodeData(directory, nodes(), Objects.requireNonNull(identity.started)).delete();
+        Instant started = Objects.requireNonNull(identity.started);
+        Instant lastRecorded =
+                Objects.requireNonNullElse(identity.ended, Objects.requireNonNullElse(identity.origin, started));
+        new NodeData(directory, nodes(), started, lastRecorded).delete();
     }
 
     /** Deletes one file if it is {@linkplain #defines of the run's format}. */

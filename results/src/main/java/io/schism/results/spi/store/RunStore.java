@@ -92,8 +92,8 @@ public final class RunStore {
     }
 
     /**
-     * Deletes the files of a run that this process has made, and any directories left empty. Points the links back to the previous
-     * run.
+     * Deletes the files of a run that this process has made, and any directories left empty. Points the links back to
+     * the previous run.
      *
      * @throws RunStoreException if a file cannot be deleted
      */

@@ -11,6 +11,7 @@ import io.schism.api.spi.tap.Tappable;
 import io.schism.api.system.DataLayout;
 import io.schism.api.system.NodeRequirements;
 import io.schism.linux.spi.clock.VdsoClocks;
+import io.schism.linux.spi.disk.FuseMounts;
 import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.nemesis.control.Node;
 import io.schism.results.spi.file.TemporaryDirectory;
@@ -106,12 +107,16 @@ public final class LocalProvider implements EnvironmentProvider, ImpairmentProbe
         return Optional.empty();
     }
 
-    /** The type of a mount proves that it is Schism's. Looks only beside it, because a disk may hang. */
+    /**
+     * The type of a mount proves that it is Schism's. If nothing beside it tells whose it is, as when the user has
+     * deleted the run, it goes only once its server has ended.
+     */
     static boolean isAbandoned(Path mount, boolean named) {
         Path run = mount.resolve("../..").normalize();
         return OwnedRun.ownerOf(run)
                 .or(() -> TemporaryDirectory.around(run).map(TemporaryDirectory::owner))
                 .map(owner -> owner.isGone(named))
-                .orElseGet(() -> OwnedRun.of(run).isPresent() && !OwnedRun.hasProcesses(run));
+                .orElseGet(() ->
+                        OwnedRun.of(run).isPresent() ? !OwnedRun.hasProcesses(run) : FuseMounts.isDisconnected(mount));
     }
 }

@@ -12,8 +12,8 @@ import java.util.List;
 
 /**
  * A shell process that cleans up after the harness dies, even from {@code kill -9}. When its stdin closes, it kills the
- * registered processes, and takes the {@linkplain NodeData#INVENTORY inventory} of their data. Nodes cannot clean up after themselves, because a stopped process runs no code.
- * Thread-safe.
+ * registered processes, and takes the {@linkplain NodeData#INVENTORY inventory} of their data. Nodes cannot clean up
+ * after themselves, because a stopped process runs no code. Thread-safe.
  */
 final class Reaper implements AutoCloseable {
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(15);

@@ -31,4 +31,6 @@ for entry in $watched; do
     kill -KILL "$pid" 2>/dev/null
   fi
 done
-cd "${1%/*}" && find . -xdev -print0 >"$1"
+cd "${1%/*}" || exit
+# On a full disk, a partial inventory would disown the very data that has to go.
+find . -xdev -print0 >"$1" || rm -f "$1"

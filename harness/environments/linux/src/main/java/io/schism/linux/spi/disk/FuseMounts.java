@@ -31,6 +31,18 @@ public final class FuseMounts {
         }
     }
 
+    /** Returns whether the server of a mount has ended, so that nobody can use it. Does not wait for one that hangs. */
+    public static boolean isDisconnected(Path mount) {
+        try {
+            return Subprocess.run(Duration.ofSeconds(5), "env", "LC_ALL=C", "stat", "-f", mount.toString())
+                    .output()
+                    .strip()
+                    .endsWith("not connected");
+        } catch (IOException hangs) {
+            return false;
+        }
+    }
+
     /** Decodes a mount point. The kernel escapes space, tab, newline and backslash as three octal digits. */
     private static String unescaped(String field) {
         StringBuilder text = new StringBuilder();

@@ -33,6 +33,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -424,6 +425,23 @@ final class NodeDisksIT {
                         .start()
                         .waitFor()
                 == 0;
+    }
+
+    @Test
+    void tellsTheMountOfAKilledServerFromALiveOne() throws Exception {
+        Requires.fuse();
+        Set<ProcessHandle> others = ProcessHandle.current().children().collect(Collectors.toSet());
+        try (NodeDisks own = NodeDisks.create(List.of(N1), run.resolve("killed"))) {
+            Path mount = own.data(N1).orElseThrow();
+            assertThat(FuseMounts.isDisconnected(mount)).isFalse();
+
+            ProcessHandle.current()
+                    .children()
+                    .filter(child -> !others.contains(child))
+                    .forEach(ProcessHandle::destroyForcibly);
+
+            Await.until("the mount is disconnected", () -> FuseMounts.isDisconnected(mount));
+        }
     }
 
     @Test

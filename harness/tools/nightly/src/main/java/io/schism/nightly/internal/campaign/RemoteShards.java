@@ -6,11 +6,12 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
-import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.file.Owned;
+import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.report.PathAliases;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
+import io.schism.results.spi.store.OwnedRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,6 +52,8 @@ public final class RemoteShards implements AutoCloseable {
     private static final Pattern RECORDS = Pattern.compile("(\\d+/)?((settings|paths|job|caller|plan|shard)\\.json"
             + "|(campaign|targets|baseline|lost-nodes|losses)\\.jsonl|nightly\\.yaml|(jobs/[^/]+/)?baseline\\.yaml"
             + "|\\.lock|(.*/)?\\.[^/]+\\.part)");
+
+    private static final Pattern IN_SHARD = Pattern.compile("(\\d{1,9})/(runs/.+)");
 
     private final Matrix matrix;
     private final PlanOptions options;
@@ -338,23 +341,33 @@ public final class RemoteShards implements AutoCloseable {
     }
 
     /**
-     * Removes the records of a state whose settings or caller have been read, and those files of its runs that the merged
-     * campaign has too.
+     * Removes the records of a state whose settings or caller have been read, and those files of its runs that the
+     * merged campaign has too.
      */
     static void discard(CampaignDirectory state) throws IOException {
-        Path merged =
-                state.path().resolve("../../campaigns").resolve(state.name()).normalize();
-        Owned.listed(state.path(), file -> RECORDS.matcher(file.toString()).matches() || isMerged(file, merged))
+        Owned.listed(state.path(), file -> RECORDS.matcher(file.toString()).matches() || isMerged(state, file))
                 .delete();
         Owned.deleteIfEmpty(state.path().resolve("..").normalize());
     }
 
-    private static boolean isMerged(Path file, Path merged) {
-        Matcher inShard = Pattern.compile("(\\d{1,9})/(runs/.+)").matcher(file.toString());
-        return inShard.matches()
-                && Files.exists(
-                        MergedCampaign.partOf(CampaignDirectory.at(merged), Integer.parseInt(inShard.group(1)) - 1)
-                                .resolve(inShard.group(2)));
+    private static boolean isMerged(CampaignDirectory state, Path file) {
+        Matcher inShard = IN_SHARD.matcher(file.toString());
+        if (!inShard.matches()) {
+            return false;
+        }
+        CampaignDirectory merged =
+                CampaignDirectory.at(state.path().resolve("../../campaigns").resolve(state.name()));
+        Path copy = MergedCampaign.partOf(merged, Integer.parseInt(inShard.group(1)) - 1)
+                .resolve(inShard.group(2));
+        try {
+            // The merge may have revised a run's verdict, report and test.
+            return Files.mismatch(state.path().resolve(file), copy) < 0
+                    || OwnedRun.of(copy.resolveSibling(""))
+                            .filter(run -> run.defines(run.directory().path().relativize(copy)))
+                            .isPresent();
+        } catch (IOException notMerged) {
+            return false;
+        }
     }
 
     private IntStream numbers() {

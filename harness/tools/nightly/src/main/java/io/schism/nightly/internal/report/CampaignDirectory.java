@@ -196,7 +196,7 @@ public final class CampaignDirectory {
      */
     public Lock lock() {
         Path file = path.resolve(".lock");
-        if (Stream.of(".lock", RUNS_FILE, "targets.jsonl", "shard.json")
+        if (Stream.of(".lock", RUNS_FILE, "targets.jsonl", "shard.json", "settings.json")
                 .map(path::resolve)
                 .noneMatch(Files::exists)) {
             Stream.concat(REPORTS.stream(), Stream.of("nightly.yaml", "plan.json", "baseline.yaml", "baseline.jsonl"))

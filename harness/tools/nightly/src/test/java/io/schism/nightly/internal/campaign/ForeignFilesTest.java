@@ -84,6 +84,10 @@ class ForeignFilesTest {
         assertThat(own).noneMatch(Files::exists);
         assertThat(foreign)
                 .hasSizeGreaterThan(100)
+                // What lay among a shard's runs has moved with them.
+                .map(file -> file.startsWith(shard) && !Files.exists(file)
+                        ? MergedCampaign.partOf(merged, 0).resolve(shard.relativize(file))
+                        : file)
                 .allSatisfy(file -> assertThat(file).hasContent("mine"));
     }
 

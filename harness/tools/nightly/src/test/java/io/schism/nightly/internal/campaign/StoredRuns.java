@@ -3,6 +3,8 @@ package io.schism.nightly.internal.campaign;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 
 /** Writes the files of runs, as far as deleting them depends on them. */
 final class StoredRuns {
@@ -10,8 +12,9 @@ final class StoredRuns {
 
     /** Makes a directory a run of node {@code n1} that has no verdict, and returns it. */
     static Path killed(Path directory) throws IOException {
-        write(directory.resolve("run.json"), """
+        Path info = write(directory.resolve("run.json"), """
                 {"formatVersion":1,"workload":"set","nodes":["n1"],"seed":1,"started":"2020-01-01T00:00:00Z"}""");
+        Files.setLastModifiedTime(info, FileTime.from(Instant.parse("2020-01-01T00:00:00Z")));
         return directory;
     }
 
