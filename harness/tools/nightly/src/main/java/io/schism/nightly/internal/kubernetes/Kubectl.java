@@ -40,6 +40,9 @@ record Kubectl(List<String> program, String context, String namespace) {
             "list pods",
             "create pods --subresource=exec");
 
+    /** The Role of a scheduled campaign lacks it, because that campaign uses a Secret that exists. */
+    private static final String CREATE_SECRETS = "create secrets";
+
     record Result(int exitCode, String output, String errors) {}
 
     /** Returns a copy that keeps to the current context and its namespace, even if the user switches them later. */
@@ -61,9 +64,13 @@ record Kubectl(List<String> program, String context, String namespace) {
      *
      * @throws EnvironmentException otherwise
      */
-    void requireAccess() {
+    void requireAccess(boolean createsSecret) {
+        List<String> needed = new ArrayList<>(PERMISSIONS);
+        if (createsSecret) {
+            needed.add(CREATE_SECRETS);
+        }
         List<String> denied = new ArrayList<>();
-        for (String permission : PERMISSIONS) {
+        for (String permission : needed) {
             Result result = run("", ("auth can-i " + permission).split(" "));
             if (result.output().startsWith("no")) {
                 denied.add(permission.replace(" --subresource=", "/"));
@@ -74,7 +81,9 @@ record Kubectl(List<String> program, String context, String namespace) {
         }
         if (!denied.isEmpty()) {
             throw new EnvironmentException("you may not " + String.join(", ", denied) + " in " + describe()
-                    + "; ask for the Role that --dry-run prints, or choose another --namespace");
+                    + "; ask for "
+                    + (denied.contains(CREATE_SECRETS) ? "that permission" : "the Role that --dry-run prints")
+                    + ", or choose another --namespace");
         }
     }
 

@@ -123,7 +123,7 @@ public final class KubernetesCampaign {
         Map<Integer, String> problems;
         try {
             kubectl = kubectl.pinned();
-            kubectl.requireAccess();
+            kubectl.requireAccess(manifests.needsSecret(secrets));
             problems = runJob(kubectl, previous.map(RemoteShards.Job::name));
         } catch (RuntimeException e) {
             // Ctrl-C also reaches kubectl, which then fails.

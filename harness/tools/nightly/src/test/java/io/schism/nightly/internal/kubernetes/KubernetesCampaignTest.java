@@ -77,6 +77,16 @@ class KubernetesCampaignTest {
     }
 
     @Test
+    void createsNoJobWhoseSecretItMayNotCreate() throws IOException {
+        command.addFile(
+                "--matrix", Files.writeString(directory.resolve("m.yaml"), "set: {pod-password: f0r-the-pods}"));
+
+        failure("*'can-i create secrets'*) echo no; exit 1 ;;", "{}", "{}")
+                .hasMessageStartingWith("you may not create secrets in namespace ci of context staging; ask for that");
+        assertThat(directory.resolve("calls")).content(StandardCharsets.UTF_8).doesNotContain("--filename");
+    }
+
+    @Test
     void sendsSecretsInASecretThatTheJobOwns() throws IOException {
         command.addFile(
                 "--matrix", Files.writeString(directory.resolve("m.yaml"), "set: {pod-password: f0r-the-pods}"));
