@@ -100,7 +100,11 @@ public record Baseline(List<KnownBug> entries) {
     private Decision decision(String target, String id, List<Failure> group, List<String> faults, LocalDate today) {
         ReferenceEvidence comparison = group.get(0).comparison();
         long violations = group.stream().mapToLong(Failure::count).sum();
-        Optional<KnownBug> entry = find(id);
+        Optional<KnownBug> entry = find(id).or(() -> group.stream()
+                .filter(failure -> Fingerprint.of(target, failure).equals(id))
+                .limit(1)
+                .flatMap(root -> entries.stream().filter(each -> Fingerprint.isFormerId(each.id(), target, root)))
+                .findFirst());
         Optional<String> exceeded = entry.flatMap(found -> exceededBound(found, today, faults, violations));
         Status status = StatusRule.of(entry.isPresent() && exceeded.isEmpty(), comparison);
         String reason = status == Status.ACCEPTED

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.secret.Secrets;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
@@ -13,6 +14,7 @@ import io.schism.results.spi.verdict.RunVerdict;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class BaselineTest {
@@ -49,6 +51,22 @@ class BaselineTest {
         assertThat(verdict(baseline, lost)).isEqualTo(Verdict.INVALID);
         assertThat(verdict(baseline, diverged, lost, new Failure("supervisor", Anomaly.of("crash"), "", 1, "")))
                 .isEqualTo(Verdict.INVALID);
+    }
+
+    @Test
+    void acceptsTheIdOfATargetThatWasNamedWithItsPassword() {
+        Failure lost = new Failure("replay", Anomaly.LOST_WRITE, "", 1, "");
+        Map<String, String> settings = Secrets.seal(Map.of("password", "Bq4-first", "url", "db://me:Bq4-second@host"));
+        String target = Fingerprint.target("store", "1.0", Optional.empty(), settings, "local");
+        String former = Fingerprint.of("store 1.0 password=Bq4-first url=db://me:Bq4-second@host, local", lost);
+        Baseline baseline = new Baseline(List.of(KnownBug.of(former, "reported")));
+
+        assertThat(baseline.decide(target, List.of(), List.of(lost), DAY))
+                .extracting(Decision::id, Decision::passes)
+                .containsExactly(
+                        tuple(Fingerprint.of("store 1.0 password=*** url=db://me:***@host, local", lost), true));
+        assertThat(baseline.decide("store 1.0 password=***, local", List.of(), List.of(lost), DAY))
+                .noneMatch(Decision::passes);
     }
 
     private static Verdict verdict(Baseline baseline, Failure... failures) {

@@ -3,6 +3,7 @@ package io.schism.nightly.internal.report;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.Formats;
+import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.spec.KnownBug;
@@ -292,7 +293,10 @@ public final class CampaignReport {
         List<StaleEntry> stale = new ArrayList<>();
         for (KnownBug entry : gate.baseline().entries()) {
             boolean occurred = kinds.stream().anyMatch(kind -> kind.id().equals(entry.id()))
-                    || runs.stream().anyMatch(run -> run.passedOver(entry.id()));
+                    || runs.stream().anyMatch(run -> run.passedOver(entry.id()))
+                    || runs.stream()
+                            .anyMatch(run -> run.failures().stream()
+                                    .anyMatch(failure -> Fingerprint.isFormerId(entry.id(), run.target(), failure)));
             List<String> seen = sightings.getOrDefault(entry.id(), List.of());
             String absence = "did not occur"
                     + (seen.isEmpty()
