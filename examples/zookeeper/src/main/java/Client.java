@@ -112,10 +112,10 @@ class Client implements ClusterClient {
             }
             try {
                 String znode = getLockPath();
-                return switch (cluster.setting("token")) {
+                return switch (cluster.setting("fencing-token")) {
                     case "sequence" -> Long.parseLong(znode.substring(znode.lastIndexOf('-') + 1));
                     case "zxid" -> curator.checkExists().forPath(znode).getCzxid();
-                    default -> throw new NotAppliedException("token must be sequence or zxid");
+                    default -> throw new NotAppliedException("fencing-token must be sequence or zxid");
                 };
             } finally {
                 release();

@@ -20,7 +20,7 @@ public class Zookeeper extends ProcessCluster implements LeaderQuery {
     /** Returns the default settings; README.md documents them. */
     @Override
     protected Map<String, String> settings() {
-        return Map.of("before-read", "sync", "token", "sequence", "sweep-ms", "60000");
+        return Map.of("before-read", "sync", "fencing-token", "sequence", "sweep-ms", "60000");
     }
 
     /** Returns 2: the quorum port and the leader election port. */
