@@ -1,13 +1,19 @@
 package io.schism.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.schism.api.system.DatabaseProvider;
+import io.schism.core.ClusterTest;
 import io.schism.results.spi.store.Json;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,8 +25,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import javax.tools.ToolProvider;
+import org.assertj.core.util.Throwables;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,7 +69,7 @@ class SecretsIT {
                 }
 
                 protected List<String> command(ProcessNode node, List<ProcessNode> nodes) {
-                    System.out.println("the adapter logs " + all());
+                    if (System.getenv("ADAPTER_LOGS") != null) System.out.println("the adapter logs " + all());
                     return List.of("sh", "-c", "printf 'started with %s\\n' \\"$0\\"; exec sleep 300", all());
                 }
 
@@ -108,10 +116,32 @@ class SecretsIT {
     }
 
     @Test
+    @Tag("smoke")
+    void aJunitTestFailsWithoutShowingASecret() throws Exception {
+        try (URLClassLoader loader =
+                new URLClassLoader(new URL[] {plugin.toUri().toURL()})) {
+            ClusterTest test = ClusterTest.ofProvider((DatabaseProvider)
+                            loader.loadClass("Echoing").getConstructor().newInstance())
+                    .faults("none")
+                    .timeLimit(Duration.ofSeconds(1))
+                    .runs(outputs);
+            settings().forEach(test::set);
+
+            AssertionError failure = catchThrowableOfType(AssertionError.class, test::verify);
+
+            console.append(Throwables.getStackTrace(failure));
+            assertThat(failure).hasMessageContaining("INVALID");
+            assertThat(outputs.resolve("latest/nodes/n1/output.log"))
+                    .content(StandardCharsets.UTF_8)
+                    .contains("started with ****");
+        }
+    }
+
+    @Test
     void aRunKeepsItsVerdictAndIsReplayedWithRotatedSecrets() throws Exception {
         List<String> test = new ArrayList<>(List.of("test", "--system=echoing", "--time-limit=1s", "--faults=none"));
         settings().forEach((name, value) -> test.addAll(List.of("--set", name + "=" + value)));
-        String found = schism(1, Map.of(), test);
+        String found = schism(1, Map.of("ADAPTER_LOGS", "on"), test);
         String run = outputs.resolve("runs/latest").toRealPath().toString();
         List<String> replay = List.of(
                 "replay",
@@ -127,7 +157,7 @@ class SecretsIT {
         schism(1, rotated, replay);
 
         assertThat(refused).hasLineCount(1).contains("environment variable SCHISM_SECRET_");
-        assertThat(found).contains("INVALID");
+        assertThat(found).contains("INVALID", "the adapter logs");
         assertThat(Path.of(run, "nodes/n1/output.log"))
                 .content(StandardCharsets.UTF_8)
                 .contains("started with ****");
@@ -154,6 +184,7 @@ class SecretsIT {
     }
 
     @Test
+    @Tag("smoke")
     void aClientProgramGetsItsArgumentsAndEchoesThemInVain() throws Exception {
         String client = "python3 %s -a %s --auth=%s --user me:%s %s"
                 .formatted(

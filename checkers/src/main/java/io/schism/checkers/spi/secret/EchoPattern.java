@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,17 +16,21 @@ import java.util.stream.IntStream;
  * Finds one secret in arbitrary text, as it is or escaped for JSON, a URL, HTML, Markdown or a shell. Immutable.
  *
  * <p>A value such as {@code 1234} or {@code postgres} also occurs in text that has nothing to do with the secret, and
- * replacing it there would corrupt a history or a verdict. It is found only where it is presented as a secret.
+ * replacing it there would corrupt a history or a verdict. It is found only where it is presented as a secret, or, if
+ * it is a long word, {@linkplain #blankWordIn in free text}.
  */
 final class EchoPattern {
     private static final Pattern ORDINARY =
             Pattern.compile(".{0,5}|[A-Z]{6,7}|(?=.{6,11}$)([A-Za-z][a-z._ -]*|[\\d.:-]+[a-z]{0,2})");
 
+    /** A word that a log can do without. The names of secrets must stay, because they announce others. */
+    private static final Pattern LONG_WORD = Pattern.compile("(?!(?i:" + SecretRule.NAME + ")$)[A-Za-z][\\w.-]{6,}");
+
     private static final String QUOTE = "(?:\\\\*+(?:['\"]|&quot;|&#x27;|&#39;))";
 
     /** What presents a value as a secret. An unquoted JSON value is left alone, because only a number can be one. */
     private static final String ANNOUNCEMENT = "(?i:(?:" + SecretRule.NAME + "|(?<!\\S)-a)"
-            + "(?:" + QUOTE + " ?: ?" + QUOTE + "|(?:=|&#x3D;|%3D|\\\\+u003D|:? )" + QUOTE + "?)"
+            + "(?:" + QUOTE + " ?[:,] ?" + QUOTE + "|(?:=|&#x3D;|%3D|\\\\+u003D|(?:[:,]| =| is)? )" + QUOTE + "?)"
             + "|(?:://|--user[ =]|-u )[^\\s/:@]{0,64}:)";
 
     private static final Pattern PATH_CHARACTER = Pattern.compile("[\\w./@+~-]");
@@ -36,8 +41,16 @@ final class EchoPattern {
 
     private static final int MIN_EXCERPT = 3;
 
+    /** A longer pattern could overflow the stack, as that of a private key would. */
+    private static final int PIECE_LENGTH = 64;
+
     private final String value;
+
+    /** Matches the first piece of the secret, as its group. */
     private final Pattern pattern;
+
+    private final List<Pattern> furtherPieces;
+    private final Optional<Pattern> word;
 
     /** The longest part that no escaping changes. Most text lacks it, and is not matched at all. */
     private final String literal;
@@ -46,12 +59,18 @@ final class EchoPattern {
         this.value = value;
         List<String> characters =
                 value.codePoints().mapToObj(EchoPattern::spellings).toList();
-        String escaped = IntStream.range(0, characters.size())
-                .mapToObj(i -> i < MIN_EXCERPT ? characters.get(i) : "(?:" + characters.get(i) + "|(?=" + CUT + "))")
-                .collect(Collectors.joining());
-        if (ORDINARY.matcher(value).matches()) {
+        String escaped = piece(characters, 0);
+        furtherPieces = IntStream.iterate(
+                        PIECE_LENGTH, start -> start < characters.size(), start -> start + PIECE_LENGTH)
+                .mapToObj(start -> Pattern.compile(piece(characters, start)))
+                .toList();
+        boolean ordinary = ORDINARY.matcher(value).matches();
+        word = ordinary && LONG_WORD.matcher(value).matches()
+                ? Optional.of(Pattern.compile("(?<![A-Za-z0-9])(" + Pattern.quote(value) + ")(?![A-Za-z0-9])"))
+                : Optional.empty();
+        if (ordinary) {
             pattern = Pattern.compile(ANNOUNCEMENT + "(" + escaped + ")(?![A-Za-z0-9])");
-        } else if (value.matches("\\p{XDigit}+")) {
+        } else if (value.matches("\\p{XDigit}+") && furtherPieces.isEmpty()) {
             // It may be part of a number or a digest.
             pattern = Pattern.compile("(?<!\\p{XDigit})(" + escaped + ")(?!\\p{XDigit})");
         } else {
@@ -64,6 +83,12 @@ final class EchoPattern {
 
     String value() {
         return value;
+    }
+
+    private static String piece(List<String> characters, int start) {
+        return IntStream.range(start, Math.min(characters.size(), start + PIECE_LENGTH))
+                .mapToObj(i -> i < MIN_EXCERPT ? characters.get(i) : "(?:" + characters.get(i) + "|(?=" + CUT + "))")
+                .collect(Collectors.joining());
     }
 
     /** Returns a pattern for the ways to write a character. */
@@ -96,18 +121,43 @@ final class EchoPattern {
 
     /** Returns the text with each occurrence replaced by a function of it. */
     String replaceIn(String text, UnaryOperator<String> replacement) {
+        return replace(pattern, text, replacement);
+    }
+
+    /** Returns the text with asterisks in place of a secret that is a long word, even where nothing announces it. */
+    String blankWordIn(String text) {
+        return word.map(found -> replace(found, text, echo -> "*".repeat(echo.length())))
+                .orElse(text);
+    }
+
+    private String replace(Pattern first, String text, UnaryOperator<String> replacement) {
         if (!text.contains(literal) && !text.contains(CUT)) {
             return text;
         }
         StringBuilder result = new StringBuilder();
         int copied = 0;
-        for (Matcher match = pattern.matcher(text); match.find(); ) {
-            if (!isInPath(text, match.start(1), match.end(1)) && !Secrets.isInReference(text, match.start(1))) {
-                result.append(text, copied, match.start(1)).append(replacement.apply(match.group(1)));
-                copied = match.end(1);
+        for (Matcher match = first.matcher(text); match.find(); ) {
+            int start = match.start(1);
+            int end = start < copied ? -1 : endOfFurtherPieces(text, match.end(1));
+            if (end >= 0 && !isInPath(text, start, end) && !Secrets.isInReference(text, start)) {
+                result.append(text, copied, start).append(replacement.apply(text.substring(start, end)));
+                copied = end;
             }
         }
         return copied == 0 ? text : result.append(text, copied, text.length()).toString();
+    }
+
+    /** Returns where the secret ends, or -1 if its further pieces do not follow. */
+    private int endOfFurtherPieces(String text, int start) {
+        int end = start;
+        for (Pattern piece : furtherPieces) {
+            Matcher match = piece.matcher(text).region(end, text.length()).useTransparentBounds(true);
+            if (!match.lookingAt()) {
+                return -1;
+            }
+            end = match.end();
+        }
+        return end;
     }
 
     /** Returns whether a match is in the name of an existing file, which commands and other processes must find. */

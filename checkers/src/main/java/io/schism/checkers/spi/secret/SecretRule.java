@@ -25,8 +25,16 @@ final class SecretRule {
     private static final Pattern MODE = Pattern.compile(
             "(?i)|[01]|on|off|true|false|yes|no|none|null|(en|dis)abled|required|optional|simple|basic|bearer|jwt(,.*)?");
 
-    private static final Pattern PATH = Pattern.compile("(~|\\.\\.?)?/[\\w./-]+");
-    private static final Pattern TYPICAL_PATH = Pattern.compile("/run/secrets/.*|.*\\.[a-z]\\w{1,3}");
+    /** Further values of a name that ends in {@code auth}: a mechanism, or the address that {@code -a} often takes. */
+    private static final Pattern MECHANISM_OR_ADDRESS = Pattern.compile(
+            "(?i)password|token|m?tls|cert|plain|trust|md5|scram[\\w-]*|sasl|digest|kerberos|ldap|oauth2?|oidc|anonymous"
+                    + "|(localhost|\\d+(\\.\\d+){3}|\\[[\\p{XDigit}:]+])(:\\d+)?|[\\w-]+\\.[\\w.-]+:\\d+|\\w+://.*");
+
+    private static final Pattern ANY_PATH = Pattern.compile("(\\.\\.?)?/.+");
+
+    /** Paths that need not exist here, such as those in a container. A secret in Base64 may start with a slash too. */
+    private static final Pattern TYPICAL_PATH = Pattern.compile("/run/secrets/[\\w./-]+"
+            + "|(~|\\.\\.?)?/[\\w./-]+\\.[a-z]\\w{1,3}|[\\w./-]+\\.(pem|key|jks|p12|pfx|json|keytab)");
 
     /** Matches {@code name=}, and an option that a separate argument follows. */
     private static final Pattern ASSIGNMENT =
@@ -60,12 +68,15 @@ final class SecretRule {
             return !value.isEmpty();
         }
         String words = name.replaceAll("([a-z])([A-Z])", "$1-$2").toLowerCase(Locale.ROOT);
-        return SECRET_NAME.matcher(words).matches() && !MODE.matcher(value).matches() && !isPath(value);
+        return SECRET_NAME.matcher(words).matches()
+                && !MODE.matcher(value).matches()
+                && !(words.endsWith("auth")
+                        && MECHANISM_OR_ADDRESS.matcher(value).matches())
+                && !isPath(value);
     }
 
-    /** A secret in Base64 may start with a slash too. */
     private static boolean isPath(String value) {
-        return PATH.matcher(value).matches() && (TYPICAL_PATH.matcher(value).matches() || new File(value).exists());
+        return TYPICAL_PATH.matcher(value).matches() || (ANY_PATH.matcher(value).matches() && new File(value).exists());
     }
 
     /** Returns the secrets in the value of a setting or a variable. They are in order, and do not overlap. */

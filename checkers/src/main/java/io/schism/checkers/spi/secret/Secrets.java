@@ -10,8 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -36,22 +38,24 @@ public final class Secrets {
     private static final Pattern REFERENCE_START = Pattern.compile("\\$\\{\\w*$");
     private static final int MAX_REFERENCE_LENGTH = 128;
 
-    /** The options of Schism whose values are a setting, or the arguments of a program. */
-    private static final Set<String> SETTING_OPTIONS = Set.of("--set", "--set-both");
+    private static final String ANONYMOUS = "***";
+    private static final int MAX_ORIGINALS = 1000;
 
-    private static final Set<String> PROGRAM_OPTIONS = Set.of("--client", "--arg");
+    /** The options of Schism whose values may have a secret. */
+    private static final Set<String> OPTIONS = Set.of("--set", "--set-both", "--client", "--arg", "--password");
 
     private static final SecretRule RULE = new SecretRule();
 
     /** The longest value comes first, because it may contain another. Replaced as a whole, under the class's lock. */
     private static volatile List<Secret> known = List.of();
 
-    private record Secret(String variable, EchoPattern echo) {}
+    /** @param given false if it is only {@linkplain #watch watched} */
+    private record Secret(String variable, EchoPattern echo, boolean given) {}
 
     static {
         new TreeMap<>(System.getenv()).forEach((variable, value) -> {
             if (variable.startsWith(PREFIX) && !value.isEmpty()) {
-                add(variable, value);
+                add(variable, value, true);
             }
         });
     }
@@ -69,20 +73,26 @@ public final class Secrets {
         int copied = 0;
         for (SecretRule.Span span : RULE.find(name, value)) {
             String secret = value.substring(span.start(), span.end());
-            boolean whole = span.name().equals(name) || name.isEmpty();
-            String label = whole ? span.name() : name + "-" + span.name();
-            sealed.append(value, copied, span.start())
-                    .append(REFERENCE.matcher(secret).find() ? secret : reference(variableFor(label, secret)));
+            sealed.append(value, copied, span.start()).append(remember(variableFor(name, span), secret, true));
             copied = span.end();
         }
-        return mask(sealed.append(value, copied, value.length()).toString());
+        return sealRepetitions(sealed.append(value, copied, value.length()).toString());
+    }
+
+    /** Seals the known secrets in a text. An escaped form is a secret of its own, so that it is revealed as written. */
+    private static String sealRepetitions(String text) {
+        String sealed = text;
+        for (Secret secret : known) {
+            sealed = secret.echo().replaceIn(sealed, echo -> remember(secret.variable(), echo, true));
+        }
+        return sealed;
     }
 
     /** {@linkplain #seal(String, String) Seals} each setting, in order. */
     public static Map<String, String> seal(Map<String, String> settings) {
         Map<String, String> sealed = new LinkedHashMap<>(settings);
         sealed.replaceAll(Secrets::seal);
-        sealed.replaceAll((name, value) -> mask(value)); // one setting may repeat the secret of a later one
+        sealed.replaceAll((name, value) -> sealRepetitions(value)); // of a later setting's secret
         return sealed;
     }
 
@@ -103,7 +113,7 @@ public final class Secrets {
         List<String> nodeArguments = new ArrayList<>();
         for (int i = 0; i < command.size(); i++) {
             String option = command.get(i).split("=", 2)[0];
-            if (!SETTING_OPTIONS.contains(option) && !PROGRAM_OPTIONS.contains(option)) {
+            if (!OPTIONS.contains(option)) {
                 continue;
             }
             String head = command.get(i).equals(option) ? "" : option + "=";
@@ -114,8 +124,8 @@ public final class Secrets {
             if (option.equals("--arg")) {
                 nodeArguments.add(value);
                 sealed.set(i, head + sealArguments(nodeArguments).get(nodeArguments.size() - 1));
-            } else if (option.equals("--client")) {
-                sealed.set(i, head + seal("client", value));
+            } else if (!option.startsWith("--set")) {
+                sealed.set(i, head + seal(option.substring(2), value));
             } else if (value.contains("=")) {
                 String[] setting = value.split("=", 2);
                 sealed.set(i, head + setting[0] + "=" + seal(setting[0], setting[1]));
@@ -124,11 +134,15 @@ public final class Secrets {
         return List.copyOf(sealed);
     }
 
-    /** Remembers the secrets among variables that Schism does not store, so that their echoes are masked. */
+    /**
+     * Remembers the secrets among variables that Schism does not store, so that their echoes are masked. No reference
+     * reveals them, because a stored run could name them.
+     */
     public static void watch(Map<String, String> variables) {
         Map<String, String> others = new TreeMap<>(variables);
-        others.keySet().removeIf(name -> name.startsWith(PREFIX));
-        var unused = seal(others);
+        others.keySet().removeIf(name -> name.startsWith(PREFIX) || name.equals("PWD")); // the working directory
+        others.forEach((name, value) -> RULE.find(name, value)
+                .forEach(span -> remember(variableFor(name, span), value.substring(span.start(), span.end()), false)));
     }
 
     /** Returns whether a setting is secret as a whole, and sealed. */
@@ -158,11 +172,19 @@ public final class Secrets {
         return REFERENCE.matcher(text).results().map(match -> match.group(1));
     }
 
-    /** Returns the environment variables with which another process of Schism can reveal the same references. */
+    /** Returns the values that references reveal, by their variables. */
     public static Map<String, String> values() {
-        Map<String, String> values = new TreeMap<>();
-        known.forEach(secret -> values.put(secret.variable(), secret.echo().value()));
-        return values;
+        return byVariable(known.stream().filter(Secret::given));
+    }
+
+    /** Returns the environment variables with which a child process of Schism can undo {@link #mask}. */
+    public static Map<String, String> forChild() {
+        return byVariable(known.stream());
+    }
+
+    private static Map<String, String> byVariable(Stream<Secret> secrets) {
+        return secrets.collect(
+                Collectors.toMap(Secret::variable, secret -> secret.echo().value()));
     }
 
     /** Returns whether there is anything to mask. */
@@ -188,9 +210,29 @@ public final class Secrets {
         return blanked;
     }
 
+    /** Like {@link #blank}, for free text such as a log, which can also do without a secret that is a plain word. */
+    public static String blankProse(String text) {
+        String blanked = blank(text);
+        for (Secret secret : known) {
+            blanked = secret.echo().blankWordIn(blanked);
+        }
+        return blanked;
+    }
+
     /** Returns a name that depends neither on the secrets in it, nor on the variables that hold them. */
     public static String anonymize(String name) {
-        return REFERENCE.matcher(mask(name)).replaceAll("***");
+        return REFERENCE.matcher(mask(name)).replaceAll(ANONYMOUS);
+    }
+
+    /** Returns the names that {@link #anonymize} may have turned into this one, given the secrets of this process. */
+    public static List<String> originals(String anonymous) {
+        String[] parts = anonymous.split(Pattern.quote(ANONYMOUS), -1);
+        Set<String> values = new TreeSet<>(values().values());
+        Stream<String> names = Stream.of(parts[0]);
+        for (String part : List.of(parts).subList(1, parts.length)) {
+            names = names.flatMap(start -> values.stream().map(value -> start + value + part));
+        }
+        return parts.length == 1 ? List.of() : names.limit(MAX_ORIGINALS).toList();
     }
 
     static boolean isInReference(String text, int index) {
@@ -204,23 +246,32 @@ public final class Secrets {
         return "${" + variable + "}";
     }
 
-    /** Returns the variable for a value. A second value of the same name gets a number. */
-    private static synchronized String variableFor(String name, String value) {
-        String plain = PREFIX + name.replaceAll("\\W+", "_").toUpperCase(Locale.ROOT);
-        Map<String, String> values = values();
-        String variable = IntStream.iterate(1, number -> number + 1)
-                .mapToObj(number -> number == 1 ? plain : plain + "_" + number)
-                .filter(candidate -> values.getOrDefault(candidate, value).equals(value))
-                .findFirst()
-                .orElseThrow();
-        if (!values.containsKey(variable)) {
-            add(variable, value);
-        }
-        return variable;
+    private static String variableFor(String setting, SecretRule.Span span) {
+        String label = span.name().equals(setting) || setting.isEmpty() ? span.name() : setting + "_" + span.name();
+        return PREFIX + label.replaceAll("\\W+", "_").toUpperCase(Locale.ROOT);
     }
 
-    private static synchronized void add(String variable, String value) {
-        known = Stream.concat(known.stream(), Stream.of(new Secret(variable, new EchoPattern(value))))
+    /** Returns the reference for a value. A second value for the same variable gets a number. */
+    private static synchronized String remember(String plain, String value, boolean given) {
+        if (REFERENCE.matcher(value).find()) {
+            return value;
+        }
+        Map<String, String> taken = byVariable(known.stream());
+        String variable = IntStream.iterate(1, number -> number + 1)
+                .mapToObj(number -> number == 1 ? plain : plain + "_" + number)
+                .filter(candidate -> taken.getOrDefault(candidate, value).equals(value))
+                .findFirst()
+                .orElseThrow();
+        if (!(given ? values() : taken).containsKey(variable)) {
+            add(variable, value, given);
+        }
+        return reference(variable);
+    }
+
+    private static synchronized void add(String variable, String value, boolean given) {
+        known = Stream.concat(
+                        known.stream().filter(secret -> !secret.variable().equals(variable)),
+                        Stream.of(new Secret(variable, new EchoPattern(value), given)))
                 .sorted(Comparator.comparingInt(secret -> -secret.echo().value().length()))
                 .toList();
     }

@@ -7,6 +7,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -46,7 +47,10 @@ class SecretsTest {
     @CsvSource(delimiter = '|', textBlock = """
             auth        | on
             auth        | true
+            auth        | scram-sha-256
             keys        | 12
+            private-key | certs/node.pem
+            client      | ./c -a 127.0.0.1:6379 -a db.example.com:1 -a localhost -a http://host
             key         | registry
             bypass      | cache
             private-key | /etc/tls/node.pem
@@ -62,11 +66,20 @@ class SecretsTest {
 
     @Test
     void sealsACommandLineWhoseOptionsAndValuesAreApart() {
-        List<String> sealed = Secrets.sealCommand(
-                List.of("test", "--set", "pwd=zq1", "--client=./c -a zq2", "--arg", "--token", "--arg=zq3", "--set"));
+        List<String> sealed = Secrets.sealCommand(List.of(
+                "test",
+                "--set",
+                "pwd=zq1",
+                "--client=./c -a zq2",
+                "--arg",
+                "--token",
+                "--arg=zq3",
+                "--password",
+                "zq4",
+                "--set"));
 
         assertThat(Secrets.anonymize(String.join(" ", sealed)))
-                .isEqualTo("test --set pwd=*** --client=./c -a *** --arg --token --arg=*** --set");
+                .isEqualTo("test --set pwd=*** --client=./c -a *** --arg --token --arg=*** --password *** --set");
     }
 
     @Test
@@ -90,6 +103,56 @@ class SecretsTest {
         assertThat(Secrets.mask(innocent)).isEqualTo(innocent);
         assertThat(Secrets.blank("password=4711 {\"auth\":\"leader\"} redis://me:4711@host"))
                 .isEqualTo("password=**** {\"auth\":\"******\"} redis://me:****@host");
+    }
+
+    @Test
+    void masksALongWordAnywhereInProse() {
+        Secrets.watch(Map.of("LONG_WORD_PASSWORD", "changeme"));
+
+        assertThat(Secrets.blankProse("bad login me/changeme, exchangemeter"))
+                .isEqualTo("bad login me/********, exchangemeter");
+        assertThat(Secrets.blank("[--password, changeme] password = changeme {\"node\":\"changeme\"}"))
+                .isEqualTo("[--password, ********] password = ******** {\"node\":\"changeme\"}");
+    }
+
+    @Test
+    void revealsNoSecretThatIsOnlyWatched() {
+        Secrets.watch(Map.of("CI_JOB_TOKEN", "Jt5-of-the-user"));
+        Map<String, String> stored = Secrets.seal(Map.of("password", "${SCHISM_SECRET_CI_JOB_TOKEN}", "note", "Jt5…"));
+
+        assertThat(Secrets.missing(stored)).isPresent();
+        assertThat(stored.values()).map(Secrets::reveal).noneMatch(value -> value.contains("of-the-user"));
+        assertThat(Secrets.blank("Jt5-of-the-user")).isEqualTo("*".repeat(15));
+    }
+
+    @Test
+    void revealsARepeatedSecretAsItWasWritten() {
+        Secrets.watch(Map.of("REPEATED_PASSWORD", "Rp6@twice"));
+
+        for (String setting : List.of("login Rp6@twice", "login Rp6%40twice")) {
+            String sealed = Secrets.seal("note", setting);
+            assertThat(sealed).doesNotContain("Rp6");
+            assertThat(Secrets.reveal(sealed)).isEqualTo(setting);
+        }
+    }
+
+    @Test
+    void takesNoDirectoryForAPassword(@TempDir Path parent) throws IOException {
+        String directory = Files.createDirectory(parent.resolve("my job@2")).toString();
+        Secrets.watch(Map.of("PWD", "/removed/directory", "STORE_CREDENTIALS", directory));
+
+        assertThat(Secrets.mask("/removed/directory " + directory)).isEqualTo("/removed/directory " + directory);
+    }
+
+    @Test
+    void masksLongKeysThatStartAlike() {
+        byte[] bytes = new byte[6000];
+        new Random(3).nextBytes(bytes);
+        String start = Base64.getMimeEncoder().encodeToString(bytes);
+        Secrets.watch(Map.of("ONE_PRIVATE_KEY", start + "one", "TWO_PRIVATE_KEY", start + "two"));
+
+        assertThat(Secrets.mask(json(start + "two " + start + "one")))
+                .isEqualTo(json("${SCHISM_SECRET_TWO_PRIVATE_KEY} ${SCHISM_SECRET_ONE_PRIVATE_KEY}"));
     }
 
     @Test

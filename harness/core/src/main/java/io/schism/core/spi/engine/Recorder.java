@@ -116,7 +116,7 @@ public final class Recorder implements HistoryArchive, AutoCloseable {
             @Nullable Object error,
             @Nullable ErrorKind errorKind) {
         // Reports shorten an error, which could cut a secret in two.
-        Object masked = error instanceof String text ? Secrets.mask(text) : error;
+        Object masked = error instanceof String text ? Secrets.blankProse(Secrets.mask(text)) : error;
         synchronized (lock) {
             if (unwritten() >= BACKLOG_LIMIT) {
                 awaitCapacity();

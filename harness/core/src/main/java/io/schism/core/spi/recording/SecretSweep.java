@@ -90,7 +90,7 @@ public final class SecretSweep implements AutoCloseable {
                 log.seek(start);
                 log.readFully(bytes);
                 String text = new String(bytes, StandardCharsets.ISO_8859_1);
-                String blanked = Secrets.blank(text);
+                String blanked = file.getName().endsWith(".log") ? Secrets.blankProse(text) : Secrets.blank(text);
                 if (!blanked.equals(text)) {
                     log.seek(start);
                     log.write(blanked.getBytes(StandardCharsets.ISO_8859_1));

@@ -358,7 +358,7 @@ final class LockStepRun {
         for (Map.Entry<Node, String> output : episode.output().entrySet()) {
             Path node = Files.createDirectories(
                     parent.resolve("nodes").resolve(output.getKey().name()));
-            Files.writeString(node.resolve("output.log"), Secrets.blank(output.getValue()));
+            Files.writeString(node.resolve("output.log"), Secrets.blankProse(output.getValue()));
         }
     }
 }

@@ -2,6 +2,7 @@ package io.schism.maelstromcli.internal.command;
 
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.secret.Secrets;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
@@ -128,7 +129,7 @@ final class RaftLabCommand extends Subcommand {
         }
         if (junit != null) {
             Files.createDirectories(junit.toAbsolutePath().resolveSibling(""));
-            Files.writeString(junit, report.toJunit());
+            Files.writeString(junit, Secrets.mask(report.toJunit()));
         }
         return ExitCode.of(report.verdict()).number();
     }

@@ -227,7 +227,7 @@ public final class RunProcess implements Runner {
             Files.createDirectories(file.resolveSibling(""));
             AtomicFile.write(file, TestFile.format(test));
             ProcessBuilder builder = new ProcessBuilder(command);
-            builder.environment().putAll(Secrets.values());
+            builder.environment().putAll(Secrets.forChild());
             child = JvmOptions.withoutInherited(builder)
                     .redirectOutput(out().toFile())
                     .redirectError(err().toFile())

@@ -104,9 +104,9 @@ final class TuneReport {
     /** Writes the page, the JUnit XML, the job summary, and last the JSON, which marks a search as finished. */
     void write(Path directory, Instant started) throws IOException {
         Files.createDirectories(directory);
-        Files.writeString(directory.resolve(PAGE), page());
-        Files.writeString(directory.resolve("junit.xml"), conclusion.junitXml(conditions.system(), started));
-        Files.writeString(
+        AtomicFile.write(directory.resolve(PAGE), page());
+        AtomicFile.write(directory.resolve("junit.xml"), conclusion.junitXml(conditions.system(), started));
+        AtomicFile.write(
                 directory.resolve("summary.md"),
                 "## Timeouts: " + label() + "\n\n" + text(false).indent(4) + "\n- Report: [" + PAGE + "](./" + PAGE
                         + ")\n");
