@@ -18,8 +18,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
+import shaded.schism.com.fasterxml.jackson.core.JacksonException;
+import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
 import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.com.fasterxml.jackson.databind.node.MissingNode;
 import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 
 /** Runs the user's Compose on a project with a new name. Thread-safe. */
 final class ComposeCommand {
@@ -89,19 +93,33 @@ final class ComposeCommand {
             }
             ObjectNode model = parse(result)
                     .orElseThrow(() -> new UsageException(file + " is not a valid Compose file: " + error));
-            // Compose omits "internal: false" from the model, but not from the file as it was written.
+            // Compose omits "internal: false" from the model. Without interpolation it keeps that, also from included
+            // files, but only since version 2.25, and only if no included or extended path has a variable.
             command.command().add("--no-interpolate");
-            parse(Subprocess.run(TIMEOUT, command))
-                    .ifPresent(written -> written.path("networks").forEachEntry((name, network) -> {
-                        if (network.hasNonNull("internal")
-                                && model.path("networks").path(name) instanceof ObjectNode resolved) {
-                            resolved.put("internal", resolved.path("internal").asBoolean());
-                        }
-                    }));
+            parse(Subprocess.run(TIMEOUT, command)).ifPresent(written -> restoreInternal(model, written));
+            restoreInternal(model, asWritten(file));
             return new ComposeModel(file, model);
         } catch (IOException e) {
             throw new EnvironmentException("cannot read " + file + " with Compose: " + e.getMessage(), e);
         }
+    }
+
+    /** Returns a file's own YAML, or nothing if only Compose can parse it. */
+    static JsonNode asWritten(Path file) throws IOException {
+        try {
+            return new YAMLMapper().readTree(file.toFile());
+        } catch (JacksonException unsupported) {
+            return MissingNode.getInstance();
+        }
+    }
+
+    /** Gives each network of a model an explicit {@code internal} if it was written with one. */
+    static void restoreInternal(ObjectNode model, JsonNode written) {
+        written.path("networks").forEachEntry((name, network) -> {
+            if (network.hasNonNull("internal") && model.path("networks").path(name) instanceof ObjectNode resolved) {
+                resolved.put("internal", resolved.path("internal").asBoolean());
+            }
+        });
     }
 
     private static Optional<ObjectNode> parse(Subprocess.Result config) throws IOException {

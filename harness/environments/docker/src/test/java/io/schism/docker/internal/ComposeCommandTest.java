@@ -1,0 +1,39 @@
+package io.schism.docker.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
+import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
+import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+
+class ComposeCommandTest {
+    @Test
+    void opensOnlyNetworksThatTheFileOpens(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("compose.yaml"), """
+                x-base: &base {extends: {file: "${BASE}", service: base}}
+                services:
+                  a: {<<: *base, ports: !reset []}
+                networks:
+                  open: {internal: false}
+                  variable: {internal: "${CLOSED}"}
+                  plain:
+                """);
+        ObjectNode model = new ObjectMapper().readValue("""
+                {"services": {}, "networks": {"open": {}, "variable": {"internal": true}, "plain": {}}}
+                """, ObjectNode.class);
+
+        ComposeCommand.restoreInternal(model, ComposeCommand.asWritten(file));
+
+        JsonNode networks = new ComposeModel(file, model).isolated(Map.of(), "").path("networks");
+        assertThat(networks.properties())
+                .filteredOn(network -> !network.getValue().path("internal").asBoolean())
+                .extracting(Map.Entry::getKey)
+                .containsExactly("open");
+    }
+}
