@@ -93,7 +93,7 @@ record ApiPromise(SortedMap<String, SortedSet<String>> types) {
                     .forEach(line -> breaks.add(broken(type, line, " has lost ")));
             if (promised.stream().noneMatch(line -> line.startsWith("(sealed "))) {
                 lines.stream()
-                        .filter(line -> isAbstract(line) && !promised.contains(line))
+                        .filter(line -> isAbstract(line) && !hasDefault(line) && !promised.contains(line))
                         .forEach(line -> breaks.add(broken(type, line, " has gained ")));
             }
         });
@@ -132,6 +132,11 @@ record ApiPromise(SortedMap<String, SortedSet<String>> types) {
 
     private static boolean isAbstract(String line) {
         return line.contains(ABSTRACT) && Signatures.memberName(line).isPresent();
+    }
+
+    /** Returns whether a line is that of an annotation's element which its users may omit. */
+    private static boolean hasDefault(String line) {
+        return line.contains(" default ");
     }
 
     private static boolean isNamed(String shortName, UserDocs docs) {

@@ -96,6 +96,15 @@ class PublicApiTest {
     }
 
     @Test
+    void newAnnotationElementBreaksUsersOnlyWithoutDefault() {
+        ApiPromise promised = ApiPromise.parse(List.of(Marker.class.getCanonicalName(), "  (@interface)"));
+
+        assertThat(promised.brokenBy(List.of(Marker.class)))
+                .extracting(ApiPromise.Break::name)
+                .containsExactly(Marker.class.getCanonicalName() + ".required");
+    }
+
+    @Test
     void keepsWhatTheDocsHaveStoppedNaming() {
         ApiPromise earlier = ApiPromise.of(SAMPLES, SAMPLE_DOCS);
 
@@ -126,4 +135,10 @@ class PublicApiTest {
     public record Result(int count) {}
 
     public record Unused() {}
+
+    public @interface Marker {
+        int required();
+
+        int optional() default 0;
+    }
 }
