@@ -14,14 +14,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class ScratchFilesTest {
     private final Owner self = Owner.current();
-    private final Owner dead = new Owner(self.machine(), self.boot(), self.namespace(), self.pid(), 0);
 
     @TempDir
     Path parent;
 
     @Test
     void removesOnlyTheFilesOfDeadProcesses() throws IOException {
-        Path orphan = createdBy(dead);
+        Path orphan = createdBy(Orphans.DEAD);
         Path inUse = createdBy(self);
         Path inAContainer = createdBy(new Owner(self.machine(), self.boot(), "other", self.pid(), 0));
 
@@ -35,7 +34,7 @@ final class ScratchFilesTest {
         for (String name : List.of("schism-runs-2027-01-05", "schism-backup-20270105-x")) {
             Files.writeString(Files.createDirectory(parent.resolve(name)).resolve("results.csv"), "x");
         }
-        Files.move(createdBy(dead), parent.resolve("schism-saved-1"));
+        Files.move(createdBy(Orphans.DEAD), parent.resolve("schism-saved-1"));
 
         assertThat(ScratchFiles.removeOrphans(parent)).isEmpty();
 
@@ -56,10 +55,8 @@ final class ScratchFilesTest {
     }
 
     private Path createdBy(Owner owner) throws IOException {
-        Path content = ScratchFiles.directory(parent, "image");
+        Path content = Orphans.directory(parent, "image", owner);
         Files.writeString(content.resolve("modules"), "x");
-        Path marker = content.resolveSibling(".schism-temporary");
-        Files.writeString(marker, Files.readString(marker).replace(self.toString(), owner.toString()));
         return content.resolveSibling("");
     }
 }

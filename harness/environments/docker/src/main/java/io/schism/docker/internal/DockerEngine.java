@@ -12,6 +12,7 @@ import io.schism.docker.internal.image.ImagePull;
 import io.schism.docker.internal.image.LocalImages;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.spi.thread.DaemonThread;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -101,7 +102,7 @@ public final class DockerEngine {
     }
 
     private static DockerEngine open(EngineAddress address) {
-        address.socketProblem().ifPresent(problem -> {
+        address.socketProblem(Files::isWritable).ifPresent(problem -> {
             throw new EnvironmentException(problem);
         });
         // docker-java waits for an answer without a time limit.

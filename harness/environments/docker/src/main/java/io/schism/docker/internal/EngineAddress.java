@@ -13,6 +13,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
 import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 
@@ -139,7 +140,7 @@ record EngineAddress(URI host, Optional<Path> certificates, String source) {
     }
 
     /** Returns why this user cannot open the engine's socket, with a hint. Empty if they can, or if it has none. */
-    Optional<String> socketProblem() {
+    Optional<String> socketProblem(Predicate<Path> mayOpen) {
         if (!"unix".equals(host.getScheme())) {
             return Optional.empty();
         }
@@ -148,7 +149,7 @@ record EngineAddress(URI host, Optional<Path> certificates, String source) {
             return Optional.of("no container engine is at " + this + "; start one (Debian: apt-get install docker.io),"
                     + " or name another with docker context use or " + HOST);
         }
-        return Files.isWritable(socket)
+        return mayOpen.test(socket)
                 ? Optional.empty()
                 : Optional.of("user " + System.getProperty("user.name") + " may not open " + this
                         + "; join the socket's group (usually docker, which is equivalent to root) and log in again,"

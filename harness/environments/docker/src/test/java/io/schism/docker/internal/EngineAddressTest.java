@@ -4,7 +4,6 @@ import static io.schism.docker.internal.StandInEngine.createContext;
 import static io.schism.docker.internal.StandInEngine.useContext;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.schism.api.environment.EnvironmentException;
 import java.io.IOException;
@@ -14,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -118,12 +116,13 @@ class EngineAddressTest {
 
     @Test
     void saysThatUserMayNotOpenSocket() throws IOException {
-        Path socket = Files.setPosixFilePermissions(Files.createFile(config.resolve("closed.sock")), Set.of());
-        assumeFalse(Files.isWritable(socket), "root may open any socket");
+        Path socket = Files.createFile(config.resolve("closed.sock"));
+        EngineAddress address = named(Map.of("DOCKER_HOST", "unix://" + socket)).orElseThrow();
 
-        assertThatThrownBy(() -> connect(socket))
-                .hasMessageContainingAll("may not open", "closed.sock", "group")
-                .hasMessageNotContaining("install");
+        assertThat(address.socketProblem(path -> false).orElseThrow())
+                .contains("may not open", "closed.sock", "group")
+                .doesNotContain("install");
+        assertThat(address.socketProblem(path -> true)).isEmpty();
     }
 
     private DockerEngine connect(Path socket) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.file.Orphans;
 import io.schism.api.spi.system.ReleaseFetcher;
 import io.schism.etcd.spi.server.EtcdVersion;
 import java.io.ByteArrayOutputStream;
@@ -172,7 +173,8 @@ class EtcdFetcherTest {
 
     @Test
     void removesWhatAKilledFetchLeftBehind() throws IOException {
-        Files.createDirectories(cache.resolve("schism-fetch-999999999-1/partial"));
+        Files.createDirectory(
+                Orphans.directory(Files.createDirectories(cache), "fetch").resolve("partial"));
 
         fetch("3.7");
 

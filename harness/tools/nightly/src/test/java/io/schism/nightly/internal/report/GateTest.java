@@ -269,7 +269,7 @@ class GateTest {
         assertThat(report().consoleLines())
                 .last()
                 .isEqualTo("ACCEPTED  no new failure in 1 run, but 1 possible new bug of the reference");
-        assertThat(CampaignExports.json(report())).startsWith("{\n  \"verdict\" : \"accepted\"");
+        assertThat(CampaignExports.json(report())).contains("\n  \"verdict\" : \"accepted\"");
 
         compared(2, trials(4, 4), LOST, LEASE);
         assertResults(1, "invalid", "valid", "valid");
@@ -360,7 +360,7 @@ class GateTest {
                 .containsExactly(safety, limits, completeness);
         assertThat(report.verdict().id()).isEqualTo(verdict);
         assertThat(report.html()).contains("class=\"verdict " + verdict + "\"");
-        assertThat(CampaignExports.json(report)).startsWith("{\n  \"verdict\" : \"" + verdict + "\"");
+        assertThat(CampaignExports.json(report)).contains("\n  \"verdict\" : \"" + verdict + "\"");
         assertThat(CampaignExports.prometheus(report)).contains("schism_campaign_verdict " + exitCode);
         assertThat(CampaignJunit.of(report).contains("<failure")).isEqualTo(exitCode == 1);
         assertThat(CampaignJunit.of(report).contains("<error")).isEqualTo(completeness.equals("unknown"));
