@@ -96,6 +96,9 @@ final class CampaignShrinker {
     }
 
     private void shrinkWithin(Supplier<Duration> left, CampaignReport report) {
+        if (schism.isEmpty()) {
+            return; // unlike a run, a trial cannot be simulated: it needs a command that starts Schism
+        }
         CampaignFindings findings = CampaignFindings.knownTo(campaignDirectory, report.gate());
         List<Map.Entry<String, CampaignRun>> kinds = report.toShrink().entrySet().stream()
                 .filter(kind -> !shrunk.contains(kind.getKey())
