@@ -56,14 +56,15 @@ class CampaignIT {
             #!/bin/sh
             # Creates a run directory and prints its verdict, as Schism does.
             for last; do :; done
-            run="$last/store/$$"; mkdir -p "$run"; echo '{}' > "$run/run.json"
+            run="$last/store/$$"; mkdir -p "$run"
+            """ + ScriptedRuns.WRITE_INFO + """
             for fault in $(sed -n 's/,/ /g; s/^faults: //p' "$last/../last-test.yaml"); do
               id=$((id + 1))
-              echo "$fault" | sed -n 's/\\(.*\\)[:@]\\(.*\\)/{"id":'$id',"event":"evidence","verified":true,"fault":"\\1","variant":"\\2"}/p'
+              echo "$fault" | sed -n 's/\\(.*\\)[:@]\\(.*\\)/{"id":'$id',"event":"evidence","time":0,"verified":true,"fault":"\\1","variant":"\\2"}/p'
             done > "$run/faults.jsonl"
             verdict=%s
             case $(cat "$last/../last-test.yaml") in *"read: stale"*) verdict=%s;; esac
-            echo "{\\"verdict\\": \\"$verdict\\", \\"reason\\": \\"scripted verdict\\", \\"checkers\\": []}" > "$run/verdict.json"
+            echo "{\\"verdict\\": \\"$verdict\\", \\"reason\\": \\"scripted verdict\\", \\"notes\\": [], \\"checkers\\": []}" > "$run/verdict.json"
             echo "{\\"verdict\\": \\"$verdict\\", \\"reason\\": \\"scripted verdict\\", \\"directory\\": \\"$run\\"}"
             """;
 
@@ -417,7 +418,7 @@ class CampaignIT {
 
     @Test
     void referenceDigestsAlsoCatchABuildThatIsReplacedMidway() throws IOException {
-        String replaced = FAKE_SCHISM.replace("'{}'", "'{\"versions\": {\"sha256\": \"other\"}}'");
+        String replaced = FAKE_SCHISM.replace("\"versions\": {}", "\"versions\": {\"sha256\": \"other\"}");
 
         CampaignReport report = fullCampaign(replaced.formatted("valid", "invalid"), BUDGET);
 
@@ -466,9 +467,10 @@ class CampaignIT {
                 + """
                         [ $1 = replay ] || exit 0
                         cp "$2" "$run/test.yaml"
-                        echo '{"verdict": "invalid", "checkers": [{"checker": "set", "verdict": "invalid"}],
-                          "failures": [{"checker": "set", "anomaly": "unexpected", "bug": "%1$s", "count": 1},
-                            {"checker": "set", "anomaly": "lost", "bug": "%1$s", "count": 1}]}' > "$run/verdict.json"
+                        echo '{"verdict": "invalid", "reason": "", "notes": [], "checkers": [
+                            {"checker": "set", "verdict": "invalid", "reason": "", "evidence": [], "parts": []}],
+                          "failures": [{"checker": "set", "anomaly": "unexpected", "bug": "%1$s", "count": 1, "message": ""},
+                            {"checker": "set", "anomaly": "lost", "bug": "%1$s", "count": 1, "message": ""}]}' > "$run/verdict.json"
                         """.formatted(bug);
 
         CampaignReport report = fullCampaign(losesAnElementInReplays, BUDGET.multipliedBy(2));
@@ -644,8 +646,9 @@ class CampaignIT {
                         "invalid")
                 + """
                         case $last in *reproducers) rm "$run/faults.jsonl";; esac
-                        [ $verdict = valid ] || failure='{"checker": "set", "anomaly": "lost", "bug": "mine", "count": 1}'
-                        printf '{"verdict": "%s", "checkers": [{"checker": "set", "verdict": "%s"}], "failures": [%s]}' \\
+                        [ $verdict = valid ] || failure='{"checker": "set", "anomaly": "lost", "bug": "mine", "count": 1, "message": ""}'
+                        printf '{"verdict": "%s", "reason": "", "notes": [], "checkers": [
+                          {"checker": "set", "verdict": "%s", "reason": "", "evidence": [], "parts": []}], "failures": [%s]}' \\
                           $verdict $verdict "$failure" > "$run/verdict.json"
                         """;
 
@@ -809,7 +812,7 @@ class CampaignIT {
                     .formatted("valid", "invalid")
                     .replace(
                             "mkdir -p \"$run\"",
-                            "mkdir -p \"$run\"; head -c 1000000 /dev/zero > \"$run/bulk\" || exit 70");
+                            "mkdir -p \"$run/nodes/n1\"; head -c 1000000 /dev/zero > \"$run/nodes/n1/output.log\" || exit 70");
 
             campaign(
                     program + "[ $(ls \"$last/store\" | wc -l) != 3 ] || cat /dev/zero > \"$last/../filler\"\n",

@@ -36,8 +36,9 @@ class KilledCampaignIT {
               verdict=valid
               while [ -e "$0.hold" ]; do sleep 0.1; done
             fi
-            run="$runs/store/$$"; mkdir -p "$run"; echo '{}' > "$run/run.json"
-            printf '{"verdict": "%s", "reason": "scripted", "checkers": []}' $verdict > "$run/verdict.json"
+            run="$runs/store/$$"; mkdir -p "$run"
+            """ + ScriptedRuns.WRITE_INFO + """
+            printf '{"verdict": "%s", "reason": "scripted", "notes": [], "checkers": []}' $verdict > "$run/verdict.json"
             printf '{"verdict": "%s", "reason": "scripted", "directory": "%s"}' $verdict "$run"
             """;
 

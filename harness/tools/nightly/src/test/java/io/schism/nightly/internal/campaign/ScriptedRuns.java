@@ -10,6 +10,12 @@ import java.util.List;
  * seconds. The fifth isolates the leader n2, and a read on n2 is stale during the sixth, which kills n3.
  */
 final class ScriptedRuns {
+    /** A line of shell that writes the smallest {@code run.json} into the directory {@code $run}. */
+    static final String WRITE_INFO = """
+            echo '{"formatVersion": 1, "workload": "", "system": "", "nodes": ["n1", "n2", "n3"], "concurrency": 0, "seed": 1, "resolved": {},
+              "environment": "local", "started": "2020-01-01T00:00:00Z", "ended": null, "versions": {}}' > "$run/run.json"
+            """;
+
     /**
      * Injects the plan, with n1 as the leader. {@code %s} is a shell command that may change {@code $anomaly} and so
      * on.
@@ -26,8 +32,7 @@ final class ScriptedRuns {
             %s
             [ -z "$anomaly" ] || verdict=invalid
             run="$runs/store/$call"; mkdir -p "$run"; cp "$2" "$run/test.yaml"
-            echo '{"workload": "", "system": "", "nodes": ["n1", "n2", "n3"], "concurrency": 0, "seed": 1, "resolved": {},
-              "environment": "local", "started": "2020-01-01T00:00:00Z", "ended": null, "versions": {}}' > "$run/run.json"
+            """ + WRITE_INFO + """
             echo '{"time":0,"node":"n1","role":"leader","term":1}' > "$run/roles.jsonl"
             sed -E 's/.*[{]id: ([0-9]+),.* fault: ([a-z]+)@([a-z]+).*/\\1 \\2 \\3/' "$plan" | while read -r id fault variant; do
                 printf '{"event":"planned","id":%%s,"time":0,"at":1000000000,"hold":1000000000,"fault":"%%s","variant":"%%s","seed":1}\\n' $id $fault $variant
