@@ -18,6 +18,7 @@
 
   <modules>
     <module>shaded</module>
+    <module>base</module>
     <module>checkers</module>
     <module>nemesis</module>
     <module>workloads</module>
@@ -162,6 +163,11 @@
       <dependency>
         <groupId>io.schism</groupId>
         <artifactId>schism-shaded-grpc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.schism</groupId>
+        <artifactId>schism-base</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -17,6 +17,10 @@
   <dependencies>
     <dependency>
       <groupId>io.schism</groupId>
+      <artifactId>schism-base</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.schism</groupId>
       <artifactId>schism-shaded</artifactId>
     </dependency>
   </dependencies>

@@ -5,7 +5,7 @@ baseline=$(realpath "${1:?usage: record-verdicts.sh BASELINE_LAUNCHER}")
 cd "$(dirname "$0")/../.."
 work=$(mktemp -d)
 trap 'rm -r "$work"' EXIT
-mvn -q test -pl checkers '-Dtest=*#agreesWithBaseline' "-Dschism.exportHistories=$work/histories"
+mvn -q test -pl checkers -am -Dsurefire.failIfNoSpecifiedTests=false '-Dtest=*#agreesWithBaseline' "-Dschism.exportHistories=$work/histories"
 
 sed -i 's/"responses":/"answers":/g' "$work"/histories/store.*/* # the baseline's name for this field
 

@@ -19,6 +19,10 @@
   <dependencies>
     <dependency>
       <groupId>io.schism</groupId>
+      <artifactId>schism-base</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.schism</groupId>
       <artifactId>schism-checkers</artifactId>
     </dependency>
     <dependency>

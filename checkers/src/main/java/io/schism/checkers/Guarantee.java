@@ -1,8 +1,8 @@
 package io.schism.checkers;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.history.Exemption;
 import io.schism.checkers.history.ExemptionRule;
-import io.schism.checkers.spi.Formats;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.schism.workloads;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.schism.base.spi.linkage.Linkage;
+import io.schism.base.spi.linkage.LinkageLog;
 import io.schism.checkers.history.ErrorKind;
-import io.schism.checkers.spi.linkage.Linkage;
-import io.schism.checkers.spi.linkage.LinkageLog;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.StoreException;
 import java.io.IOException;

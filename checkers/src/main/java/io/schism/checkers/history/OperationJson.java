@@ -1,6 +1,6 @@
 package io.schism.checkers.history;
 
-import io.schism.checkers.spi.json.ValueWriter;
+import io.schism.base.spi.json.ValueWriter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;

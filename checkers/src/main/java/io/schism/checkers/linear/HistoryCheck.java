@@ -1,12 +1,12 @@
 package io.schism.checkers.linear;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.model.Model;
 import io.schism.checkers.model.NullRead;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.spi.check.Harm;

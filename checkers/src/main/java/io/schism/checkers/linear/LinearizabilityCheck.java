@@ -1,5 +1,7 @@
 package io.schism.checkers.linear;
 
+import io.schism.base.spi.linkage.Linkage;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Guarantee;
@@ -18,10 +20,8 @@ import io.schism.checkers.model.Action;
 import io.schism.checkers.model.Model;
 import io.schism.checkers.model.NotInModelException;
 import io.schism.checkers.model.NullRead;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
-import io.schism.checkers.spi.linkage.Linkage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

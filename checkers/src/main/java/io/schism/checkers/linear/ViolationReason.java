@@ -1,5 +1,6 @@
 package io.schism.checkers.linear;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -12,7 +13,6 @@ import io.schism.checkers.model.Call;
 import io.schism.checkers.model.Model;
 import io.schism.checkers.model.NotInModelException;
 import io.schism.checkers.model.NullRead;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.check.Harm;
 import io.schism.checkers.spi.check.LossWitnesses;
 import io.schism.checkers.spi.history.GeneratedCall;

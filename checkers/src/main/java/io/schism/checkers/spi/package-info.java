@@ -1,4 +1,4 @@
-/** Formats numbers for people, and converts records to and from JSON values. */
+/** Converts records to and from JSON values. */
 @NullMarked
 package io.schism.checkers.spi;
 

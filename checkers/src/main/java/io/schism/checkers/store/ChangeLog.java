@@ -1,8 +1,8 @@
 package io.schism.checkers.store;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.store.PendingViolation.Stage;
 import io.schism.checkers.store.Revision.Vote;
 import io.schism.checkers.store.StoreResponse.WatchResponse;

@@ -1,6 +1,6 @@
 package io.schism.checkers.store;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

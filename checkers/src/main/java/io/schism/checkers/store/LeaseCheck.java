@@ -1,5 +1,6 @@
 package io.schism.checkers.store;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.history.ErrorKind;
@@ -7,7 +8,6 @@ import io.schism.checkers.history.Exemption;
 import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.history.FaultTimeline;
 import io.schism.checkers.store.StoreRequest.Grant;
 import io.schism.checkers.store.StoreRequest.KeepAlive;

@@ -1,5 +1,7 @@
 package io.schism.checkers.store;
 
+import io.schism.base.spi.json.Fields;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
@@ -7,12 +9,10 @@ import io.schism.checkers.Unchecked;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.spi.check.ViolationCollector;
 import io.schism.checkers.spi.history.FaultTimeline;
-import io.schism.checkers.spi.json.Fields;
 import io.schism.checkers.store.PendingViolation.Stage;
 import io.schism.checkers.store.StoreRequest.Changes;
 import io.schism.checkers.store.StoreRequest.KeepAlive;

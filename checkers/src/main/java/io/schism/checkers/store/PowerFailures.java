@@ -1,7 +1,7 @@
 package io.schism.checkers.store;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.history.FaultTimeline;
 import java.util.Optional;

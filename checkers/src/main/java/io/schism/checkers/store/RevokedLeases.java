@@ -1,10 +1,10 @@
 package io.schism.checkers.store;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.store.StoreRequest.KeepAlive;
 import io.schism.checkers.store.StoreResponse.LeaseResponse;
 import java.util.ArrayDeque;

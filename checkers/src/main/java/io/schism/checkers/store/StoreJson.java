@@ -1,7 +1,7 @@
 package io.schism.checkers.store;
 
-import io.schism.checkers.spi.Formats;
-import io.schism.checkers.spi.json.Fields;
+import io.schism.base.spi.json.Fields;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.store.StoreRequest.Acquire;
 import io.schism.checkers.store.StoreRequest.Append;
 import io.schism.checkers.store.StoreRequest.Changes;

@@ -1,6 +1,6 @@
 package io.schism.checkers.store;
 
-import io.schism.checkers.spi.json.Fields;
+import io.schism.base.spi.json.Fields;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

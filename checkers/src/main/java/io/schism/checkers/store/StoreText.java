@@ -1,7 +1,7 @@
 package io.schism.checkers.store;
 
-import io.schism.checkers.spi.Formats;
-import io.schism.checkers.spi.json.Fields;
+import io.schism.base.spi.json.Fields;
+import io.schism.base.spi.text.Formats;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

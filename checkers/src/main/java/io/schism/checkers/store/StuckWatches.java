@@ -1,14 +1,14 @@
 package io.schism.checkers.store;
 
+import io.schism.base.spi.json.Fields;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.history.FaultTimeline;
-import io.schism.checkers.spi.json.Fields;
 import io.schism.checkers.store.PendingViolation.Stage;
 import io.schism.checkers.store.StoreRequest.Changes;
 import io.schism.checkers.store.StoreRequest.Get;

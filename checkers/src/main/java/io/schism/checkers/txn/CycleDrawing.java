@@ -1,6 +1,6 @@
 package io.schism.checkers.txn;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.txn.DependencyCycle.Edge;
 import java.math.BigDecimal;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.schism.checkers.txn;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.spi.txn.IsolationDetails;

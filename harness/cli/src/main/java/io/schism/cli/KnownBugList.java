@@ -1,8 +1,8 @@
 package io.schism.cli;
 
 import io.schism.api.spi.bugs.KnownBugs;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.spec.KnownBug;

@@ -3,8 +3,10 @@ package io.schism.cli;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.client.AdapterException;
 import io.schism.api.spi.system.ReportFormat;
+import io.schism.base.InputException;
+import io.schism.base.spi.input.Durations;
+import io.schism.base.spi.linkage.Linkage;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.SafeWriter;
 import io.schism.cli.spi.console.Subcommand;
@@ -12,7 +14,6 @@ import io.schism.core.spi.doctor.Doctor;
 import io.schism.core.spi.jvm.Heap;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.LockStepService;
-import io.schism.nemesis.spi.input.Durations;
 import io.schism.results.spi.store.RunStoreException;
 import java.io.OutputStream;
 import java.io.OutputStreamWriter;
@@ -80,7 +81,7 @@ public final class Main implements Runnable, Subcommand.Root {
     void plugin(String path) {
         try {
             userPlugins = Optional.of(Plugins.withUsers(path));
-        } catch (UsageException e) {
+        } catch (InputException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }
     }
@@ -244,7 +245,7 @@ public final class Main implements Runnable, Subcommand.Root {
     }
 
     private static int handleExecutionError(Exception e, CommandLine line, ParseResult parsed) {
-        if (e instanceof UsageException) {
+        if (e instanceof InputException) {
             printError(line.getErr(), String.valueOf(e.getMessage()));
             if (e instanceof AdapterException adapter) {
                 adapter.adapterTrace()

@@ -1,6 +1,7 @@
 package io.schism.cli;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.base.InputException;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.run.Replayer.Finding;
@@ -205,7 +206,7 @@ final class ReplaySeries {
                 lines.add("        reference " + reference + " (old)");
                 lines.addAll(SideBySideCard.of(builds).lines());
             });
-        } catch (IOException | UsageException | EnvironmentException e) {
+        } catch (IOException | InputException | EnvironmentException e) {
             lines.add("compare the builds cannot be shown side by side: " + e.getMessage());
         }
         return lines;

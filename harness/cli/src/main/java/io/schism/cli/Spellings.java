@@ -1,6 +1,6 @@
 package io.schism.cli;
 
-import io.schism.checkers.spi.secret.Secrets;
+import io.schism.base.spi.secret.Secrets;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine;

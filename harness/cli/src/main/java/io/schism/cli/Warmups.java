@@ -1,7 +1,7 @@
 package io.schism.cli;
 
 import io.schism.api.spi.system.Warmup;
-import io.schism.nemesis.spi.thread.DaemonThread;
+import io.schism.base.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

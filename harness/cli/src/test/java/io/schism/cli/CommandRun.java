@@ -1,7 +1,7 @@
 package io.schism.cli;
 
-import io.schism.api.spi.process.JvmOptions;
-import io.schism.api.spi.process.Subprocess;
+import io.schism.base.spi.process.JvmOptions;
+import io.schism.base.spi.process.Subprocess;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -2,7 +2,7 @@ package io.schism.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.spi.process.Subprocess;
+import io.schism.base.spi.process.Subprocess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.schism.core;
 
 import io.schism.api.cluster.ApplicationProcess;
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.core.RunningCluster.InjectedFault;
 import io.schism.core.internal.request.ApplicationLog;
 import io.schism.core.internal.request.InstanceLinks;

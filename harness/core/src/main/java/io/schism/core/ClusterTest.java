@@ -15,11 +15,12 @@ import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.workload.ModelWorkload;
+import io.schism.base.InputException;
+import io.schism.base.spi.linkage.Linkage;
+import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.linkage.Linkage;
-import io.schism.checkers.spi.secret.Secrets;
 import io.schism.core.internal.request.AccompaniedRun;
 import io.schism.core.internal.request.NoWorkload;
 import io.schism.core.spi.doctor.Doctor;
@@ -322,7 +323,7 @@ public final class ClusterTest {
         try {
             return step.get();
         } catch (RuntimeException | LinkageError e) {
-            if (Linkage.caused(e) && !(e instanceof UsageException || e instanceof EnvironmentException)) {
+            if (Linkage.caused(e) && !(e instanceof InputException || e instanceof EnvironmentException)) {
                 throw new EnvironmentException(Linkage.describe(e), e);
             }
             throw e;

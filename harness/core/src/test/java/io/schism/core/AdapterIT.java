@@ -8,7 +8,7 @@ import io.schism.api.cluster.ClusterClient;
 import io.schism.api.cluster.Guarantees;
 import io.schism.api.cluster.NotAppliedException;
 import io.schism.api.spi.client.AdapterException;
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import io.schism.checkers.Verdict;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -88,7 +88,7 @@ class AdapterIT {
     @Test
     void rejectsAnUndeclaredWorkload() {
         assertThatThrownBy(() -> test(new Product(Bug.NONE)).workload("register"))
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageEndingWith("choose one of counter, bank");
     }
 

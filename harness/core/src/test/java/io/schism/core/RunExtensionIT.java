@@ -10,6 +10,7 @@ import io.schism.api.spi.event.RunEvent.HistoryStarted;
 import io.schism.api.spi.event.RunEvent.OperationRecorded;
 import io.schism.api.spi.event.RunEvent.ProcessStarting;
 import io.schism.api.spi.event.RunExtension;
+import io.schism.base.InputException;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
@@ -79,7 +80,7 @@ class RunExtensionIT {
 
     @Test
     void leavesNoDirectoryWhenAnOptionIsRejected() throws IOException {
-        assertThatExceptionOfType(UsageException.class).isThrownBy(prepare(Rejecting.class)::execute);
+        assertThatExceptionOfType(InputException.class).isThrownBy(prepare(Rejecting.class)::execute);
 
         assertThat(runs.resolve("register")).doesNotExist();
     }

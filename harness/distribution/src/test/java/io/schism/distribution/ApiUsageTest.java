@@ -82,7 +82,7 @@ class ApiUsageTest {
 
     private static Map<String, Path> mainSources() throws IOException {
         Map<String, Path> byFileName = new HashMap<>();
-        for (Path file : UserDocs.files(".java", "checkers", "nemesis", "workloads", "results", "harness")) {
+        for (Path file : UserDocs.files(".java", "base", "checkers", "nemesis", "workloads", "results", "harness")) {
             if (file.toString().contains("/src/main/java/")) {
                 byFileName.put(file.getFileName().toString(), file);
             }

@@ -49,6 +49,7 @@ class ArchitectureTest {
         ONLY_THE_HARNESS_KNOWS_WHAT_RUNS(() -> noClasses()
                 .that()
                 .resideInAnyPackage(
+                        "io.schism.base..",
                         "io.schism.checkers..",
                         "io.schism.nemesis..",
                         "io.schism.workloads..",

@@ -3,7 +3,7 @@ package io.schism.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import io.schism.core.ClusterTest;
 import org.junit.jupiter.api.Test;
 
@@ -12,7 +12,7 @@ class BuiltInSystemTest {
     void findsASystemOnTheClassPathAndNamesTheModuleOfAMissingOne() {
         assertThat(ClusterTest.builtIn("etcd").name()).isEqualTo("etcd");
         assertThatThrownBy(() -> ClusterTest.builtIn("sofajraft"))
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContaining("io.schism:schism-sofajraft");
     }
 }

@@ -27,7 +27,7 @@ class FootprintTest {
 
     @Test
     void projectsInheritOnlySchismsOwnModules() throws IOException {
-        for (String directory : List.of("shaded", "checkers", "nemesis", "workloads", "results", "harness")) {
+        for (String directory : List.of("shaded", "base", "checkers", "nemesis", "workloads", "results", "harness")) {
             for (Path file : ModuleBoundariesTest.files(ROOT.resolve(directory))) {
                 String name = ROOT.relativize(file).toString();
                 if (file.endsWith("pom.xml") && !NOT_FOR_PROJECTS.matcher(name).matches()) {

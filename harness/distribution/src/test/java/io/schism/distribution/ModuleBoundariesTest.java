@@ -93,12 +93,13 @@ class ModuleBoundariesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"checkers", "nemesis", "workloads", "results"})
+    @ValueSource(strings = {"base", "checkers", "nemesis", "workloads", "results"})
     void dependsOnNothingUnderTheHarness(String module) throws IOException {
         assertThat(dependencies(HARNESS.resolve("..").resolve(module).resolve("pom.xml")))
                 .isNotEmpty()
                 .filteredOn(dependency -> dependency.contains(">io.schism<"))
-                .allMatch(Pattern.compile(">schism-(shaded|checkers|nemesis)<").asPredicate());
+                .allMatch(Pattern.compile(">schism-(shaded|base|checkers|nemesis)<")
+                        .asPredicate());
     }
 
     static List<String> dependencies(Path pom) throws IOException {

@@ -43,7 +43,7 @@ class PackageLayoutTest {
 
     @BeforeAll
     static void readSources() throws IOException {
-        for (String directory : List.of("checkers", "nemesis", "workloads", "results", "harness")) {
+        for (String directory : List.of("base", "checkers", "nemesis", "workloads", "results", "harness")) {
             for (Path file : ModuleBoundariesTest.files(ROOT.resolve(directory))) {
                 Matcher path = SOURCE.matcher(file.toString());
                 if (path.find()) {
@@ -89,6 +89,7 @@ class PackageLayoutTest {
                         .distinct())
                 .isSubsetOf(
                         "api",
+                        "base",
                         "checkers",
                         "nemesis",
                         "workloads",
@@ -103,6 +104,7 @@ class PackageLayoutTest {
         assertThat(SOURCES.stream().filter(Source::exported).map(Source::module).distinct())
                 .isSubsetOf(
                         "api",
+                        "base",
                         "checkers",
                         "nemesis",
                         "workloads",

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.spi.process.SearchPath;
+import io.schism.base.spi.process.SearchPath;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.docker.StandInImages;
 import io.schism.docker.internal.DockerEngine;

@@ -3,7 +3,7 @@ package io.schism.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.Await;
-import io.schism.api.spi.process.JvmOptions;
+import io.schism.base.spi.process.JvmOptions;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.core.spi.jvm.Heap;
 import java.io.IOException;

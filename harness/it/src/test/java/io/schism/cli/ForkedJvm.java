@@ -1,6 +1,6 @@
 package io.schism.cli;
 
-import io.schism.api.spi.process.JvmOptions;
+import io.schism.base.spi.process.JvmOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.schism.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.Await;
-import io.schism.api.spi.process.Subprocess;
+import io.schism.base.spi.process.Subprocess;
 import io.schism.linux.Requires;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

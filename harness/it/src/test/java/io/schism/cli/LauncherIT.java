@@ -2,7 +2,7 @@ package io.schism.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.spi.process.JvmOptions;
+import io.schism.base.spi.process.JvmOptions;
 import io.schism.cli.spi.console.ExitCode;
 import java.io.File;
 import java.io.IOException;

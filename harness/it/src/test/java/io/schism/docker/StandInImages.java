@@ -3,7 +3,7 @@ package io.schism.docker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.schism.api.spi.process.Subprocess;
+import io.schism.base.spi.process.Subprocess;
 import io.schism.docker.internal.RequiresDocker;
 import io.schism.linux.Requires;
 import java.io.IOException;

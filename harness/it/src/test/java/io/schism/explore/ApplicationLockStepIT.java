@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.application.Application;
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import io.schism.explore.internal.compare.Reference;
 import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.engine.Episode;
@@ -199,7 +199,7 @@ class ApplicationLockStepIT {
     @Test
     void aGeneratorThatThrowsIsAUsageError() {
         assertThatThrownBy(explorer(withBrokenGenerator())::explore)
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContaining("generator of open");
     }
 

@@ -2,7 +2,7 @@ package io.schism.nightly;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.spi.process.Subprocess;
+import io.schism.base.spi.process.Subprocess;
 import io.schism.cli.Main;
 import io.schism.linux.Requires;
 import io.schism.results.spi.report.CommandLine;

@@ -1,5 +1,6 @@
 package io.schism.nemesis.family;
 
+import io.schism.base.spi.input.Durations;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.FaultSkippedException;
 import io.schism.nemesis.Polling;
@@ -12,7 +13,6 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.plan.Target;
-import io.schism.nemesis.spi.input.Durations;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.schism.nemesis.plan;
 
+import io.schism.base.spi.input.Durations;
 import io.schism.checkers.UsageException;
-import io.schism.nemesis.spi.input.Durations;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Arrays;

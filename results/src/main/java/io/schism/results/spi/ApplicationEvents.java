@@ -1,8 +1,8 @@
 package io.schism.results.spi;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.spi.Formats;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.verdict.Failure;
 import java.util.ArrayList;

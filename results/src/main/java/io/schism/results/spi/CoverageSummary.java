@@ -1,8 +1,8 @@
 package io.schism.results.spi;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.spi.Coverage;
 import java.util.ArrayList;
 import java.util.EnumMap;

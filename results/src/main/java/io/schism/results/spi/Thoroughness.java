@@ -1,8 +1,8 @@
 package io.schism.results.spi;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Guarantee;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.nemesis.spi.Coverage;
 import java.util.ArrayList;

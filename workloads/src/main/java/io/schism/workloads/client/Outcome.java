@@ -1,8 +1,8 @@
 package io.schism.workloads.client;
 
+import io.schism.base.spi.linkage.Linkage;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.linkage.Linkage;
 import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package io.schism.workloads.spi;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.GuaranteeTally;
@@ -9,7 +10,6 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.liveness.Attempt;
 import io.schism.workloads.FinalPhase;

@@ -1,12 +1,12 @@
 package io.schism.checkers.internal.fork;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.check.OperationLabel;
 import io.schism.checkers.spi.check.ViolationCollector;
 import io.schism.checkers.spi.history.Literal;

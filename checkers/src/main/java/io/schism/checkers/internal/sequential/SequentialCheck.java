@@ -2,6 +2,7 @@ package io.schism.checkers.internal.sequential;
 
 import static io.schism.checkers.internal.sequential.Access.NONE;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
@@ -12,7 +13,6 @@ import io.schism.checkers.model.Call;
 import io.schism.checkers.model.Model;
 import io.schism.checkers.model.NotInModelException;
 import io.schism.checkers.model.NullRead;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.spi.history.Literal;

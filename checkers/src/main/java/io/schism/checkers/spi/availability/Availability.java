@@ -1,12 +1,12 @@
 package io.schism.checkers.spi.availability;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.HistoryArchive;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.availability.AvailabilityMetrics.Downtime;
 import io.schism.checkers.spi.availability.AvailabilityMetrics.Family;
 import io.schism.checkers.spi.availability.AvailabilityMetrics.Gaps;

@@ -1,7 +1,7 @@
 package io.schism.checkers.spi.check;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Budget;
-import io.schism.checkers.spi.Formats;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 

@@ -1,5 +1,7 @@
 package io.schism.checkers.spi.check;
 
+import io.schism.base.spi.linkage.Linkage;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -10,10 +12,8 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.Records;
 import io.schism.checkers.spi.history.FaultTimeline;
-import io.schism.checkers.spi.linkage.Linkage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

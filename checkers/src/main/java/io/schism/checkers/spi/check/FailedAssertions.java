@@ -1,11 +1,11 @@
 package io.schism.checkers.spi.check;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Formats;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.schism.checkers.spi.check;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.history.Literal;
 
 /** Names an operation in a violation message. Thread-safe. */

@@ -1,5 +1,6 @@
 package io.schism.checkers.spi.check;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
@@ -7,7 +8,6 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.Records;
 import io.schism.checkers.spi.history.OperationPair;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.schism.checkers.spi.consistency;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.spi.Formats;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;

@@ -1,8 +1,8 @@
 package io.schism.checkers.spi.history;
 
+import io.schism.base.spi.json.ValueWriter;
 import io.schism.checkers.history.HistoryReader;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.json.ValueWriter;
 import java.io.IOException;
 import shaded.schism.com.fasterxml.jackson.core.JsonGenerator;
 import shaded.schism.com.fasterxml.jackson.core.SerializableString;

@@ -1,6 +1,6 @@
 package io.schism.checkers.spi.progress;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.spi.liveness.Attempt;
 import java.util.Collection;
 import java.util.Comparator;

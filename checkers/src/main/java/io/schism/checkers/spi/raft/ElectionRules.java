@@ -3,9 +3,9 @@ package io.schism.checkers.spi.raft;
 import static io.schism.checkers.spi.raft.MemberState.incarnationOf;
 import static io.schism.checkers.spi.raft.RuleTally.cite;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.raft.RuleTally.Proof;
 import java.util.List;
 import java.util.Map;

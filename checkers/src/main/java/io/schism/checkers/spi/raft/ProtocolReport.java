@@ -1,11 +1,11 @@
 package io.schism.checkers.spi.raft;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.raft.RaftMessage;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.Records;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,6 +1,6 @@
 package io.schism.checkers.spi.raft;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.spi.raft.ProtocolReport.Finding;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,5 +1,6 @@
 package io.schism.checkers.spi.raft;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftEvent.Configured;
 import io.schism.checkers.raft.RaftEvent.Delivered;
@@ -11,7 +12,6 @@ import io.schism.checkers.raft.RaftEvent.Synced;
 import io.schism.checkers.raft.RaftEvent.Written;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
-import io.schism.checkers.spi.Formats;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.schism.checkers.spi.replica;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.check.ViolationCollector;
 import io.schism.checkers.spi.replica.Observation.MemberList;
 import java.util.HashMap;

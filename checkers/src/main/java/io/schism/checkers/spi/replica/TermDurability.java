@@ -1,11 +1,11 @@
 package io.schism.checkers.spi.replica;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.history.Exemption;
 import io.schism.checkers.history.ExemptionRule;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.check.ViolationCollector;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.history.FaultTimeline;

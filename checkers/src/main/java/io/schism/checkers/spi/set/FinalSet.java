@@ -2,6 +2,7 @@ package io.schism.checkers.spi.set;
 
 import static java.util.Objects.requireNonNull;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
@@ -9,7 +10,6 @@ import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.check.OperationLabel;
 import io.schism.checkers.spi.check.PairedCheck;
 import io.schism.checkers.spi.check.ViolationCollector;

@@ -1,5 +1,6 @@
 package io.schism.checkers.spi.stats;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
@@ -8,7 +9,6 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.PendingInvocations;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.history.OperationKind;
 import java.util.LinkedHashMap;
 import java.util.Locale;

@@ -1,8 +1,9 @@
 package io.schism.api.application;
 
 import io.schism.api.system.DatabaseProvider;
+import io.schism.base.InputException;
+import io.schism.base.spi.linkage.Linkage;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.linkage.Linkage;
 import java.io.Serializable;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -467,7 +468,7 @@ public final class Application<S> implements Serializable {
         StateFields actualFields;
         try {
             actualFields = decode(request, actual);
-        } catch (UsageException malformed) {
+        } catch (InputException malformed) {
             if (Linkage.caused(malformed)) {
                 throw malformed;
             }
@@ -487,7 +488,7 @@ public final class Application<S> implements Serializable {
     private static <T> T call(String function, Callable<T> userCode) {
         try {
             return userCode.call();
-        } catch (UsageException | Choices.Skipped e) {
+        } catch (InputException | Choices.Skipped e) {
             throw e;
         } catch (Exception | AssertionError | LinkageError e) {
             throw new UsageException(

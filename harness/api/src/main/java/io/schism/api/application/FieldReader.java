@@ -1,7 +1,7 @@
 package io.schism.api.application;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.Formats;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.OutputStream;

@@ -1,9 +1,9 @@
 package io.schism.api.application;
 
 import io.schism.api.application.StandaloneReplica.NeedsServerException;
-import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.linkage.Linkage;
-import io.schism.checkers.spi.linkage.LinkageLog;
+import io.schism.base.InputException;
+import io.schism.base.spi.linkage.Linkage;
+import io.schism.base.spi.linkage.LinkageLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -130,7 +130,7 @@ final class Instance<S> implements AutoCloseable {
             Optional<String> unlinked = Linkage.explain(e).or(() -> quotedLinkageError(e));
             if (unlinked.isPresent()) {
                 throw new Unsupported("while " + activity + ", " + unlinked.get(), e);
-            } else if (e instanceof UsageException mistake) {
+            } else if (e instanceof InputException mistake) {
                 throw mistake;
             }
             throw new Failed(activity, e);

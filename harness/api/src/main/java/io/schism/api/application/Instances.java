@@ -1,6 +1,6 @@
 package io.schism.api.application;
 
-import io.schism.checkers.spi.linkage.Linkage;
+import io.schism.base.spi.linkage.Linkage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

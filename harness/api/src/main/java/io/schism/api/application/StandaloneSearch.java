@@ -4,7 +4,7 @@ import io.schism.api.application.CasePlayer.Counterexample;
 import io.schism.api.application.CasePlayer.Depth;
 import io.schism.api.application.CasePlayer.Outcome;
 import io.schism.api.application.CaseStep.Kind;
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -196,7 +196,7 @@ final class StandaloneSearch implements AutoCloseable {
         instances.setIsolated(true);
         try {
             instances.setIsolated(IntStream.range(0, PROBES).noneMatch(repeats));
-        } catch (UsageException | Instance.Unsupported cannotBeCopied) {
+        } catch (InputException | Instance.Unsupported cannotBeCopied) {
             instances.setIsolated(false);
         }
         if (instances.isolated()) {

@@ -1,5 +1,6 @@
 package io.schism.api.environment;
 
+import io.schism.base.InputException;
 import io.schism.checkers.UsageException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -44,7 +45,7 @@ public record Endpoint(Optional<String> scheme, String host, int port) {
         throw malformed();
     }
 
-    private static UsageException malformed() {
+    private static InputException malformed() {
         return new UsageException(
                 "--endpoints takes HOST:PORT or URLs without a path, such as 10.0.0.1:2379,https://db-2:2379");
     }

@@ -1,6 +1,6 @@
 package io.schism.api.environment;
 
-import io.schism.checkers.spi.secret.Secrets;
+import io.schism.base.spi.secret.Secrets;
 
 /**
  * Thrown when an environment cannot be set up or stops working. The message is one line with the cause and a hint.

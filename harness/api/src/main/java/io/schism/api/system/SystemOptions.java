@@ -1,8 +1,8 @@
 package io.schism.api.system;
 
 import io.schism.api.environment.ContainerImages;
+import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.secret.Secrets;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;

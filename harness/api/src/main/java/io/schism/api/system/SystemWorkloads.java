@@ -1,8 +1,8 @@
 package io.schism.api.system;
 
+import io.schism.base.spi.input.Spelling;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.catalog.CheckerOptions;
-import io.schism.nemesis.spi.input.Spelling;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.TransactionShape;
 import io.schism.workloads.Workload;

@@ -1,11 +1,12 @@
 package io.schism.api.workload;
 
+import io.schism.base.InputException;
+import io.schism.base.spi.linkage.Linkage;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.model.Action;
 import io.schism.checkers.model.Call;
 import io.schism.checkers.model.Model;
 import io.schism.checkers.model.NotInModelException;
-import io.schism.checkers.spi.linkage.Linkage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -178,7 +179,7 @@ final class FunctionalModel<C, S> implements Model {
     private <A> Action step(ModelOperation<C, S, A> operation, Call call) {
         try {
             return new Step<>(this, operation, operation.argumentOf(call.argument()), call.completed(), call.result());
-        } catch (UsageException e) {
+        } catch (InputException e) {
             throw new NotInModelException(String.valueOf(e.getMessage()));
         }
     }
@@ -192,7 +193,7 @@ final class FunctionalModel<C, S> implements Model {
     public @Nullable Object toJson(Object state) {
         try {
             return RecordedValues.of(state, "the state");
-        } catch (UsageException unsupportedType) {
+        } catch (InputException unsupportedType) {
             return state.toString(); // A state is only displayed, so it may have any type.
         }
     }
@@ -213,7 +214,7 @@ final class FunctionalModel<C, S> implements Model {
                 return !completed || Objects.equals(expected.response(), response)
                         ? List.of(expected.next())
                         : List.of();
-            } catch (UsageException e) {
+            } catch (InputException e) {
                 throw new NotInModelException(String.valueOf(e.getMessage()));
             }
         }

@@ -3,12 +3,12 @@ package io.schism.api.workload;
 import io.schism.api.cluster.NotAppliedException;
 import io.schism.api.spi.client.UserCalls;
 import io.schism.api.workload.ClientSource.Opened;
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
+import io.schism.base.spi.linkage.CauseChain;
+import io.schism.base.spi.linkage.Linkage;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.linkage.CauseChain;
-import io.schism.checkers.spi.linkage.Linkage;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.StoreException;
@@ -122,7 +122,7 @@ final class ModelClient<C> implements Client {
                     operation.response() == null
                             ? null
                             : RecordedValues.of(response, "the client's response to " + operation.name()));
-        } catch (UsageException e) {
+        } catch (InputException e) {
             Linkage.rethrow(e);
             // The checker would skip a failed read, but it rejects this response.
             return Outcome.ok(Map.of(RecordedValues.UNRECORDED, String.valueOf(e.getMessage())));

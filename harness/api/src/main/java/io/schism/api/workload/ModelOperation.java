@@ -1,9 +1,9 @@
 package io.schism.api.workload;
 
 import io.schism.api.application.Choices;
+import io.schism.base.spi.linkage.Linkage;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.history.GeneratedCall;
-import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.workloads.generate.Task;
 import java.util.Objects;
 import java.util.Optional;

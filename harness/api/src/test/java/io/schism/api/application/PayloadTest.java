@@ -3,7 +3,7 @@ package io.schism.api.application;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +18,7 @@ class PayloadTest {
     @Test
     void rejectsIncompleteEscape() {
         assertThatThrownBy(() -> Payload.parse("ab%4"))
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContaining("character 3");
     }
 }

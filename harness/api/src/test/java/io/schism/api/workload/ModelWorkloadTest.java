@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.cluster.NotAppliedException;
 import io.schism.api.system.ClientContext;
+import io.schism.base.InputException;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.ErrorKind;
@@ -279,7 +279,7 @@ class ModelWorkloadTest {
 
     private static void assertRejected(ModelWorkload<?, ?> workload, String message) {
         assertThatThrownBy(() -> workload.withKeyPrefix("").generator(OPTIONS))
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContaining(message);
     }
 

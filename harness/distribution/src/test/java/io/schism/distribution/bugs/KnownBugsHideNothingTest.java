@@ -3,6 +3,7 @@ package io.schism.distribution.bugs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.spi.bugs.KnownBugs;
+import io.schism.base.spi.input.InputValue;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
@@ -10,7 +11,6 @@ import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.core.internal.recognition.Recognition;
-import io.schism.nemesis.spi.input.InputValue;
 import io.schism.results.spi.run.NodeEvent;
 import io.schism.results.spi.run.RecordedCall;
 import io.schism.results.spi.run.RunInfo;

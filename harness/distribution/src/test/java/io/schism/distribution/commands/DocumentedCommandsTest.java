@@ -2,7 +2,7 @@ package io.schism.distribution.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import io.schism.cli.Main;
 import io.schism.cli.spi.console.TestOptions;
 import io.schism.core.spi.options.RunConfiguration;
@@ -126,7 +126,7 @@ class DocumentedCommandsTest {
             return Optional.empty();
         } catch (MissingParameterException e) {
             return command.inText ? Optional.empty() : Optional.of(e.getMessage());
-        } catch (ParameterException | UsageException e) {
+        } catch (ParameterException | InputException e) {
             return Optional.of(e.getMessage());
         }
     }

@@ -2,7 +2,7 @@ package io.schism.distribution.linkage;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.workloads.MismatchedJars;
 import java.io.File;
@@ -45,7 +45,7 @@ class PluginLinkageTest {
         Path plugin = MismatchedJars.in(directory, "package app; " + source).app();
 
         assertThatThrownBy(() -> Plugins.withUsers(plugin.toString()))
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContaining(expected);
     }
 
@@ -63,7 +63,7 @@ class PluginLinkageTest {
                 .app();
 
         assertThatThrownBy(() -> Plugins.withUsers(plugin.toString()))
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContaining(
                         "app.Store in app.jar gets two copies of org.slf4j.Logger in own-slf4j.jar (also in slf4j-api-");
     }
@@ -81,7 +81,7 @@ class PluginLinkageTest {
         Files.writeString(services.resolve("io.schism.nemesis.catalog.FaultProvider"), "app.Fault");
 
         assertThatThrownBy(() -> Plugins.withUsers(plugin + File.pathSeparator + directory.resolve("resources")))
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageEndingWith(MismatchedJars.MISSING_METHOD);
     }
 }

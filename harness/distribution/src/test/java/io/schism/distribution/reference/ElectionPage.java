@@ -1,6 +1,6 @@
 package io.schism.distribution.reference;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.simulation.ClusterModel;
 import io.schism.simulation.MeasuredElections;
 import io.schism.simulation.NetworkSplit;

@@ -2,9 +2,9 @@ package io.schism.explore;
 
 import io.schism.api.application.Application;
 import io.schism.api.system.DatabaseProvider;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.PassedTest;

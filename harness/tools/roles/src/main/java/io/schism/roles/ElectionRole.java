@@ -1,6 +1,6 @@
 package io.schism.roles;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.roles.RoleHistory.Kind;
 import io.schism.roles.RoleHistory.LeasedKey;
 import io.schism.roles.RoleHistory.Report;

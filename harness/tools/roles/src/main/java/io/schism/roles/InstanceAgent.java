@@ -1,8 +1,8 @@
 package io.schism.roles;
 
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.core.spi.instance.InstanceJvm;
 import io.schism.nemesis.Polling;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.roles.RoleHistory.Kind;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.schism.roles;
 
-import io.schism.checkers.spi.Formats;
-import io.schism.nemesis.spi.thread.DaemonThread;
+import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.roles.RoleHistory.Kind;
 import io.schism.roles.RoleHistory.LeasedKey;
 import io.schism.roles.RoleHistory.Report;

@@ -1,14 +1,14 @@
 package io.schism.roles;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.Records;
 import io.schism.core.RunningCluster;
 import io.schism.nemesis.Polling;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.results.spi.ApplicationEvents;
 import io.schism.roles.RoleHistory.Kind;
 import io.schism.roles.RoleHistory.LeasedKey;

@@ -1,7 +1,7 @@
 package io.schism.roles;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.Formats;
 import io.schism.roles.RoleHistory.Kind;
 import io.schism.roles.RoleHistory.Report;
 import java.time.Duration;

@@ -8,7 +8,7 @@ import static io.schism.roles.RoleHistory.Kind.WRITTEN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -66,11 +66,11 @@ class ValueRoleTest {
     void rejectsBadArgumentsBeforeStartingACluster() {
         Object captured = new Object();
         assertThatThrownBy(() -> Etcd.watchedValue("key", "x=1", (self, listener) -> {}))
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContaining("has no %d");
         assertThatThrownBy(() -> Etcd.watchedValue("key", (self, listener) -> listener.accept(captured.toString()))
                         .run())
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContaining("captures an instance of java.lang.Object");
     }
 }

@@ -1,8 +1,8 @@
 package io.schism.nemesis.internal.clock;
 
+import io.schism.base.spi.input.Durations;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.plan.Parameter;
-import io.schism.nemesis.spi.input.Durations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;

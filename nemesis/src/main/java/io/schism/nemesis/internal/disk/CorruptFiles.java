@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.disk;
 
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
@@ -26,7 +27,6 @@ import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.plan.Target;
 import io.schism.nemesis.spi.PartialInjectionException;
 import io.schism.nemesis.spi.family.Recovery;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.nemesis.spi.thread.Uninterrupted;
 import java.time.Duration;
 import java.util.LinkedHashMap;

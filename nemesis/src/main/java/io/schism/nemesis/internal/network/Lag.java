@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.network;
 
+import io.schism.base.spi.input.Durations;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
@@ -15,7 +16,6 @@ import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.nemesis.plan.Target;
-import io.schism.nemesis.spi.input.Durations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

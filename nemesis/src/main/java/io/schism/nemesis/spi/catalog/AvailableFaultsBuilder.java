@@ -1,5 +1,6 @@
 package io.schism.nemesis.spi.catalog;
 
+import io.schism.base.InputException;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultFamily;
@@ -152,7 +153,7 @@ final class AvailableFaultsBuilder {
                 .toList();
     }
 
-    private static UsageException unsupported(Item item, String reason) {
+    private static InputException unsupported(Item item, String reason) {
         return new UsageException("fault (" + item + ") is not supported here: " + reason);
     }
 }

@@ -1,5 +1,6 @@
 package io.schism.nemesis.spi.catalog;
 
+import io.schism.base.InputException;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.plan.Parameter;
@@ -70,7 +71,7 @@ final class TriggerValidation {
         }
     }
 
-    private static UsageException invalid(String what, PlannedFault fault, String problem) {
+    private static InputException invalid(String what, PlannedFault fault, String problem) {
         return new UsageException(what + " of fault " + fault.id() + ", " + fault.label() + ", " + problem);
     }
 }

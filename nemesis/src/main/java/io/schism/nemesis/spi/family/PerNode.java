@@ -1,8 +1,8 @@
 package io.schism.nemesis.spi.family;
 
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.nemesis.spi.thread.Uninterrupted;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.schism.nemesis.spi.plan;
 
+import io.schism.base.spi.input.Durations;
+import io.schism.base.spi.input.InputValue;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.plan.PlannedFault.Trigger;
-import io.schism.nemesis.spi.input.Durations;
-import io.schism.nemesis.spi.input.InputValue;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

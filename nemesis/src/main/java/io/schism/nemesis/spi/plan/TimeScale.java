@@ -1,6 +1,6 @@
 package io.schism.nemesis.spi.plan;
 
-import io.schism.nemesis.spi.input.Durations;
+import io.schism.base.spi.input.Durations;
 import java.time.Duration;
 import java.util.Optional;
 

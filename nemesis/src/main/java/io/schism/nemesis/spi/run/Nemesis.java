@@ -1,5 +1,6 @@
 package io.schism.nemesis.spi.run;
 
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
@@ -10,7 +11,6 @@ import io.schism.nemesis.spi.catalog.FaultCatalog;
 import io.schism.nemesis.spi.lifecycle.FaultEvent;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Planned;
 import io.schism.nemesis.spi.plan.Plan;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

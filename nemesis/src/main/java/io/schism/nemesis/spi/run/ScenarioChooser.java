@@ -1,12 +1,12 @@
 package io.schism.nemesis.spi.run;
 
+import io.schism.base.spi.input.Durations;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.plan.PlannedFault.Trigger;
 import io.schism.nemesis.spi.Coverage;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
-import io.schism.nemesis.spi.input.Durations;
 import io.schism.nemesis.spi.plan.Plan;
 import io.schism.nemesis.spi.plan.QuietPeriods;
 import io.schism.nemesis.spi.run.FaultScenario.Step;

@@ -1,13 +1,14 @@
 package io.schism.nemesis.spi.run;
 
+import io.schism.base.InputException;
+import io.schism.base.spi.input.Durations;
+import io.schism.base.spi.input.InputValue;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.plan.PlannedFault.Trigger;
 import io.schism.nemesis.spi.Coverage;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
-import io.schism.nemesis.spi.input.Durations;
-import io.schism.nemesis.spi.input.InputValue;
 import io.schism.nemesis.spi.plan.FaultNotation;
 import io.schism.nemesis.spi.plan.Plan;
 import io.schism.nemesis.spi.run.FaultScenario.Step;
@@ -52,7 +53,7 @@ final class ScenarioParser {
                 throw root.error("expected a list of scenarios, each starting with '- scenario: NAME'");
             }
             return root.items().stream().map(item -> scenario(item, catalog)).toList();
-        } catch (UsageException e) {
+        } catch (InputException e) {
             throw new UsageException(file + ": " + e.getMessage(), e);
         }
     }

@@ -1,10 +1,10 @@
 package io.schism.nemesis.spi.run;
 
+import io.schism.base.spi.input.Durations;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
-import io.schism.nemesis.spi.input.Durations;
 import io.schism.nemesis.spi.run.FaultScenario.Step;
 import io.schism.nemesis.spi.run.ScenarioChooser.Attempt;
 import io.schism.nemesis.spi.run.ScenarioChooser.Timing;

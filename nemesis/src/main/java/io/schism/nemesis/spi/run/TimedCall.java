@@ -1,7 +1,7 @@
 package io.schism.nemesis.spi.run;
 
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.nemesis.FaultException;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

@@ -1,5 +1,6 @@
 package io.schism.nemesis.spi.thread;
 
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.nemesis.FaultException;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.schism.nemesis.spi.thread;
 
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.nemesis.FaultException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

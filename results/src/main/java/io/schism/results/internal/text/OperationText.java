@@ -1,7 +1,7 @@
 package io.schism.results.internal.text;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.history.GeneratedCall;
 import io.schism.checkers.store.StoreText;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.schism.results.spi.cluster;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Formats;
 import io.schism.results.internal.text.OperationText;
 import io.schism.results.spi.run.RecordedCall;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.schism.results.spi.cluster;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.spi.run.RecordedCall;
 import io.schism.results.spi.run.RecordedCall.Ending;

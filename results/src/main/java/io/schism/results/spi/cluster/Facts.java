@@ -1,7 +1,7 @@
 package io.schism.results.spi.cluster;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;

@@ -1,10 +1,10 @@
 package io.schism.results.spi.cluster;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.history.OperationKind;
 import io.schism.checkers.spi.replica.ReplicaStates;
 import io.schism.results.internal.text.OperationText;

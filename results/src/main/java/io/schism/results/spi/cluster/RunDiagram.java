@@ -1,9 +1,9 @@
 package io.schism.results.spi.cluster;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.history.FaultPeriod.Family;
 import io.schism.checkers.spi.history.OperationKind;

@@ -1,7 +1,7 @@
 package io.schism.results.spi.format;
 
+import io.schism.base.spi.input.InputValue;
 import io.schism.checkers.UsageException;
-import io.schism.nemesis.spi.input.InputValue;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.schism.results.spi.logs;
 
-import io.schism.checkers.spi.Formats;
-import io.schism.results.spi.file.DirectoryTree;
+import io.schism.base.spi.file.DirectoryTree;
+import io.schism.base.spi.text.Formats;
 import io.schism.results.spi.logtext.LogFormat;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,6 +1,7 @@
 package io.schism.results.spi.logtext;
 
-import io.schism.results.spi.logtext.LineSplitter.LineSink;
+import io.schism.base.spi.text.LineSplitter;
+import io.schism.base.spi.text.LineSplitter.LineSink;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;

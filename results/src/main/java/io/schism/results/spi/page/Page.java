@@ -1,8 +1,8 @@
 package io.schism.results.spi.page;
 
+import io.schism.base.spi.file.ResourceText;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.Formats;
-import io.schism.results.spi.file.ResourceText;
 import io.schism.results.spi.store.Json;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.schism.results.spi.report;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.spi.metrics.TimeSeries;
 import io.schism.results.spi.metrics.TimeSeries.NodeCounts;

@@ -1,6 +1,6 @@
 package io.schism.results.spi.report;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.store.RunDirectory;

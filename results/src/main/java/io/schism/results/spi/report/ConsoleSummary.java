@@ -1,8 +1,8 @@
 package io.schism.results.spi.report;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.availability.AvailabilityMetrics;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.stats.UnexpectedErrors;

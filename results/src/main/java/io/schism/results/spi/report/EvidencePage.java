@@ -1,8 +1,8 @@
 package io.schism.results.spi.report;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.History;
-import io.schism.checkers.spi.Formats;
 import io.schism.results.internal.timeline.Timeline;
 import io.schism.results.spi.metrics.OperationMetrics;
 import io.schism.results.spi.metrics.RunMetrics;

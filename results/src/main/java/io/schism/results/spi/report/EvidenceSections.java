@@ -1,9 +1,9 @@
 package io.schism.results.spi.report;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
-import io.schism.checkers.spi.Formats;
 import io.schism.results.internal.timeline.Timeline;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,9 +1,9 @@
 package io.schism.results.spi.report;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.history.Exemption;
-import io.schism.checkers.spi.Formats;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

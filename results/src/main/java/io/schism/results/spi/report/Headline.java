@@ -1,9 +1,9 @@
 package io.schism.results.spi.report;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.linear.Linearizable;
-import io.schism.checkers.spi.Formats;
 import io.schism.results.spi.ApplicationEvents;
 import io.schism.results.spi.metrics.OperationMetrics;
 import io.schism.results.spi.metrics.RunMetrics;

@@ -2,7 +2,7 @@ package io.schism.results.spi.report;
 
 import static io.schism.results.spi.report.MarkdownText.escape;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.report.ChangeSummary.ChangeExample;
 import io.schism.results.spi.run.RunInfo;

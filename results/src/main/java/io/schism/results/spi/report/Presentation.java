@@ -1,7 +1,7 @@
 package io.schism.results.spi.report;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.availability.AvailabilityMetrics;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.spi.ApplicationEvents;

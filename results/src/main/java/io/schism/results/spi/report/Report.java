@@ -1,9 +1,9 @@
 package io.schism.results.spi.report;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.Records;
 import io.schism.checkers.spi.availability.AvailabilityMetrics;
 import io.schism.checkers.spi.history.FaultPeriod;

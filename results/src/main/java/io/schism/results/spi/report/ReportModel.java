@@ -1,6 +1,6 @@
 package io.schism.results.spi.report;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.nemesis.spi.crash.CrashPointTable;
 import io.schism.results.spi.cluster.RunDiagram;
 import io.schism.results.spi.logs.MergedLog;

@@ -1,9 +1,9 @@
 package io.schism.results.spi.report;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.availability.Availability;
 import io.schism.checkers.spi.consistency.HeldGuarantee;
 import io.schism.checkers.spi.history.FaultPeriod;

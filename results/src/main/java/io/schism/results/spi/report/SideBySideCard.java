@@ -1,6 +1,6 @@
 package io.schism.results.spi.report;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.results.spi.comparison.SideBySide;
 import io.schism.results.spi.comparison.SideBySide.StepRow;
 import java.util.ArrayList;

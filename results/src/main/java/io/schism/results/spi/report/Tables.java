@@ -1,8 +1,8 @@
 package io.schism.results.spi.report;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.availability.AvailabilityMetrics;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.internal.text.OperationText;

@@ -1,6 +1,6 @@
 package io.schism.results.spi.run;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.results.RoleChange;
 
 /**

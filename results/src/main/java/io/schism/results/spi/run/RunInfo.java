@@ -1,7 +1,7 @@
 package io.schism.results.spi.run;
 
+import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.secret.Secrets;
 import io.schism.results.spi.spec.FaultPlan;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;

@@ -1,6 +1,6 @@
 package io.schism.results.spi.spec;
 
-import io.schism.nemesis.spi.input.InputValue;
+import io.schism.base.spi.input.InputValue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package io.schism.results.spi.spec;
 
-import io.schism.nemesis.spi.input.InputValue;
+import io.schism.base.spi.input.InputValue;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

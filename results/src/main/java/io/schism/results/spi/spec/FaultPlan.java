@@ -1,5 +1,6 @@
 package io.schism.results.spi.spec;
 
+import io.schism.base.InputException;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.spi.plan.Plan;
@@ -54,7 +55,7 @@ public sealed interface FaultPlan {
                         e);
             } catch (IOException e) {
                 throw new UsageException(file + " cannot be read; check the path", e);
-            } catch (UsageException e) {
+            } catch (InputException e) {
                 throw new UsageException(file + ": line " + number + ": " + e.getMessage(), e);
             }
             return new Inline(steps);

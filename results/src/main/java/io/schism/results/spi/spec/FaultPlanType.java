@@ -1,8 +1,8 @@
 package io.schism.results.spi.spec;
 
+import io.schism.base.spi.input.InputValue;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.PlannedFault;
-import io.schism.nemesis.spi.input.InputValue;
 import io.schism.nemesis.spi.plan.FaultNotation;
 import java.nio.file.Path;
 import java.util.ArrayList;

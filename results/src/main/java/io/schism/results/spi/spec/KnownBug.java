@@ -1,8 +1,8 @@
 package io.schism.results.spi.spec;
 
+import io.schism.base.spi.input.InputValue;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.UsageException;
-import io.schism.nemesis.spi.input.InputValue;
 import io.schism.results.spi.format.TextFormat;
 import java.time.LocalDate;
 import java.time.format.DateTimeParseException;

@@ -1,6 +1,6 @@
 package io.schism.results.spi.spec;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;

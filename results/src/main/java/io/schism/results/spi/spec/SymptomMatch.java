@@ -1,7 +1,7 @@
 package io.schism.results.spi.spec;
 
+import io.schism.base.spi.input.InputValue;
 import io.schism.checkers.Anomaly;
-import io.schism.nemesis.spi.input.InputValue;
 import java.util.List;
 import java.util.Map;
 

@@ -1,8 +1,9 @@
 package io.schism.results.spi.spec;
 
+import io.schism.base.InputException;
+import io.schism.base.spi.input.InputValue;
+import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.secret.Secrets;
-import io.schism.nemesis.spi.input.InputValue;
 import io.schism.results.spi.format.TextFormat;
 import java.io.IOException;
 import java.io.InputStream;
@@ -73,7 +74,7 @@ public final class TestFile {
                     .resolvedAgainst(file.toAbsolutePath().resolveSibling(""));
         } catch (IOException e) {
             throw new UsageException(file + " is not a readable test file; check the path", e);
-        } catch (UsageException e) {
+        } catch (InputException e) {
             throw new UsageException(file + ": " + e.getMessage(), e);
         }
     }

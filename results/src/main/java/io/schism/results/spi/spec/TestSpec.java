@@ -1,9 +1,9 @@
 package io.schism.results.spi.spec;
 
+import io.schism.base.spi.input.InputValue;
+import io.schism.base.spi.input.Spelling;
+import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.secret.Secrets;
-import io.schism.nemesis.spi.input.InputValue;
-import io.schism.nemesis.spi.input.Spelling;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,8 +1,8 @@
 package io.schism.results.spi.spec;
 
-import io.schism.nemesis.spi.input.Durations;
-import io.schism.nemesis.spi.input.InputValue;
-import io.schism.nemesis.spi.input.Sizes;
+import io.schism.base.spi.input.Durations;
+import io.schism.base.spi.input.InputValue;
+import io.schism.base.spi.input.Sizes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;

@@ -1,10 +1,10 @@
 package io.schism.results.spi.store;
 
+import io.schism.base.spi.file.DirectoryTree;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.RecordedLines;
-import io.schism.checkers.spi.Formats;
-import io.schism.results.spi.file.DirectoryTree;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,8 +1,8 @@
 package io.schism.results.spi.store;
 
+import io.schism.base.spi.linkage.Linkage;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.results.spi.format.FormatException;
 import io.schism.results.spi.format.StoredFormat;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.schism.results.spi.store;
 
-import io.schism.checkers.spi.secret.Secrets;
+import io.schism.base.spi.secret.Secrets;
 import io.schism.results.spi.format.StoredFormat;
 import java.io.BufferedInputStream;
 import java.io.BufferedWriter;

@@ -2,8 +2,8 @@ package io.schism.results.spi.store;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
-import io.schism.results.spi.file.DirectoryTree;
-import io.schism.results.spi.file.Owned;
+import io.schism.base.spi.file.DirectoryTree;
+import io.schism.base.spi.file.Owned;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

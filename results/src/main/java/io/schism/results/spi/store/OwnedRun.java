@@ -2,8 +2,8 @@ package io.schism.results.spi.store;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
-import io.schism.results.spi.file.Owned;
-import io.schism.results.spi.file.Owner;
+import io.schism.base.spi.file.Owned;
+import io.schism.base.spi.file.Owner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

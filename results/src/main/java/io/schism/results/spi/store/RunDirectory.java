@@ -1,5 +1,7 @@
 package io.schism.results.spi.store;
 
+import io.schism.base.InputException;
+import io.schism.base.spi.input.InputValue;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
@@ -7,7 +9,6 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.replica.Observation;
-import io.schism.nemesis.spi.input.InputValue;
 import io.schism.nemesis.spi.plan.Plan;
 import io.schism.results.RoleChange;
 import io.schism.results.spi.format.StoredFormat;
@@ -223,7 +224,7 @@ public final class RunDirectory {
     private TestSpec readTest() {
         try {
             return Json.isMissing(testFile()) ? TestSpec.EMPTY : TestFile.read(testFile(), this::readKnownKeys);
-        } catch (UsageException e) {
+        } catch (InputException e) {
             throw new RunStoreException(testFile() + " is damaged; restore it (" + e.getMessage() + ")");
         }
     }

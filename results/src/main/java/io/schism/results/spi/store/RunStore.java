@@ -1,7 +1,7 @@
 package io.schism.results.spi.store;
 
-import io.schism.results.spi.file.DirectoryTree;
-import io.schism.results.spi.file.Owned;
+import io.schism.base.spi.file.DirectoryTree;
+import io.schism.base.spi.file.Owned;
 import io.schism.results.spi.run.RunInfo;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;

@@ -1,6 +1,6 @@
 package io.schism.results.spi.verdict;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import java.util.List;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonIgnore;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonProperty;

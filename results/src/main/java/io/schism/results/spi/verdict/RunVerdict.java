@@ -1,8 +1,8 @@
 package io.schism.results.spi.verdict;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.Formats;
 import io.schism.results.spi.run.Cause;
 import io.schism.results.spi.verdict.Assessment.Result;
 import java.util.Comparator;

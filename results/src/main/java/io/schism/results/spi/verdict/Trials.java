@@ -1,6 +1,6 @@
 package io.schism.results.spi.verdict;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 
 /**
  * How often one build had a failure in a number of replays or episodes. Immutable.

@@ -1,6 +1,6 @@
 package io.schism.results.spi.web;
 
-import io.schism.results.spi.file.DirectoryTree;
+import io.schism.base.spi.file.DirectoryTree;
 import io.schism.results.spi.format.CampaignLine;
 import io.schism.results.spi.format.ResultFormats;
 import io.schism.results.spi.format.StoredFormat;

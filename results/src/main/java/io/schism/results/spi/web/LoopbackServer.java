@@ -2,7 +2,7 @@ package io.schism.results.spi.web;
 
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
-import io.schism.nemesis.spi.thread.DaemonThread;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.net.InetSocketAddress;

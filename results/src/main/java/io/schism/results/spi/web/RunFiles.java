@@ -1,8 +1,8 @@
 package io.schism.results.spi.web;
 
 import com.sun.net.httpserver.HttpExchange;
-import io.schism.checkers.spi.Formats;
-import io.schism.results.spi.file.DirectoryTree;
+import io.schism.base.spi.file.DirectoryTree;
+import io.schism.base.spi.text.Formats;
 import io.schism.results.spi.page.Page;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,6 +2,7 @@ package io.schism.results.spi.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Budget;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.Models;
@@ -9,7 +10,6 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.checkers.linear.Linearizable;
-import io.schism.checkers.spi.Formats;
 import io.schism.results.SampleRuns;
 import io.schism.results.spi.metrics.RunMetrics;
 import io.schism.results.spi.run.RunRecord;

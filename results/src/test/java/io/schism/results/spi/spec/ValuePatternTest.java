@@ -2,7 +2,7 @@ package io.schism.results.spi.spec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.nemesis.spi.input.InputValue;
+import io.schism.base.spi.input.InputValue;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,8 +1,8 @@
 package io.schism.workloads.internal.store;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.store.Entry;
 import io.schism.checkers.store.StoreChecker;
 import io.schism.checkers.store.StoreRequest;

@@ -2,11 +2,11 @@ package io.schism.api.spi.admin;
 
 import io.schism.api.spi.event.EventChecker;
 import io.schism.api.spi.event.RunEvent;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.history.ExemptionRule;
-import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.control.Node;
 import java.util.List;
 

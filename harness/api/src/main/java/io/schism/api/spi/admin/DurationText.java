@@ -1,7 +1,7 @@
 package io.schism.api.spi.admin;
 
+import io.schism.base.spi.input.Durations;
 import io.schism.checkers.UsageException;
-import io.schism.nemesis.spi.input.Durations;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.schism.api.spi.admin;
 
-import io.schism.checkers.spi.linkage.Linkage;
+import io.schism.base.spi.linkage.Linkage;
 import io.schism.nemesis.control.Node;
 import java.util.Collection;
 import java.util.Collections;

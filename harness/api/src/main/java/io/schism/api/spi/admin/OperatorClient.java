@@ -4,7 +4,7 @@ import io.schism.api.environment.Environment;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.admin.AdminAttempts.AdminAttempted;
 import io.schism.api.spi.event.EventStream;
-import io.schism.checkers.spi.linkage.Linkage;
+import io.schism.base.spi.linkage.Linkage;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.IndeterminateException;
 import io.schism.nemesis.Polling;

@@ -1,9 +1,9 @@
 package io.schism.api.spi.application;
 
 import io.schism.api.application.ApplicationRequest;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.spi.history.OperationPair;
 import io.schism.checkers.spi.liveness.Attempt;

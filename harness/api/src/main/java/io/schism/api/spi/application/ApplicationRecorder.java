@@ -6,7 +6,7 @@ import io.schism.api.application.CommittedEntry;
 import io.schism.api.application.ContractViolation;
 import io.schism.api.application.Payload;
 import io.schism.api.application.StateFields;
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import io.schism.checkers.history.OperationJson;
 import io.schism.statemachine.Route;
 import io.schism.statemachine.WireFormat;
@@ -150,7 +150,7 @@ public final class ApplicationRecorder<S> {
                             index, "the state exceeds 2 MB; select a part or a hash of it with state(...)");
         } catch (RuntimeException e) {
             event = new ReplicaEvent.Unrecorded(
-                    index, "the state cannot be read: " + (e instanceof UsageException ? e.getMessage() : e));
+                    index, "the state cannot be read: " + (e instanceof InputException ? e.getMessage() : e));
         }
         synchronized (this) {
             if (!restoring && delivered == index) {

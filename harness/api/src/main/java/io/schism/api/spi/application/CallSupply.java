@@ -1,6 +1,7 @@
 package io.schism.api.spi.application;
 
 import io.schism.api.application.Application;
+import io.schism.base.InputException;
 import io.schism.checkers.UsageException;
 import io.schism.statemachine.Route;
 import io.schism.workloads.generate.Context;
@@ -31,7 +32,7 @@ final class CallSupply implements AutoCloseable {
     private final Thread thread = new Thread(this::run, "application-generator");
     private volatile long seed;
     private volatile boolean closed;
-    private volatile @Nullable UsageException mistake;
+    private volatile @Nullable InputException mistake;
 
     CallSupply(Application<?> application) {
         follower = new TrailingReplica(application);
@@ -63,7 +64,7 @@ final class CallSupply implements AutoCloseable {
                 });
                 LockSupport.parkNanos(RETRY_DELAY.toNanos());
             }
-        } catch (UsageException e) {
+        } catch (InputException e) {
             mistake = e;
         }
     }
@@ -117,7 +118,7 @@ final class CallSupply implements AutoCloseable {
             thread.interrupt();
             Thread.currentThread().interrupt();
         }
-        UsageException thrown = mistake;
+        InputException thrown = mistake;
         if (thrown != null) {
             throw thrown;
         }

@@ -11,9 +11,9 @@ import io.schism.api.application.StateFields;
 import io.schism.api.spi.application.ApplicationAnomaly.AtIndex;
 import io.schism.api.spi.application.ApplicationHistory.NodeReported;
 import io.schism.api.spi.application.ApplicationHistory.ServedCall;
+import io.schism.base.InputException;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.GuaranteeTally;
-import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.spi.check.ViolationCollector;
 import java.util.ArrayDeque;
@@ -176,7 +176,7 @@ final class ReferenceCheck {
         for (String name : application.commandNames()) {
             try {
                 found = found.flatMap(differs -> application.difference(name, expected, actual));
-            } catch (UsageException ignored) {
+            } catch (InputException ignored) {
                 // It is the response to another kind.
             }
         }

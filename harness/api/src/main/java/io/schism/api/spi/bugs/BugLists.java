@@ -1,6 +1,7 @@
 package io.schism.api.spi.bugs;
 
 import io.schism.api.system.DatabaseProvider;
+import io.schism.base.InputException;
 import io.schism.checkers.UsageException;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestFile;
@@ -39,7 +40,7 @@ final class BugLists {
                             .with("system", provider.name())
                             .with("builtin", true))
                     .toList();
-        } catch (UsageException e) {
+        } catch (InputException e) {
             throw new UsageException("META-INF/schism/bugs/" + name + ", " + e.getMessage(), e);
         }
     }

@@ -2,9 +2,9 @@ package io.schism.api.spi.client;
 
 import io.schism.api.cluster.ClusterClient;
 import io.schism.api.cluster.NotAppliedException;
+import io.schism.base.spi.linkage.Linkage;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.StoreException;

@@ -1,11 +1,11 @@
 package io.schism.api.spi.client;
 
 import io.schism.api.cluster.ClusterClient;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Formats;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Outcome;

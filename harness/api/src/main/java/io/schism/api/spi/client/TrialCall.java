@@ -1,9 +1,9 @@
 package io.schism.api.spi.client;
 
 import io.schism.api.cluster.NotAppliedException;
+import io.schism.base.spi.linkage.CauseChain;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.linkage.CauseChain;
 import io.schism.workloads.client.Outcome;
 import java.util.List;
 import java.util.NoSuchElementException;

@@ -6,7 +6,7 @@ import io.schism.api.spi.client.AdapterException;
 import io.schism.api.spi.client.UserWorkload;
 import io.schism.api.system.ContractReport;
 import io.schism.api.system.Database;
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.nemesis.FaultException;
 import io.schism.workloads.Workload;
@@ -128,7 +128,7 @@ public record Contract(
             return new ContractReport.Result(
                     check.id(),
                     ContractReport.Status.FAILED,
-                    e instanceof EnvironmentException || e instanceof UsageException
+                    e instanceof EnvironmentException || e instanceof InputException
                             ? String.valueOf(e.getMessage())
                             : "the adapter threw " + e + "; report a failed call as a StoreException");
         }

@@ -1,8 +1,8 @@
 package io.schism.api.spi.file;
 
-import io.schism.results.spi.file.DirectoryTree;
-import io.schism.results.spi.file.Owned;
-import io.schism.results.spi.file.TemporaryDirectory;
+import io.schism.base.spi.file.DirectoryTree;
+import io.schism.base.spi.file.Owned;
+import io.schism.base.spi.file.TemporaryDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

@@ -1,5 +1,6 @@
 package io.schism.api.spi.process;
 
+import io.schism.base.spi.file.Sha256;
 import io.schism.checkers.UsageException;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,5 +1,7 @@
 package io.schism.api.spi.process;
 
+import io.schism.base.spi.process.LineProcess;
+import io.schism.base.spi.process.Shell;
 import io.schism.nemesis.FaultException;
 import java.io.IOException;
 import java.util.List;

@@ -1,4 +1,4 @@
-/** Starts, signals and inspects processes. */
+/** Signals the processes of nodes, and reports their exits. */
 @NullMarked
 package io.schism.api.spi.process;
 

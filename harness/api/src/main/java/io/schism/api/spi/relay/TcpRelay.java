@@ -1,7 +1,7 @@
 package io.schism.api.spi.relay;
 
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.nemesis.Polling;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,9 +1,10 @@
 package io.schism.api.spi.system;
 
+import io.schism.base.InputException;
+import io.schism.base.spi.input.Spelling;
+import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.secret.Secrets;
 import io.schism.nemesis.plan.Parameter;
-import io.schism.nemesis.spi.input.Spelling;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -94,7 +95,7 @@ public final class Settings {
         return Collections.unmodifiableMap(texts);
     }
 
-    private static UsageException unknown(String name, List<String> names) {
+    private static InputException unknown(String name, List<String> names) {
         String hint = Spelling.nearest(name, names)
                 .map(nearest -> "did you mean " + nearest + "? Available settings: " + String.join(", ", names))
                 .orElse("this system has no settings");

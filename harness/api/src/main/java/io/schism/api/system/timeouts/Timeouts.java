@@ -1,6 +1,6 @@
 package io.schism.api.system.timeouts;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import java.time.Duration;
 
 /**

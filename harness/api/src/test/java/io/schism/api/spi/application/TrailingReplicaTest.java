@@ -7,7 +7,7 @@ import io.schism.api.application.Application;
 import io.schism.api.application.CommittedEntry;
 import io.schism.api.application.Payload;
 import io.schism.api.spi.application.AdderLibrary.Adder;
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import io.schism.statemachine.Route;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -52,7 +52,7 @@ class TrailingReplicaTest {
                 .command("divide", (any, adder) -> "" + 1 / adder.sum);
         try (TrailingReplica follower = new TrailingReplica(broken)) {
             assertThatThrownBy(() -> follower.generate(Route.WRITE, 1))
-                    .isInstanceOf(UsageException.class)
+                    .isInstanceOf(InputException.class)
                     .hasMessageContaining("the generator of divide threw");
         }
     }

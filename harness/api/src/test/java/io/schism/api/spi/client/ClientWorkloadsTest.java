@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.schism.api.cluster.ClusterClient;
 import io.schism.api.cluster.Guarantees;
 import io.schism.api.workload.ModelWorkload;
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.RevisionedStore;
@@ -93,7 +93,7 @@ class ClientWorkloadsTest {
     })
     void rejectsADeclarationThatCannotBeChecked(String workload, String guarantee, String hint) {
         assertThatThrownBy(() -> declaring(Guarantees.of(workload, guarantee)).workloads())
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContaining(hint);
     }
 

@@ -1,6 +1,6 @@
 package io.schism.api.spi.file;
 
-import io.schism.results.spi.file.Owner;
+import io.schism.base.spi.file.Owner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

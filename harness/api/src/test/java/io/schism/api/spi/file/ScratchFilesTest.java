@@ -3,8 +3,8 @@ package io.schism.api.spi.file;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.schism.results.spi.file.DirectoryTree;
-import io.schism.results.spi.file.Owner;
+import io.schism.base.spi.file.DirectoryTree;
+import io.schism.base.spi.file.Owner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -54,7 +54,7 @@ class UserLibraryTest {
     void namesTheDependencyToAddWhenTheLibraryIsAbsent() throws IOException {
         try (URLClassLoader loader = loaderOf()) {
             assertThatThrownBy(() -> ACME.require(LibraryUse.LOCK_STEP, loader))
-                    .isInstanceOf(UsageException.class)
+                    .isInstanceOf(InputException.class)
                     .hasMessage("Acme is not on the class path; for lock-step, add org.acme:raft 1.3.13 or newer");
         }
     }
@@ -66,7 +66,7 @@ class UserLibraryTest {
             ACME.require(LibraryUse.STANDALONE, loader);
 
             assertThatThrownBy(() -> ACME.require(LibraryUse.LOCK_STEP, loader))
-                    .isInstanceOf(UsageException.class)
+                    .isInstanceOf(InputException.class)
                     .hasMessage("Acme " + version + " is too old for lock-step; use 1.3.13 or newer");
         }
     }

@@ -3,6 +3,9 @@ package io.schism.api.spi.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.Await;
+import io.schism.base.spi.process.ProcessTable;
+import io.schism.base.spi.process.SearchPath;
+import io.schism.base.spi.process.Shell;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.schism.cli.internal.check;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.history.OperationWriter;
 import io.schism.checkers.spi.txn.IsolationDetails;
 import io.schism.results.spi.Thoroughness;

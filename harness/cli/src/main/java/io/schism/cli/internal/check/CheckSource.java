@@ -1,5 +1,6 @@
 package io.schism.cli.internal.check;
 
+import io.schism.base.InputException;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -67,7 +68,7 @@ interface CheckSource {
                 .orElseThrow(() -> noHistoryError(path));
     }
 
-    private static UsageException noHistoryError(Path directory) {
+    private static InputException noHistoryError(Path directory) {
         try (Stream<Path> below = Files.walk(directory, 4)) {
             return below.filter(file -> JEPSEN_HISTORY_FILES.contains(String.valueOf(file.getFileName()))
                             || file.endsWith("history.jsonl")

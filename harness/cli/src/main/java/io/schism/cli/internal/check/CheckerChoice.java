@@ -1,5 +1,6 @@
 package io.schism.cli.internal.check;
 
+import io.schism.base.spi.input.Spelling;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -13,7 +14,6 @@ import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.HistoryStream.NotStreamableException;
 import io.schism.checkers.spi.check.CombinedChecker;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.nemesis.spi.input.Spelling;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.Workload;
 import io.schism.workloads.spi.catalog.Workloads;

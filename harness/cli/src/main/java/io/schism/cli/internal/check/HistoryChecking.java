@@ -2,10 +2,10 @@ package io.schism.cli.internal.check;
 
 import static java.util.Objects.requireNonNull;
 
+import io.schism.base.InputException;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
-import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.CheckerCatalog;
 import io.schism.checkers.catalog.CheckerOptions;
@@ -100,7 +100,7 @@ final class HistoryChecking {
                             && prefix.clues().startsWithEmptyString()
                                     == history.profile().clues().startsWithEmptyString());
             return guessHolds ? checked : new HistoryChecking(source, history, request, List.of()).check(chosen, true);
-        } catch (UsageException e) {
+        } catch (InputException e) {
             throw new NotStreamableException("the options do not fit the model guessed from its first operations");
         }
     }

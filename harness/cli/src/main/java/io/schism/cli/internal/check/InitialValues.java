@@ -1,10 +1,10 @@
 package io.schism.cli.internal.check;
 
+import io.schism.base.InputException;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Evidence;
-import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -62,7 +62,7 @@ record InitialValues(Function<@Nullable Object, Checker> checkers, NullRead null
             CheckResult result;
             try {
                 result = history.check(checkers.apply(value), budget).result();
-            } catch (UsageException e) {
+            } catch (InputException e) {
                 continue; // The checker does not accept this initial value.
             }
             if (result.verdict() == Verdict.VALID) {

@@ -1,5 +1,6 @@
 package io.schism.cli.internal.check;
 
+import io.schism.base.InputException;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.UsageException;
@@ -45,7 +46,7 @@ record RaftTraceFile(Path path) implements CheckSource {
         throw noEffect("the checker " + name);
     }
 
-    private UsageException noEffect(String option) {
+    private InputException noEffect(String option) {
         return new UsageException(option + " has no effect on the Raft trace " + path + "; remove it");
     }
 }

@@ -1,8 +1,8 @@
 package io.schism.cli.spi.console;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.run.TestRun;

@@ -1,6 +1,6 @@
 package io.schism.cli.spi.console;
 
-import io.schism.checkers.spi.secret.Secrets;
+import io.schism.base.spi.secret.Secrets;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.Locale;

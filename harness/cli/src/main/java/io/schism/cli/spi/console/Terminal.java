@@ -1,6 +1,6 @@
 package io.schism.cli.spi.console;
 
-import io.schism.api.spi.process.Subprocess;
+import io.schism.base.spi.process.Subprocess;
 import java.io.IOException;
 import java.time.Duration;
 

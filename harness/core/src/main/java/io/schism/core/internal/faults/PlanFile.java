@@ -1,12 +1,12 @@
 package io.schism.core.internal.faults;
 
+import io.schism.base.spi.input.Durations;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
-import io.schism.nemesis.spi.input.Durations;
 import io.schism.nemesis.spi.plan.Plan;
 import io.schism.nemesis.spi.run.FaultSource;
 import io.schism.nemesis.spi.run.Nemesis;

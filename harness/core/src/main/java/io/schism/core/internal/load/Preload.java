@@ -1,14 +1,14 @@
 package io.schism.core.internal.load;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.checkers.store.Entry;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreResponse;
 import io.schism.checkers.store.StoreResponse.WatchResponse;
 import io.schism.checkers.store.WatchOptions;
 import io.schism.nemesis.Polling;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.SessionFactory;

@@ -1,7 +1,7 @@
 package io.schism.core.internal.logs;
 
-import io.schism.checkers.spi.Formats;
-import io.schism.results.spi.file.DirectoryTree;
+import io.schism.base.spi.file.DirectoryTree;
+import io.schism.base.spi.text.Formats;
 import io.schism.results.spi.logs.MergedLog;
 import io.schism.results.spi.logtext.LogFile;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.schism.core.internal.progress;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.Verification;
 import io.schism.nemesis.family.FaultVariant;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import java.util.List;
 import java.util.Map;
 

@@ -1,10 +1,10 @@
 package io.schism.core.internal.progress;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.history.Exemption;
 import io.schism.checkers.history.ExemptionRule;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.liveness.MemberOutages;
 import io.schism.checkers.spi.liveness.MemberOutages.Outage;
 import io.schism.core.internal.supervisor.RecoveryCheck;

@@ -1,6 +1,7 @@
 package io.schism.core.internal.recognition;
 
 import io.schism.api.spi.bugs.Violation;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -9,7 +10,6 @@ import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.HistoryArchive;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.raft.ProtocolReport;

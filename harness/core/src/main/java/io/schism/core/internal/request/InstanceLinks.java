@@ -2,7 +2,7 @@ package io.schism.core.internal.request;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.relay.TcpRelay;
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Verification;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.schism.core.internal.supervisor;
 
 import io.schism.api.spi.process.CrashReport;
 import io.schism.api.spi.process.CrashReport.Severity;
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.nemesis.control.ProcessExit;
 import io.schism.results.spi.run.Incident.LoggedError;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.schism.core.internal.supervisor;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.Formats;
 import io.schism.core.internal.event.ResultSource;
 import io.schism.results.spi.run.Incident;
 import io.schism.results.spi.store.JsonLines;

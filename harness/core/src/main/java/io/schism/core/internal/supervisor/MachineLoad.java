@@ -1,7 +1,7 @@
 package io.schism.core.internal.supervisor;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.nemesis.Polling;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

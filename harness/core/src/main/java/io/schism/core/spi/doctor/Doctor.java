@@ -10,6 +10,7 @@ import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.Leadership;
 import io.schism.api.system.SystemOptions;
+import io.schism.base.InputException;
 import io.schism.checkers.UsageException;
 import io.schism.core.internal.faults.FaultPlanning;
 import io.schism.core.spi.options.Environments;
@@ -143,7 +144,7 @@ public final class Doctor {
                         .info();
                 recognized = info.versions().containsKey(RunInfo.RAFT_LIBRARY);
             }
-        } catch (EnvironmentException | UsageException reportedByTheRunsThatFollow) {
+        } catch (EnvironmentException | InputException reportedByTheRunsThatFollow) {
             recognized = false;
         } catch (IOException e) {
             throw new EnvironmentException("cannot create a temporary directory: " + e.getMessage(), e);
@@ -185,7 +186,7 @@ public final class Doctor {
                                         variant.summary())));
                 return Stream.concat(packetFindings, faults).toList();
             }
-        } catch (EnvironmentException | UsageException unavailable) {
+        } catch (EnvironmentException | InputException unavailable) {
             return List.of(new DoctorCheck("nodes", false, String.valueOf(unavailable.getMessage())));
         } catch (IOException e) {
             throw new EnvironmentException("cannot create a temporary directory: " + e.getMessage(), e);
@@ -204,7 +205,7 @@ public final class Doctor {
                         provider.create(SystemOptions.local(Map.of(), program)).description();
                 findings.add(new DoctorCheck(
                         provider.name(), true, description.get("software") + " " + description.get("version")));
-            } catch (EnvironmentException | UsageException missing) {
+            } catch (EnvironmentException | InputException missing) {
                 findings.add(new DoctorCheck(provider.name(), false, String.valueOf(missing.getMessage())));
             }
         }

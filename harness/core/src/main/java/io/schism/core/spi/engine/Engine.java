@@ -1,9 +1,9 @@
 package io.schism.core.spi.engine;
 
+import io.schism.base.spi.linkage.Linkage;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.OperationKind;
-import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.workloads.Workload;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.SessionFactory;

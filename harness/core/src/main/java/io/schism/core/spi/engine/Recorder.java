@@ -1,12 +1,12 @@
 package io.schism.core.spi.engine;
 
+import io.schism.base.spi.secret.Secrets;
+import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Formats;
-import io.schism.checkers.spi.secret.Secrets;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

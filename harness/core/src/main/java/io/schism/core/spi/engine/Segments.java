@@ -1,6 +1,6 @@
 package io.schism.core.spi.engine;
 
-import io.schism.nemesis.spi.thread.DaemonThread;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.results.spi.store.HistoryFiles;
 import io.schism.results.spi.store.HistoryFiles.Segment;
 import io.schism.results.spi.store.RunStoreException;

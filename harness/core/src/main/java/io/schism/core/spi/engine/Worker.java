@@ -1,8 +1,8 @@
 package io.schism.core.spi.engine;
 
+import io.schism.base.spi.linkage.Linkage;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.checkers.history.ErrorKind;
-import io.schism.checkers.spi.linkage.Linkage;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.workloads.Workload;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Outcome;

@@ -1,6 +1,6 @@
 package io.schism.core.spi.jvm;
 
-import io.schism.checkers.spi.linkage.CauseChain;
+import io.schism.base.spi.linkage.CauseChain;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;

@@ -1,9 +1,9 @@
 package io.schism.core.spi.jvm;
 
 import io.schism.api.environment.InternalFailure;
-import io.schism.checkers.spi.linkage.Linkage;
+import io.schism.base.spi.linkage.Linkage;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.nemesis.Polling;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.time.Duration;
 import java.util.List;

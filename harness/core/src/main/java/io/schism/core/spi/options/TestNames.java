@@ -2,14 +2,14 @@ package io.schism.core.spi.options;
 
 import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.system.DatabaseProvider;
+import io.schism.base.spi.input.InputValue;
+import io.schism.base.spi.input.Spelling;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.raft.RaftRule;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.spi.crash.CrashPointSweep;
-import io.schism.nemesis.spi.input.InputValue;
-import io.schism.nemesis.spi.input.Spelling;
 import io.schism.nemesis.spi.plan.Plan;
 import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.results.spi.spec.Expectation;

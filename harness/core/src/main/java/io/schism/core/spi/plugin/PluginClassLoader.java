@@ -1,9 +1,9 @@
 package io.schism.core.spi.plugin;
 
+import io.schism.base.spi.file.DirectoryTree;
+import io.schism.base.spi.input.InputValue;
+import io.schism.base.spi.linkage.Linkage;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.linkage.Linkage;
-import io.schism.nemesis.spi.input.InputValue;
-import io.schism.results.spi.file.DirectoryTree;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;

@@ -12,11 +12,12 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
 import io.schism.api.workload.ModelWorkload;
+import io.schism.base.InputException;
+import io.schism.base.spi.input.Spelling;
+import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.secret.Secrets;
 import io.schism.nemesis.catalog.FaultProvider;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
-import io.schism.nemesis.spi.input.Spelling;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.spi.catalog.Workloads;
 import java.nio.file.Path;
@@ -358,11 +359,11 @@ public final class Plugins {
         return !Objects.equals(system.getClass().getClassLoader(), Plugins.class.getClassLoader());
     }
 
-    private static UsageException noEnvironment() {
+    private static InputException noEnvironment() {
         return new UsageException("no environment is installed; add io.schism:schism-local to the class path");
     }
 
-    private static UsageException noSystem() {
+    private static InputException noSystem() {
         return new UsageException("no system is installed; load one with --plugin PATH");
     }
 

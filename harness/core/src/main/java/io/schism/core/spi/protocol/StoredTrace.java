@@ -1,9 +1,9 @@
 package io.schism.core.spi.protocol;
 
+import io.schism.base.spi.file.Owned;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftEvent.Gap;
 import io.schism.checkers.spi.raft.RaftTraceWriter;
-import io.schism.results.spi.file.Owned;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.schism.core.spi.recording;
 import io.schism.api.spi.event.EventStream;
 import io.schism.api.spi.event.RunEvent.FaultChanged;
 import io.schism.api.spi.event.RunEvent.ReplicaObserved;
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.spi.Records;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.history.FaultPeriod.Family;

@@ -1,7 +1,7 @@
 package io.schism.core.spi.recording;
 
-import io.schism.checkers.spi.secret.Secrets;
-import io.schism.nemesis.spi.thread.DaemonThread;
+import io.schism.base.spi.secret.Secrets;
+import io.schism.base.spi.thread.DaemonThread;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;

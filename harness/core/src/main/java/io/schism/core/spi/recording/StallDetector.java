@@ -2,8 +2,8 @@ package io.schism.core.spi.recording;
 
 import io.schism.api.spi.event.EventStream;
 import io.schism.api.spi.event.RunEvent;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.nemesis.Polling;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import java.time.Duration;
 
 /**

@@ -8,10 +8,10 @@ import io.schism.api.spi.client.UserWorkload;
 import io.schism.api.spi.event.RunEvent.OperationRecorded;
 import io.schism.api.spi.system.CapabilityProbe;
 import io.schism.api.system.ClientContext;
+import io.schism.base.InputException;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Budget;
-import io.schism.checkers.UsageException;
 import io.schism.checkers.catalog.CheckerOptions;
-import io.schism.checkers.spi.Formats;
 import io.schism.core.internal.load.FinalPhaseFeed;
 import io.schism.core.internal.load.Preload;
 import io.schism.core.spi.engine.Engine;
@@ -204,14 +204,14 @@ final class ClientLoad {
     }
 
     /** Releases the workload. Returns the failure of the user's own code, which prevents a valid verdict. */
-    Optional<UsageException> finish() {
+    Optional<InputException> finish() {
         try {
             if (workload instanceof StatefulWorkload stateful) {
                 stateful.close();
                 stateful.problem().ifPresent(problem -> run.problems().addUnknown("workload", problem));
             }
             return Optional.empty();
-        } catch (UsageException e) {
+        } catch (InputException e) {
             run.problems().addUnknown("workload", String.valueOf(e.getMessage()));
             return Optional.of(e);
         }

@@ -14,10 +14,11 @@ import io.schism.api.system.Database;
 import io.schism.api.system.ElectionTimeout;
 import io.schism.api.system.Leadership;
 import io.schism.api.system.Lifecycle;
+import io.schism.base.InputException;
+import io.schism.base.spi.input.Durations;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Checker;
-import io.schism.checkers.UsageException;
 import io.schism.checkers.raft.RaftEvent;
-import io.schism.checkers.spi.Formats;
 import io.schism.core.internal.event.EventBus;
 import io.schism.core.internal.faults.FaultPlanning;
 import io.schism.core.internal.replica.ReplicaWatch;
@@ -35,7 +36,6 @@ import io.schism.core.spi.run.RunProgress.Phase;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
-import io.schism.nemesis.spi.input.Durations;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.RunDirectory;
@@ -260,7 +260,7 @@ final class Deployment implements AutoCloseable {
             AtomicFile.write(directory.adapterErrorFile(), adapter.getMessage() + "\n" + adapter.adapterTrace());
         }
         boolean stopped = run.progress().stopped();
-        if (stopped || (failure instanceof UsageException && !prepared)) {
+        if (stopped || (failure instanceof InputException && !prepared)) {
             RunStore.at(configuration.runs()).discard(directory);
         }
         if (stopped) {

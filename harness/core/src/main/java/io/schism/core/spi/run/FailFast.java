@@ -2,13 +2,13 @@ package io.schism.core.spi.run;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.spi.event.EventStream;
+import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.recording.InterimVerdict;
 import io.schism.core.spi.run.RunProgress.Phase;
 import io.schism.nemesis.Polling;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.verdict.Decision;
 import java.time.Duration;

@@ -1,12 +1,13 @@
 package io.schism.core.spi.run;
 
+import io.schism.base.InputException;
+import io.schism.base.spi.input.InputValue;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.core.internal.faults.PlanFile;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.StatusRule;
-import io.schism.nemesis.spi.input.InputValue;
 import io.schism.results.spi.comparison.SideBySide;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
@@ -67,7 +68,7 @@ public interface Replayer {
             }
         } catch (IOException e) {
             throw new UsageException(path + " cannot be read (" + e + "); check its permissions", e);
-        } catch (UsageException | RunStoreException e) {
+        } catch (InputException | RunStoreException e) {
             throw new UsageException(path + ": " + e.getMessage(), e);
         }
         throw new UsageException(path + " is nothing that this Schism can replay; specify a run directory,"

@@ -1,11 +1,11 @@
 package io.schism.core.spi.run;
 
 import io.schism.api.spi.event.RunEvent;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.stats.Statistics;
 import io.schism.core.internal.logs.NodeLogScan;
 import io.schism.core.internal.recognition.Excerpt;

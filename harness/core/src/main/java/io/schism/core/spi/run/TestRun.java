@@ -4,11 +4,12 @@ import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.application.ApplicationProvider;
 import io.schism.api.spi.event.EventStream;
+import io.schism.base.InputException;
+import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.raft.RaftEvent;
-import io.schism.checkers.spi.secret.Secrets;
 import io.schism.core.internal.faults.CoverageFeedback;
 import io.schism.core.internal.replica.ReplicaWatch;
 import io.schism.core.internal.supervisor.LinkageWatch;
@@ -138,7 +139,7 @@ public final class TestRun {
         } catch (RuntimeException | Error failure) {
             run.abort(failure);
         }
-        Optional<UsageException> mistake = load.finish();
+        Optional<InputException> mistake = load.finish();
         CheckResult result = failFast.confirm(conclusion.check());
         RunOutcome outcome = conclusion.write(configuration().limits().addTo(result), baseline, failedFast());
         // A violation comes first, because the state that it left may have made the generator throw.

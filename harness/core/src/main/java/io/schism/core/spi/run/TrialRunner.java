@@ -1,12 +1,12 @@
 package io.schism.core.spi.run;
 
+import io.schism.base.spi.file.Owned;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.run.Replayer.Finding;
 import io.schism.core.spi.run.Replayer.Recording;
 import io.schism.core.spi.run.Replayer.Trial;
-import io.schism.nemesis.spi.thread.DaemonThread;
-import io.schism.results.spi.file.Owned;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.format.TrialLine;
 import io.schism.results.spi.store.Json;

@@ -1,6 +1,6 @@
 package io.schism.core.spi.verdict;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunFile;
 import java.util.List;

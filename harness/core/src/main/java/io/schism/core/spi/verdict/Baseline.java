@@ -1,6 +1,6 @@
 package io.schism.core.spi.verdict;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.spi.check.Harm;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.nemesis.plan.FaultLabel;

@@ -1,11 +1,11 @@
 package io.schism.core.spi.verdict;
 
-import io.schism.api.spi.process.Sha256;
 import io.schism.api.spi.system.Settings;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.TestDefaults;
+import io.schism.base.spi.file.Sha256;
+import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.spi.secret.Secrets;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.results.spi.run.Cause;
 import io.schism.results.spi.run.RunInfo;

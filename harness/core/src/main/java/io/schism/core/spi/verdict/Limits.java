@@ -1,8 +1,8 @@
 package io.schism.core.spi.verdict;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.availability.AvailabilityMetrics;
 import io.schism.checkers.spi.stats.StatisticsMetrics;
 import io.schism.results.spi.verdict.Assessment;

@@ -1,6 +1,6 @@
 package io.schism.core.spi.verdict;
 
-import io.schism.checkers.spi.secret.Secrets;
+import io.schism.base.spi.secret.Secrets;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.verdict.RunVerdict;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.schism.core.spi.options;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,7 +20,7 @@ class JobsTest {
     @Test
     void rejectsZero() {
         assertThatThrownBy(() -> Jobs.of(Optional.of(0)))
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageStartingWith("--jobs (0) must be from 1");
     }
 }

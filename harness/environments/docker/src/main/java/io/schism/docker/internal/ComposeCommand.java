@@ -3,8 +3,9 @@ package io.schism.docker.internal;
 import com.github.dockerjava.api.model.Container;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.file.ScratchFiles;
-import io.schism.api.spi.process.SearchPath;
-import io.schism.api.spi.process.Subprocess;
+import io.schism.base.InputException;
+import io.schism.base.spi.process.SearchPath;
+import io.schism.base.spi.process.Subprocess;
 import io.schism.checkers.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,7 +70,7 @@ final class ComposeCommand {
         ComposeModel whole;
         try {
             whole = config(file, variables, List.of("*"));
-        } catch (UsageException profilesConflict) {
+        } catch (InputException profilesConflict) {
             return model;
         }
         List<String> profiles = whole.withDependencies(wanted.apply(whole)).stream()

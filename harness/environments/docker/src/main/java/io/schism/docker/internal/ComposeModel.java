@@ -1,8 +1,8 @@
 package io.schism.docker.internal;
 
 import com.github.dockerjava.api.DockerClient;
+import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.secret.Secrets;
 import io.schism.docker.internal.owned.OwnedResources;
 import io.schism.linux.spi.image.ImageSpec;
 import java.io.File;

@@ -8,7 +8,7 @@ import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.Volume;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.LaunchSpec;
-import io.schism.checkers.spi.linkage.CauseChain;
+import io.schism.base.spi.linkage.CauseChain;
 import io.schism.docker.internal.owned.OwnedResources;
 import io.schism.docker.internal.sidecar.Sidecar;
 import io.schism.nemesis.FaultException;

@@ -3,7 +3,7 @@ package io.schism.docker.internal;
 import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.RestartPolicy;
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.spi.process.SearchPath;
+import io.schism.base.spi.process.SearchPath;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.util.List;

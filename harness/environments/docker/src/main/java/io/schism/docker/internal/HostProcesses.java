@@ -1,9 +1,9 @@
 package io.schism.docker.internal;
 
 import io.schism.api.environment.NodeUsage;
-import io.schism.api.spi.process.ProcessTable;
-import io.schism.api.spi.process.Shell;
 import io.schism.api.spi.process.Signals;
+import io.schism.base.spi.process.ProcessTable;
+import io.schism.base.spi.process.Shell;
 import io.schism.docker.internal.sidecar.Sidecar;
 import io.schism.nemesis.FaultException;
 import java.io.IOException;

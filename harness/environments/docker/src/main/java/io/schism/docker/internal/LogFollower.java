@@ -3,7 +3,7 @@ package io.schism.docker.internal;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.async.ResultCallback;
 import com.github.dockerjava.api.model.Frame;
-import io.schism.nemesis.spi.thread.DaemonThread;
+import io.schism.base.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;

@@ -2,6 +2,7 @@ package io.schism.docker.internal;
 
 import io.schism.api.spi.library.LibraryUse;
 import io.schism.api.spi.library.UserLibrary;
+import io.schism.base.InputException;
 import io.schism.checkers.UsageException;
 import java.util.Optional;
 
@@ -23,7 +24,7 @@ public final class TestcontainersLibrary {
         try {
             require();
             return Optional.empty();
-        } catch (UsageException e) {
+        } catch (InputException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
     }

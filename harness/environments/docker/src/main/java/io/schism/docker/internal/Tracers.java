@@ -2,6 +2,7 @@ package io.schism.docker.internal;
 
 import com.github.dockerjava.api.DockerClient;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.base.spi.file.ResourceText;
 import io.schism.docker.internal.owned.OwnedResources;
 import io.schism.docker.internal.sidecar.Sidecar;
 import io.schism.linux.spi.clock.TargetProcess;
@@ -10,7 +11,6 @@ import io.schism.linux.spi.machine.MachineShell;
 import io.schism.linux.spi.machine.ShellProcess;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Node;
-import io.schism.results.spi.file.ResourceText;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;

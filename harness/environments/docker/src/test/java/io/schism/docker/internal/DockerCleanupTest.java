@@ -3,9 +3,9 @@ package io.schism.docker.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.base.spi.file.Owner;
 import io.schism.docker.internal.image.LocalImages;
 import io.schism.docker.internal.owned.OwnedResources;
-import io.schism.results.spi.file.Owner;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.schism.api.environment.DoctorCheck;
 import io.schism.api.spi.environment.EnvironmentProvider;
 import io.schism.api.spi.environment.Placement;
 import io.schism.api.spi.image.ImageStore;
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -63,7 +63,7 @@ class DockerProviderTest {
                         () -> store.images(line -> {}),
                         () -> store.readCompose(Path.of("compose.yaml"), List.of(), null, Optional.empty(), Map.of()))
                 .forEach(use -> assertThatThrownBy(use)
-                        .isInstanceOf(UsageException.class)
+                        .isInstanceOf(InputException.class)
                         .hasMessage(HINT));
     }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.system.ClusterIdentity.Member;
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import io.schism.docker.internal.TrialStartResult.Connection;
 import io.schism.docker.internal.TrialStartResult.Identity;
 import io.schism.docker.internal.TrialStartResult.Replica;
@@ -44,7 +44,7 @@ class NodeSelectionTest {
     @Test
     void asksIfClustersAreEquallyLarge() {
         assertThatThrownBy(() -> decide(askable(FOUR), member("a", "x", 1), member("b", "y", 1)))
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContaining("[a] and [b] are separate clusters");
     }
 
@@ -85,7 +85,7 @@ class NodeSelectionTest {
                 new NodeSelection(model(FOUR), List.of("a", "b"), "store", OptionalInt.of(PORT), true);
 
         assertThatThrownBy(() -> decide(selection, member("a", "x", 3), member("b", "x", 3), member("c", "x", 3)))
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContaining("has 3 members, but only [a, b] are named");
         assertThat(decide(selection, member("a", "x", 2), member("b", "x", 2)).ports())
                 .containsOnlyKeys("a", "b");
@@ -150,7 +150,7 @@ class NodeSelectionTest {
 
         assertThat(selection.isSettled(List.of(seen))).isFalse();
         assertThatThrownBy(() -> decide(selection, seen))
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContaining("[a] and [b] do not connect to each other");
     }
 
@@ -194,7 +194,7 @@ class NodeSelectionTest {
             assertThat(decide(selection, node).ports()).containsOnlyKeys("a");
         } else {
             assertThatThrownBy(() -> decide(selection, node))
-                    .isInstanceOf(UsageException.class)
+                    .isInstanceOf(InputException.class)
                     .hasMessageContaining("a would start with old data in " + old + ";");
         }
     }
@@ -217,7 +217,7 @@ class NodeSelectionTest {
                           b: {image: "store", depends_on: {setup: {}}}, setup: {image: "x", pid: "host"},
                           monitor: {image: "x", privileged: true}}}
                         """))
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContainingAll(
                         "a has network_mode: host and has privileged", "b depends on setup", "setup has pid: host")
                 .hasMessageNotContaining("monitor");
@@ -234,7 +234,7 @@ class NodeSelectionTest {
             """)
     void refusesToGuess(String json, String expected) {
         assertThatThrownBy(() -> new NodeSelection(model(json), List.of(), "store", OptionalInt.empty(), false))
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContaining(expected);
     }
 

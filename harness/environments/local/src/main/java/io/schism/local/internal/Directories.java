@@ -1,9 +1,9 @@
 package io.schism.local.internal;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.base.spi.file.Owned;
 import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.nemesis.control.Node;
-import io.schism.results.spi.file.Owned;
 import io.schism.results.spi.store.NodeData;
 import java.io.IOException;
 import java.io.RandomAccessFile;

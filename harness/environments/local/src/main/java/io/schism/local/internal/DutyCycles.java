@@ -1,7 +1,7 @@
 package io.schism.local.internal;
 
-import io.schism.api.spi.process.Shell;
 import io.schism.api.spi.process.Signals;
+import io.schism.base.spi.process.Shell;
 import io.schism.linux.spi.limits.CpuLimits;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Polling;

@@ -1,9 +1,9 @@
 package io.schism.local.internal;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.spi.process.LineProcess;
-import io.schism.api.spi.process.Shell;
-import io.schism.results.spi.file.ResourceText;
+import io.schism.base.spi.file.ResourceText;
+import io.schism.base.spi.process.LineProcess;
+import io.schism.base.spi.process.Shell;
 import io.schism.results.spi.store.NodeData;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.schism.local.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.spi.file.ScratchFiles;
-import io.schism.results.spi.file.Owner;
+import io.schism.base.spi.file.Owner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import io.schism.api.environment.Environment;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.Launcher;
 import io.schism.api.environment.NodeConfig;
-import io.schism.api.spi.process.SearchPath;
+import io.schism.base.spi.process.SearchPath;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -3,8 +3,8 @@ package io.schism.local.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.Await;
-import io.schism.api.spi.process.ProcessTable;
-import io.schism.api.spi.process.Shell;
+import io.schism.base.spi.process.ProcessTable;
+import io.schism.base.spi.process.Shell;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

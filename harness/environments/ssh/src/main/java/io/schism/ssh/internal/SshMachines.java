@@ -1,9 +1,9 @@
 package io.schism.ssh.internal;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.schism.ssh.internal;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.base.spi.file.ResourceText;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.linux.spi.machine.ProgramSession;
 import io.schism.nemesis.FaultException;
-import io.schism.nemesis.spi.thread.DaemonThread;
-import io.schism.results.spi.file.ResourceText;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

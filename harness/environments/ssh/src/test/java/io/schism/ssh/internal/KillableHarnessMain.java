@@ -1,7 +1,7 @@
 package io.schism.ssh.internal;
 
 import io.schism.api.environment.LaunchSpec;
-import io.schism.api.spi.process.SearchPath;
+import io.schism.base.spi.process.SearchPath;
 import io.schism.linux.spi.image.ImageSpec;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.Link;

@@ -3,7 +3,7 @@ package io.schism.ssh.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.Await;
-import io.schism.api.spi.process.ProcessTable;
+import io.schism.base.spi.process.ProcessTable;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -8,7 +8,7 @@ import io.schism.api.Await;
 import io.schism.api.environment.DoctorCheck;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.LaunchSpec;
-import io.schism.api.spi.process.SearchPath;
+import io.schism.base.spi.process.SearchPath;
 import io.schism.linux.Requires;
 import io.schism.linux.spi.clock.VdsoClocks;
 import io.schism.nemesis.control.ClockControl;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.schism.api.Await;
 import io.schism.api.environment.Endpoint;
-import io.schism.api.spi.process.SearchPath;
+import io.schism.base.spi.process.SearchPath;
 import io.schism.checkers.Verdict;
 import io.schism.cli.ForkedJvm;
 import io.schism.core.spi.options.RunConfiguration;

@@ -2,8 +2,8 @@ package io.schism.core.spi.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.spi.process.SearchPath;
-import io.schism.api.spi.process.Sha256;
+import io.schism.base.spi.file.Sha256;
+import io.schism.base.spi.process.SearchPath;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.raft.ProtocolMode;

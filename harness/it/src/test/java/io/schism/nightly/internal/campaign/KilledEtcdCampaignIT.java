@@ -3,7 +3,7 @@ package io.schism.nightly.internal.campaign;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.Await;
-import io.schism.api.spi.process.JvmOptions;
+import io.schism.base.spi.process.JvmOptions;
 import io.schism.cli.Main;
 import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.plugin.Plugins;

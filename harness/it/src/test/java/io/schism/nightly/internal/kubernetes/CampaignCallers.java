@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.kubernetes;
 
-import io.schism.api.spi.process.JvmOptions;
+import io.schism.base.spi.process.JvmOptions;
 import io.schism.cli.Main;
 import io.schism.nemesis.Polling;
 import java.io.File;

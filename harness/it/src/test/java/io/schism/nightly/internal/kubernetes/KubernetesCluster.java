@@ -3,8 +3,8 @@ package io.schism.nightly.internal.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.schism.api.spi.process.SearchPath;
-import io.schism.api.spi.process.Subprocess;
+import io.schism.base.spi.process.SearchPath;
+import io.schism.base.spi.process.Subprocess;
 import io.schism.docker.internal.image.HarnessImages;
 import java.io.BufferedReader;
 import java.io.IOException;

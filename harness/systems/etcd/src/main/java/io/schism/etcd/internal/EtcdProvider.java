@@ -5,7 +5,7 @@ import io.schism.api.environment.Endpoint;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.spi.bugs.Violation;
-import io.schism.api.spi.process.SearchPath;
+import io.schism.api.spi.image.ImagePrograms;
 import io.schism.api.spi.system.Attachable;
 import io.schism.api.spi.system.ClusterIdentity;
 import io.schism.api.spi.system.Documented;
@@ -20,6 +20,7 @@ import io.schism.api.system.SystemOptions;
 import io.schism.api.system.TestDefaults;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Tunable;
+import io.schism.base.spi.process.SearchPath;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.UsageException;
 import io.schism.etcd.internal.bugs.EtcdMatchers;
@@ -352,7 +353,7 @@ public final class EtcdProvider
 
     /** Packages this binary and the tools in its directory. */
     static Packaging packaging(String program) {
-        Path etcd = program.contains("/") ? Path.of(program) : SearchPath.require(program, "etcd-server");
+        Path etcd = program.contains("/") ? Path.of(program) : ImagePrograms.require(program, "etcd-server");
         List<Path> programs = new ArrayList<>(List.of(etcd));
         Stream.of("etcdctl", "etcdutl")
                 .map(etcd::resolveSibling)

@@ -1,5 +1,6 @@
 package io.schism.maelstrom.internal;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
@@ -8,7 +9,6 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Formats;
 import io.schism.maelstrom.internal.bus.ProtocolViolations.Severity;
 import io.schism.maelstrom.internal.bus.ProtocolViolations.Violation;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.schism.ratis.internal;
 
 import io.schism.api.system.ClientContext;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.ratis.spi.node.RatisConfiguration;
 import io.schism.statemachine.Route;
 import io.schism.statemachine.spi.PipelinedTransport;

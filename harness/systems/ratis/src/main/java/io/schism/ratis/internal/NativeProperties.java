@@ -1,9 +1,10 @@
 package io.schism.ratis.internal;
 
 import io.schism.api.spi.library.JdkLoader;
+import io.schism.base.InputException;
+import io.schism.base.spi.input.Spelling;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.Parameter;
-import io.schism.nemesis.spi.input.Spelling;
 import io.schism.ratis.spi.cluster.RatisSettings;
 import java.io.File;
 import java.io.IOException;
@@ -47,7 +48,7 @@ final class NativeProperties {
     /**
      * Checks that the bundled release or the tested build has each property, and can parse its value.
      *
-     * @throws UsageException otherwise, or if Schism must choose the value
+     * @throws InputException otherwise, or if Schism must choose the value
      */
     static void validate(Map<String, String> properties, RatisBuild build) {
         properties.forEach((name, value) -> {

@@ -2,8 +2,9 @@ package io.schism.ratis.internal;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.file.ScratchFiles;
-import io.schism.api.spi.process.SearchPath;
 import io.schism.api.system.BuildFiles;
+import io.schism.base.InputException;
+import io.schism.base.spi.process.SearchPath;
 import io.schism.checkers.UsageException;
 import io.schism.maven.spi.MavenRepositories;
 import java.io.IOException;
@@ -134,7 +135,7 @@ record RatisJars(String version, Map<String, Path> files, boolean downloaded) {
         return REQUIRED.contains(module) || List.of(METRICS, THIRD_PARTY).contains(module);
     }
 
-    private static UsageException ambiguous(Path directory, Path one, Path other) {
+    private static InputException ambiguous(Path directory, Path one, Path other) {
         return new UsageException("--binary: " + directory + " mixes versions (" + directory.relativize(one) + ", "
                 + directory.relativize(other) + "); delete the old jars");
     }

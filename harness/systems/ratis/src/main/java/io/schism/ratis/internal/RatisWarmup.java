@@ -1,8 +1,8 @@
 package io.schism.ratis.internal;
 
 import io.schism.api.spi.system.Warmup;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.grpc.spi.PinnedChannel;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.ratis.spi.node.NodeOptions;
 import io.schism.ratis.spi.node.RatisNode;
 import io.schism.workloads.client.KeyValue;

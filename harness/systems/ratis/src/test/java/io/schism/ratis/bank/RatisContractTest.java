@@ -3,9 +3,9 @@ package io.schism.ratis.bank;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.application.ReplicaFailure;
+import io.schism.base.spi.file.DirectoryTree;
 import io.schism.checkers.Verdict;
 import io.schism.ratis.Ratis;
-import io.schism.results.spi.file.DirectoryTree;
 import io.schism.workloads.memory.Bug;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -8,7 +8,7 @@ import io.schism.api.application.ReplicaFailure;
 import io.schism.api.application.ReplicaFailure.Category;
 import io.schism.api.application.StandaloneCheck;
 import io.schism.api.application.StandaloneReport;
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import io.schism.checkers.Verdict;
 import io.schism.ratis.Ratis;
 import io.schism.ratis.bank.Bank.Bug;
@@ -240,7 +240,7 @@ class StandaloneCheckTest {
     void blamesUserWhenGeneratorThrows() {
         assertThatThrownBy(() -> run(Bank.application(Bug.NONE)
                         .command("broken", (any, state) -> List.of().get(0))))
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContainingAll("the generator of broken threw", "at StandaloneCheckTest.java:");
     }
 
@@ -248,7 +248,7 @@ class StandaloneCheckTest {
     void namesCapturedValueThatCannotBeCopied() {
         assertThatThrownBy(() -> check(Bank.application(Bug.NONE).query("captures", (any, state) -> toString()))
                         .run())
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContaining("captures an instance of " + StandaloneCheckTest.class.getName());
     }
 

@@ -10,7 +10,7 @@ import io.schism.api.application.Application;
 import io.schism.api.application.ReplicaFailure;
 import io.schism.api.application.StandaloneCheck;
 import io.schism.api.application.StandaloneReport;
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import io.schism.checkers.Verdict;
 import io.schism.ratis.Ratis;
 import io.schism.ratis.bank.Bank.Bug;
@@ -113,7 +113,7 @@ class StandaloneSearchTest {
         assertThatThrownBy(() -> quick(Staircase.application(false))
                         .setUp("prepare", "2")
                         .run())
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContaining("set-up command prepare(\"2\") returned \"false\"");
     }
 
@@ -209,7 +209,7 @@ class StandaloneSearchTest {
                         new State(Collections.nCopies(1_000, 0), new Cache(Collections.nCopies(300_000, 0), 0)));
 
         assertThatThrownBy(() -> run(bank))
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContaining("ignore its largest field, cache.pages, or select");
     }
 

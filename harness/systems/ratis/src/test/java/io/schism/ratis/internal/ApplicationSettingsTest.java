@@ -3,7 +3,7 @@ package io.schism.ratis.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -58,7 +58,7 @@ class ApplicationSettingsTest {
     void rejectsSettingsOfTheKeyValueStore() {
         assertThatThrownBy(() -> new ApplicationSettings(Map.of(), ApplicationSettings.DEFAULTS)
                         .settings(Map.of("snapshot-files", "several")))
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContaining("--set snapshot-files is not a setting");
     }
 }

@@ -2,7 +2,7 @@ package io.schism.ratis.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -128,7 +128,7 @@ final class RatisModulesTest {
         try (URLClassLoader loader = new URLClassLoader(classPath.toArray(URL[]::new), null)) {
             check.accept(loader);
             return Optional.empty();
-        } catch (UsageException e) {
+        } catch (InputException e) {
             return Optional.ofNullable(e.getMessage());
         }
     }

@@ -11,7 +11,7 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.schism.api.application.ContractViolation;
 import io.schism.api.spi.application.ApplicationRecorder;
-import io.schism.checkers.spi.linkage.Linkage;
+import io.schism.base.spi.linkage.Linkage;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.closure.TaskClosure;
 import io.schism.api.application.ApplicationResponse;
 import io.schism.api.application.Payload;
+import io.schism.base.InputException;
 import io.schism.checkers.UsageException;
 import io.schism.sofajraft.binding.ClosureFactory;
 import io.schism.workloads.client.StoreException;
@@ -62,7 +63,7 @@ final class Proposal implements TaskClosure {
             if (!response.complete(outcome) && !response.isCompletedExceptionally()) {
                 failures.accept(JraftRule.CLOSURE_RUN_TWICE.violation("the closure of a command ran twice"));
             }
-        } catch (UsageException e) {
+        } catch (InputException e) {
             failures.accept(e);
             response.completeExceptionally(e);
         }

@@ -16,7 +16,7 @@ import io.schism.api.application.ApplicationResponse;
 import io.schism.api.application.CommittedEntry;
 import io.schism.api.application.Payload;
 import io.schism.api.application.StandaloneReplica;
-import io.schism.checkers.spi.linkage.Linkage;
+import io.schism.base.spi.linkage.Linkage;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;

@@ -8,7 +8,7 @@ import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.rpc.impl.BoltRaftRpcFactory;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import io.schism.api.application.Application;
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import io.schism.sofajraft.SofaJraft;
 import io.schism.sofajraft.binding.ClosureFactory;
 import java.io.IOException;
@@ -70,10 +70,10 @@ class SofaJraftTest {
     @CsvSource({"electionTimeoutMS, 1, electionTimeoutMs", "applyBatch, many, use an integer", "sync, yes, true"})
     void rejectsAnInvalidSetting(String name, String value, String hint) {
         assertThatThrownBy(bank().set(name, value)::verify)
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContaining(hint);
         assertThatThrownBy(bank().set(name, value)::system)
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContaining(hint);
     }
 
@@ -82,7 +82,7 @@ class SofaJraftTest {
         Application<JraftBank> application = withClosures(null).query("balance", (any, bank) -> "a");
 
         assertThatThrownBy(application::verify)
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContaining("queries(handler)");
     }
 
@@ -93,7 +93,7 @@ class SofaJraftTest {
         });
 
         assertThatThrownBy(application::verify)
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContaining("cannot decode");
     }
 
@@ -102,7 +102,7 @@ class SofaJraftTest {
         Application<JraftBank> application = withClosures(null);
 
         assertThatThrownBy(application::verify)
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContaining("closures(");
     }
 
@@ -112,7 +112,7 @@ class SofaJraftTest {
                 new JraftBank.BankClosure("open a", (status, balance) -> reply.send(status, new Object())));
 
         assertThatThrownBy(application::verify)
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContaining("java.lang.Object");
     }
 

@@ -3,9 +3,10 @@ package io.schism.tune.internal;
 import static io.schism.api.system.timeouts.Timeouts.format;
 
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.base.InputException;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.Formats;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,7 +113,7 @@ public final class Evaluator {
         try {
             var unused = conditions.model(setting, Duration.ZERO);
             return Optional.empty();
-        } catch (UsageException rejection) {
+        } catch (InputException rejection) {
             return Optional.of("The servers reject this setting: " + rejection.getMessage() + ".");
         }
     }

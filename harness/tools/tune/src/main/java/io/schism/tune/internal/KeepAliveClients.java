@@ -2,8 +2,8 @@ package io.schism.tune.internal;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.workloads.client.Leases;
 import io.schism.workloads.client.Session;

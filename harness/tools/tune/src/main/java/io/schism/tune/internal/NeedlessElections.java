@@ -3,8 +3,8 @@ package io.schism.tune.internal;
 import static io.schism.api.system.timeouts.Timeouts.format;
 
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.Formats;
 import io.schism.simulation.ClusterModel;
 import io.schism.simulation.LeaderPauses;
 import io.schism.simulation.StallForecast;

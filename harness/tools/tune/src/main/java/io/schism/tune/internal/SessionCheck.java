@@ -2,9 +2,9 @@ package io.schism.tune.internal;
 
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.Formats;
 import io.schism.tune.internal.KeepAliveClients.Disruption;
 import io.schism.tune.internal.KeepAliveClients.Expirations;
 import java.time.Duration;

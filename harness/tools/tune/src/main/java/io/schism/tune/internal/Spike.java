@@ -1,5 +1,6 @@
 package io.schism.tune.internal;
 
+import io.schism.base.InputException;
 import io.schism.checkers.UsageException;
 import io.schism.simulation.StallTimeline;
 import io.schism.tune.internal.observation.Period;
@@ -52,7 +53,7 @@ public record Spike(Duration shortest, Duration longest, Duration interval) {
                 .orElseThrow(() -> malformed(text));
     }
 
-    private static UsageException malformed(String text) {
+    private static InputException malformed(String text) {
         return new UsageException(
                 "--fsync-spikes (" + text + ") must be a length and a mean interval, such as 300ms/10s or 1s-3s/1h");
     }

@@ -1,8 +1,8 @@
 package io.schism.tune.internal;
 
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.base.spi.input.Durations;
 import io.schism.checkers.UsageException;
-import io.schism.nemesis.spi.input.Durations;
 import io.schism.simulation.ClusterModel;
 import io.schism.simulation.Delay;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.schism.tune.internal;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.timeouts.Timeouts;
-import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.Formats;
+import io.schism.base.InputException;
+import io.schism.base.spi.text.Formats;
 import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.tune.internal.Advice.Decision;
 import java.io.IOException;
@@ -165,7 +165,7 @@ public final class Tuning {
                 withVirtual = real ->
                         real.withVirtual(virtual, conditions.meanRoundTrip().plus(trials.extraLatency()));
             }
-        } catch (UsageException | IOException e) {
+        } catch (InputException | IOException e) {
             requireNoInterrupt();
             virtualClock = false;
             progress.accept("continuing without the virtual clock: " + e.getMessage());

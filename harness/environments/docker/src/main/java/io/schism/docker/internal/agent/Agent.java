@@ -2,6 +2,7 @@ package io.schism.docker.internal.agent;
 
 import io.schism.api.spi.tap.Tappable.Relay;
 import io.schism.api.system.DataFiles;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.nemesis.control.Damage;
 import io.schism.nemesis.control.DiskControl.Interest;
@@ -10,7 +11,6 @@ import io.schism.nemesis.control.DiskImpairment;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.LinkImpairment;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.schism.docker.internal.agent;
 
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.FaultSkippedException;
 import io.schism.nemesis.control.DiskImpairment;
 import io.schism.nemesis.control.LinkImpairment;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;

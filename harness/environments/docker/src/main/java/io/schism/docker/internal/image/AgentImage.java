@@ -1,14 +1,15 @@
 package io.schism.docker.internal.image;
 
-import io.schism.api.spi.process.JvmOptions;
 import io.schism.api.spi.tap.Tappable;
+import io.schism.base.InputException;
+import io.schism.base.spi.process.JvmOptions;
 import io.schism.checkers.UsageException;
 import io.schism.docker.internal.agent.Agent;
 import io.schism.docker.internal.agent.AgentControl;
 import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.linux.spi.image.ImageSpec;
 import io.schism.nemesis.control.Node;
-import io.schism.results.spi.file.DirectoryTree;
+import io.schism.results.spi.store.OwnedRun;
 import java.io.File;
 import java.util.List;
 import java.util.Optional;
@@ -24,8 +25,9 @@ public final class AgentImage {
             NodeDisks.class,
             Tappable.class,
             Node.class,
+            InputException.class,
             UsageException.class,
-            DirectoryTree.class,
+            OwnedRun.class,
             ObjectMapper.class);
 
     private final Optional<Class<?>> lender;

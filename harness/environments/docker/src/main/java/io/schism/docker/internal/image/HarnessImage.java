@@ -1,7 +1,8 @@
 package io.schism.docker.internal.image;
 
-import io.schism.api.spi.process.JvmOptions;
-import io.schism.api.spi.process.SearchPath;
+import io.schism.api.spi.image.ImagePrograms;
+import io.schism.base.spi.process.JvmOptions;
+import io.schism.base.spi.process.SearchPath;
 import io.schism.linux.spi.image.ImageSpec;
 import io.schism.linux.spi.image.RootFilesystem;
 import java.nio.charset.StandardCharsets;
@@ -46,9 +47,9 @@ final class HarnessImage {
      */
     static ImageSpec spec(Class<?> main, Map<String, Path> systems, Map<String, String> variables) {
         Map<String, Path> programs = new TreeMap<>(systems);
-        programs.put("/bin/sh", SearchPath.require("bash", "bash"));
+        programs.put("/bin/sh", ImagePrograms.require("bash", "bash"));
         for (String tool : TOOLS) {
-            programs.put("/usr/bin/" + tool, SearchPath.require(tool, "coreutils util-linux procps"));
+            programs.put("/usr/bin/" + tool, ImagePrograms.require(tool, "coreutils util-linux procps"));
         }
         for (String tool : OPTIONAL_TOOLS) {
             SearchPath.find(tool).ifPresent(program -> programs.put("/usr/bin/" + tool, program));

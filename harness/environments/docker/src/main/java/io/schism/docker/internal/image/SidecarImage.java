@@ -1,15 +1,16 @@
 package io.schism.docker.internal.image;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.image.ImagePrograms;
 import io.schism.api.spi.library.JdkLoader;
-import io.schism.api.spi.process.JvmOptions;
-import io.schism.api.spi.process.SearchPath;
+import io.schism.base.spi.file.ResourceText;
+import io.schism.base.spi.process.JvmOptions;
+import io.schism.base.spi.process.SearchPath;
 import io.schism.docker.internal.tunnel.Tunnel;
 import io.schism.linux.spi.image.ImageSpec;
 import io.schism.linux.spi.image.RootFilesystem;
 import io.schism.linux.spi.libc.Libc;
 import io.schism.linux.spi.network.ContainerNetwork;
-import io.schism.results.spi.file.ResourceText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -99,22 +100,22 @@ final class SidecarImage {
 
     private static RootFilesystem localPrograms() {
         List<Path> programs = new ArrayList<>(List.of(
-                SearchPath.require("bash", "bash"),
-                SearchPath.require("sleep", "coreutils"),
-                SearchPath.require("cat", "coreutils"),
-                SearchPath.require("timeout", "coreutils"),
-                SearchPath.require("dd", "coreutils"),
-                SearchPath.require("base64", "coreutils"),
-                SearchPath.require("du", "coreutils"),
-                SearchPath.require("mv", "coreutils"),
-                SearchPath.require("rm", "coreutils"),
-                SearchPath.require("cp", "coreutils"),
-                SearchPath.require("mkdir", "coreutils"),
-                SearchPath.require("rmdir", "coreutils"),
-                SearchPath.require("nft", "nftables"),
-                SearchPath.require("ip", "iproute2"),
-                SearchPath.require("tc", "iproute2"),
-                SearchPath.require("ss", "iproute2")));
+                ImagePrograms.require("bash", "bash"),
+                ImagePrograms.require("sleep", "coreutils"),
+                ImagePrograms.require("cat", "coreutils"),
+                ImagePrograms.require("timeout", "coreutils"),
+                ImagePrograms.require("dd", "coreutils"),
+                ImagePrograms.require("base64", "coreutils"),
+                ImagePrograms.require("du", "coreutils"),
+                ImagePrograms.require("mv", "coreutils"),
+                ImagePrograms.require("rm", "coreutils"),
+                ImagePrograms.require("cp", "coreutils"),
+                ImagePrograms.require("mkdir", "coreutils"),
+                ImagePrograms.require("rmdir", "coreutils"),
+                ImagePrograms.require("nft", "nftables"),
+                ImagePrograms.require("ip", "iproute2"),
+                ImagePrograms.require("tc", "iproute2"),
+                ImagePrograms.require("ss", "iproute2")));
         // Fallback for kernels whose nftables cannot queue packets; the sidecar probes for that at run time.
         SearchPath.findAnywhere("iptables-legacy").ifPresent(programs::add);
         SearchPath.findAnywhere("iptables-legacy-restore").ifPresent(programs::add);

@@ -2,10 +2,10 @@ package io.schism.docker.internal.sidecar;
 
 import com.github.dockerjava.api.DockerClient;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.docker.internal.tunnel.Tunnel;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

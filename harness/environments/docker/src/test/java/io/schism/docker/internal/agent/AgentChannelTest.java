@@ -3,13 +3,13 @@ package io.schism.docker.internal.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.FaultSkippedException;
 import io.schism.nemesis.control.DiskControl.FileOperation;
 import io.schism.nemesis.control.DiskImpairment;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.LinkImpairment;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

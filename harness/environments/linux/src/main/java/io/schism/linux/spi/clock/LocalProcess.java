@@ -1,6 +1,6 @@
 package io.schism.linux.spi.clock;
 
-import io.schism.api.spi.process.Subprocess;
+import io.schism.base.spi.process.Subprocess;
 import io.schism.linux.spi.proc.ProcessMemory;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

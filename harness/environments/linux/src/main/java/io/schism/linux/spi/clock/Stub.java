@@ -1,6 +1,6 @@
 package io.schism.linux.spi.clock;
 
-import io.schism.results.spi.file.ResourceText;
+import io.schism.base.spi.file.ResourceText;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.HexFormat;

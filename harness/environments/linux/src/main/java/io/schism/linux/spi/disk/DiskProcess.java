@@ -1,8 +1,8 @@
 package io.schism.linux.spi.disk;
 
 import io.schism.api.environment.InternalFailure;
-import io.schism.api.spi.process.JvmOptions;
-import io.schism.api.spi.process.LineProcess;
+import io.schism.base.spi.process.JvmOptions;
+import io.schism.base.spi.process.LineProcess;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.DiskControl.FileListener;
 import io.schism.nemesis.control.DiskControl.Interest;

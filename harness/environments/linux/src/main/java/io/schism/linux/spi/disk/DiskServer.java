@@ -1,9 +1,9 @@
 package io.schism.linux.spi.disk;
 
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.nemesis.control.DiskControl.Loss;
 import io.schism.nemesis.control.DiskImpairment;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.BufferedReader;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

@@ -1,13 +1,13 @@
 package io.schism.linux.spi.disk;
 
 import io.schism.api.environment.InternalFailure;
+import io.schism.base.spi.file.Owned;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.nemesis.control.DiskControl.FileListener;
 import io.schism.nemesis.control.DiskControl.FileListener.Decision;
 import io.schism.nemesis.control.DiskControl.FileOperation;
 import io.schism.nemesis.control.DiskControl.Interest;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.spi.thread.DaemonThread;
-import io.schism.results.spi.file.Owned;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.schism.linux.spi.disk;
 
-import io.schism.api.spi.process.SearchPath;
+import io.schism.base.spi.process.SearchPath;
 import io.schism.linux.spi.libc.Libc;
 import java.io.IOException;
 import java.nio.ByteBuffer;

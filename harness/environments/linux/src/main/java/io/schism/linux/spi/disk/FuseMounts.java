@@ -1,6 +1,6 @@
 package io.schism.linux.spi.disk;
 
-import io.schism.api.spi.process.Subprocess;
+import io.schism.base.spi.process.Subprocess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.schism.linux.spi.disk;
 
-import io.schism.nemesis.spi.thread.DaemonThread;
+import io.schism.base.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

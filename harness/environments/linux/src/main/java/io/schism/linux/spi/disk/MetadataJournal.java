@@ -2,7 +2,7 @@ package io.schism.linux.spi.disk;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
-import io.schism.results.spi.file.DirectoryTree;
+import io.schism.base.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;

@@ -1,7 +1,7 @@
 package io.schism.linux.spi.image;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.spi.process.Subprocess;
+import io.schism.base.spi.process.Subprocess;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,7 +1,7 @@
 package io.schism.local.internal.proxy;
 
 import io.schism.api.environment.InternalFailure;
-import io.schism.nemesis.spi.thread.DaemonThread;
+import io.schism.base.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -2,13 +2,13 @@ package io.schism.local.internal.proxy;
 
 import io.schism.api.environment.InternalFailure;
 import io.schism.api.spi.tap.Tappable;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.local.internal.proxy.Connection.Route;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.LinkImpairment;
 import io.schism.nemesis.control.NetworkControl;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -1,7 +1,7 @@
 package io.schism.local.internal.proxy;
 
-import io.schism.api.spi.process.SearchPath;
-import io.schism.api.spi.process.Subprocess;
+import io.schism.base.spi.process.SearchPath;
+import io.schism.base.spi.process.Subprocess;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Polling;
 import java.io.IOException;

@@ -2,6 +2,7 @@ package io.schism.etcddriver.internal;
 
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.system.RaftDecoder;
+import io.schism.base.spi.file.Owned;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.etcd.spi.settings.EtcdIssue;
 import io.schism.etcddriver.internal.UnixSockets.Connection;
@@ -12,7 +13,6 @@ import io.schism.lockstep.LockStep.Response;
 import io.schism.lockstep.SteppedStore;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
-import io.schism.results.spi.file.Owned;
 import io.schism.wire.spi.etcd.EtcdDecoder;
 import io.schism.wire.spi.etcd.RaftPb;
 import java.io.IOException;

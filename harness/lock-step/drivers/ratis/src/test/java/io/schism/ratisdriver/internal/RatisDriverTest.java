@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import io.schism.lockstep.LockStep;
 import io.schism.ratis.Ratis;
 import io.schism.ratis.internal.RatisProvider;
@@ -37,7 +37,7 @@ class RatisDriverTest {
     @Test
     void suggestsItsOwnSettingsForAMisspelledOne() {
         assertThatThrownBy(() -> store.lockStep(with(Map.of("apender", "blocking"))))
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContaining("did you mean appender?");
     }
 
@@ -56,7 +56,7 @@ class RatisDriverTest {
     @Test
     void anApplicationRejectsSettingsOfTheKeyValueStore() {
         assertThatThrownBy(() -> LockStep.require(application).lockStep(with(Map.of("apply", "async"))))
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContaining("--set apply is not a setting");
     }
 }

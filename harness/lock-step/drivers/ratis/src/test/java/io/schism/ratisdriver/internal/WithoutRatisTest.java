@@ -8,7 +8,7 @@ import io.schism.api.spi.system.Documented;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.SystemWorkloads;
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import io.schism.lockstep.LockStep;
 import java.io.File;
 import java.net.URL;
@@ -66,7 +66,7 @@ final class WithoutRatisTest {
 
         private static void requireAdvice(ThrowingCallable call) {
             assertThatThrownBy(call)
-                    .isInstanceOf(UsageException.class)
+                    .isInstanceOf(InputException.class)
                     .hasMessage(
                             "the class path lacks modules that a Ratis cluster needs; add org.apache.ratis:ratis-grpc,"
                                     + " org.apache.ratis:ratis-server, org.apache.ratis:ratis-metrics-default in one version, 3.0 or newer");

@@ -3,8 +3,8 @@ package io.schism.lockstep.spi.change;
 import static io.schism.lockstep.spi.change.GoExecutable.varint;
 
 import io.schism.api.spi.file.ScratchFiles;
-import io.schism.api.spi.process.Subprocess;
-import io.schism.results.spi.file.DirectoryTree;
+import io.schism.base.spi.file.DirectoryTree;
+import io.schism.base.spi.process.Subprocess;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -1,6 +1,6 @@
 package io.schism.lockstep.spi.change;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.lockstep.spi.process.LineProbes;
 import io.schism.results.spi.comparison.ChangeCoverage;
 import java.io.IOException;

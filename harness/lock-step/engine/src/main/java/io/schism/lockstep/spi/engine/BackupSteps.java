@@ -1,7 +1,7 @@
 package io.schism.lockstep.spi.engine;
 
+import io.schism.base.spi.file.Owned;
 import io.schism.nemesis.control.Node;
-import io.schism.results.spi.file.Owned;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

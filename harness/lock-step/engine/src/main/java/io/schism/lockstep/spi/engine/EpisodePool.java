@@ -1,11 +1,12 @@
 package io.schism.lockstep.spi.engine;
 
 import io.schism.api.application.Application;
-import io.schism.api.spi.process.Sha256;
 import io.schism.api.system.SettingSpace;
 import io.schism.api.system.SystemOptions;
+import io.schism.base.InputException;
+import io.schism.base.spi.file.Sha256;
+import io.schism.base.spi.linkage.Linkage;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.linkage.Linkage;
 import io.schism.core.spi.jvm.Heap;
 import io.schism.lockstep.EmbeddedServers;
 import io.schism.lockstep.LockStep;
@@ -204,7 +205,7 @@ public final class EpisodePool implements AutoCloseable {
         ClusterShape shape = schedule.shape();
         try {
             StoreLimits.require(servers(shape.settings()), shape.kind(), schedule.steps());
-        } catch (UsageException unsupported) {
+        } catch (InputException unsupported) {
             return false;
         }
         return !shape.disks() || disksUnsupportedReason.isEmpty();
@@ -372,7 +373,7 @@ public final class EpisodePool implements AutoCloseable {
                 throw new IOException(Heap.exhaustion(e).orElse(e.getMessage()), e);
             } else if (e.getCause() instanceof IOException failure) {
                 throw failure;
-            } else if (e.getCause() instanceof UsageException mistake) {
+            } else if (e.getCause() instanceof InputException mistake) {
                 throw mistake;
             }
             if (Linkage.caused(e)) {

@@ -1,7 +1,7 @@
 package io.schism.lockstep.spi.engine;
 
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.lockstep.spi.step.SteppedProcess;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

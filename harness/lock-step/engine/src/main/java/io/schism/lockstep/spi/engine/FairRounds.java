@@ -1,9 +1,9 @@
 package io.schism.lockstep.spi.engine;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
-import io.schism.checkers.spi.Formats;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.nemesis.control.Node;

@@ -1,6 +1,7 @@
 package io.schism.lockstep.spi.engine;
 
 import io.schism.api.spi.tap.Tappable;
+import io.schism.base.spi.file.Owned;
 import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.linux.spi.disk.PowerCut;
 import io.schism.lockstep.spi.process.ControlledProcess;
@@ -11,7 +12,6 @@ import io.schism.nemesis.control.DiskControl.Interest;
 import io.schism.nemesis.control.DiskControl.Loss;
 import io.schism.nemesis.control.DiskControl.Subscription;
 import io.schism.nemesis.control.Node;
-import io.schism.results.spi.file.Owned;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

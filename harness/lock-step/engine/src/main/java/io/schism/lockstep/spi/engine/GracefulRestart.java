@@ -1,8 +1,8 @@
 package io.schism.lockstep.spi.engine;
 
 import io.schism.api.spi.process.CrashReport;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.SystemFailure;
-import io.schism.checkers.spi.Formats;
 import io.schism.lockstep.LockStep.Request;
 import io.schism.lockstep.spi.engine.SteppedClients.Invocation;
 import io.schism.lockstep.spi.process.ControlledProcess;

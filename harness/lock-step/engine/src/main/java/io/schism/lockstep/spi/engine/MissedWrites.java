@@ -3,12 +3,12 @@ package io.schism.lockstep.spi.engine;
 import static io.schism.lockstep.spi.engine.ListAccess.elements;
 import static io.schism.lockstep.spi.engine.ListAccess.isRead;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.Records;
 import io.schism.checkers.spi.check.Harm;
 import io.schism.checkers.spi.txn.IsolationDetails;

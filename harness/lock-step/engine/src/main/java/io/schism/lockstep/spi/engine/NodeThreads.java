@@ -1,8 +1,8 @@
 package io.schism.lockstep.spi.engine;
 
 import io.schism.api.spi.process.CrashReport;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.SystemFailure;
-import io.schism.checkers.spi.Formats;
 import io.schism.lockstep.spi.process.ControlledProcess;
 import io.schism.lockstep.spi.process.LockWaits;
 import io.schism.lockstep.spi.process.Preemption;

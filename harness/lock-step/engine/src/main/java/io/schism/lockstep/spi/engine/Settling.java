@@ -1,6 +1,6 @@
 package io.schism.lockstep.spi.engine;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.lockstep.LockStep;
 import io.schism.lockstep.LockStep.Request;

@@ -1,8 +1,8 @@
 package io.schism.lockstep.spi.engine;
 
 import io.schism.api.spi.process.CrashReport;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.store.Entry;
 import io.schism.checkers.store.KeyRange;
 import io.schism.checkers.store.StoreRequest;

@@ -1,6 +1,6 @@
 package io.schism.lockstep.spi.engine;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.schism.lockstep.spi.engine;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
@@ -7,7 +8,6 @@ import io.schism.checkers.Checker;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.store.StoreChecker;
 import io.schism.workloads.spi.RequestSource;
 import java.time.Duration;

@@ -1,6 +1,7 @@
 package io.schism.lockstep.spi.engine;
 
 import io.schism.api.spi.file.ScratchFiles;
+import io.schism.base.spi.file.Owned;
 import io.schism.linux.spi.disk.InProcessDisk;
 import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.lockstep.EmbeddedServers;
@@ -9,7 +10,6 @@ import io.schism.lockstep.spi.change.CodeChange;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.nemesis.control.Node;
-import io.schism.results.spi.file.Owned;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.schism.lockstep.spi.process;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.lockstep.spi.step.BusyLoopException;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.schism.lockstep.spi.process;
 
-import io.schism.checkers.spi.linkage.Linkage;
-import io.schism.checkers.spi.linkage.LinkageLog;
+import io.schism.base.spi.linkage.Linkage;
+import io.schism.base.spi.linkage.LinkageLog;
 import io.schism.linux.spi.disk.InProcessDisk;
 import java.io.ByteArrayOutputStream;
 import java.io.FileDescriptor;

@@ -1,10 +1,11 @@
 package io.schism.lockstep.spi.schedule;
 
+import io.schism.base.InputException;
+import io.schism.base.spi.input.InputValue;
+import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.secret.Secrets;
 import io.schism.lockstep.internal.format.RetiredSteps;
-import io.schism.nemesis.spi.input.InputValue;
 import io.schism.results.spi.format.TextFormat;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
@@ -149,7 +150,7 @@ public record ScheduleFile(
         for (int i = 0; i < all.size(); i++) {
             try {
                 parser.add(all.get(i));
-            } catch (UsageException e) {
+            } catch (InputException e) {
                 throw new UsageException("line " + (i + 1) + ": " + e.getMessage(), e);
             }
         }

@@ -1,8 +1,8 @@
 package io.schism.lockstep.spi.step;
 
 import io.schism.api.environment.LaunchSpec;
-import io.schism.api.spi.process.JvmOptions;
-import io.schism.api.spi.process.Shell;
+import io.schism.base.spi.process.JvmOptions;
+import io.schism.base.spi.process.Shell;
 import io.schism.linux.spi.clock.FrozenClock;
 import io.schism.lockstep.spi.step.Tracer.Event;
 import java.io.BufferedReader;

@@ -3,7 +3,7 @@ package io.schism.lockstep.spi.change;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.schism.api.spi.process.Subprocess;
+import io.schism.base.spi.process.Subprocess;
 import io.schism.lockstep.spi.step.SteppedProcess;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.schism.lockstep.spi.change;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +74,7 @@ class UnifiedDiffTest {
     @Test
     void rejectsAnotherFormat() {
         assertThatThrownBy(() -> read("log.go | 2 +-\n"))
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContaining("not a unified diff");
     }
 

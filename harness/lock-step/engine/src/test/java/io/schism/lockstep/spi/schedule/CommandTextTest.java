@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.application.ApplicationRequest;
 import io.schism.api.application.Payload;
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +35,7 @@ class CommandTextTest {
     @Test
     void rejectsAMalformedPayload() {
         assertThatThrownBy(() -> ScheduleStep.parse("write n1 put() \"%4\""))
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContaining("%XX");
     }
 }

@@ -3,7 +3,7 @@ package io.schism.lockstep.spi.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.schism.nemesis.spi.input.InputValue;
+import io.schism.base.spi.input.InputValue;
 import io.schism.results.spi.spec.TestFile;
 import org.junit.jupiter.api.Test;
 

@@ -1,6 +1,7 @@
 package io.schism.explore.internal.command;
 
 import io.schism.api.system.TestDefaults;
+import io.schism.base.InputException;
 import io.schism.checkers.UsageException;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
@@ -163,7 +164,7 @@ public final class ExploreCommand extends LockStepCommand {
             try (Interrupts interrupts = Interrupts.handledBy(exploration::stop)) {
                 line.follow(exploration::status);
                 result = exploration.execute();
-            } catch (UsageException mistake) {
+            } catch (InputException mistake) {
                 throw nameSharedSettings(mistake, test);
             }
         }
@@ -177,7 +178,7 @@ public final class ExploreCommand extends LockStepCommand {
     }
 
     /** Corrects the option in the error of a system, which assumes that every setting comes from {@code --set}. */
-    private static UsageException nameSharedSettings(UsageException mistake, TestSpec test) {
+    private static InputException nameSharedSettings(InputException mistake, TestSpec test) {
         String original = String.valueOf(mistake.getMessage());
         String message = original;
         for (String name : test.get(TestKey.SET_BOTH).keySet()) {

@@ -1,6 +1,6 @@
 package io.schism.explore.internal.command;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.compare.Suspect;
 import io.schism.explore.internal.run.Exploration;

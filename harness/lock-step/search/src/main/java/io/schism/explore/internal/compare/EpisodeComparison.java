@@ -1,7 +1,7 @@
 package io.schism.explore.internal.compare;
 
 import io.schism.api.spi.process.CrashReport;
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.explore.internal.compare.Behavior.Variable;
 import io.schism.explore.internal.compare.StepComparison.Reaction;
 import io.schism.lockstep.spi.engine.Episode;

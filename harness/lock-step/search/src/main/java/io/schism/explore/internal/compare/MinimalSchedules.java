@@ -1,7 +1,8 @@
 package io.schism.explore.internal.compare;
 
-import io.schism.api.spi.process.Sha256;
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
+import io.schism.base.spi.file.DirectoryTree;
+import io.schism.base.spi.file.Sha256;
 import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.core.spi.verdict.UserSettings;
 import io.schism.explore.internal.search.RandomSearch.Hit;
@@ -15,7 +16,6 @@ import io.schism.lockstep.spi.schedule.ScheduleFile;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.nemesis.control.Node;
-import io.schism.results.spi.file.DirectoryTree;
 import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.RunStoreException;
@@ -169,7 +169,7 @@ public final class MinimalSchedules {
             throws IOException {
         try {
             return pool.run(shape, Stepper.Script.of(steps), deadline).flatMap(goal::in);
-        } catch (UsageException dependentSettings) {
+        } catch (InputException dependentSettings) {
             return Optional.empty();
         }
     }
@@ -183,7 +183,7 @@ public final class MinimalSchedules {
             if (name.startsWith(prefix)) {
                 try {
                     schedules.add(new Stored(ScheduleFile.parse(Files.readString(file)), name.endsWith(SHRUNK)));
-                } catch (UsageException | CharacterCodingException damaged) {
+                } catch (InputException | CharacterCodingException damaged) {
                     // Shrinking starts afresh, and replaces it.
                 }
             }

@@ -1,6 +1,7 @@
 package io.schism.explore.internal.compare;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.base.InputException;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.UsageException;
@@ -136,7 +137,7 @@ public final class Reference implements AutoCloseable {
         this.defaults = defaults;
         try {
             description = pool.describe(defaults);
-        } catch (UsageException | EnvironmentException e) {
+        } catch (InputException | EnvironmentException e) {
             // A system words its errors for the tested build.
             String reason =
                     String.valueOf(e.getMessage()).replace("--binary: ", "").replace("--binary", "--against");
@@ -399,7 +400,7 @@ public final class Reference implements AutoCloseable {
     private static Optional<Episode> unobserved(Playback playback) throws IOException {
         try {
             return playback.run();
-        } catch (IOException | UsageException e) {
+        } catch (IOException | InputException e) {
             throw new IOException("the reference cannot be used: " + e.getMessage(), e);
         }
     }

@@ -1,7 +1,7 @@
 package io.schism.explore.internal.run;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.Formats;
 import io.schism.explore.internal.compare.Differences;
 import io.schism.explore.internal.compare.EpisodeComparison;
 import io.schism.explore.internal.compare.Fixes;

@@ -3,11 +3,12 @@ package io.schism.explore.internal.run;
 import io.schism.api.spi.process.CrashReport;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.SettingSpace;
+import io.schism.base.InputException;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.jvm.Heap;
 import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.verdict.RunOutcome;
@@ -203,10 +204,10 @@ public final class Exploration {
             pool.unmodeledFile()
                     .ifPresent(file -> skipped.add("power failures for files that bypass the disk model, such as "
                             + CrashReport.printable(file)));
-        } catch (IOException | UsageException | OutOfMemoryError e) {
+        } catch (IOException | InputException | OutOfMemoryError e) {
             // A rejected drawn setting makes the run unknown. After a usage error, a campaign would skip lock-step.
             problem = Optional.of(Heap.exhaustion(e).orElse(String.valueOf(e.getMessage())));
-            if (e instanceof UsageException mistake
+            if (e instanceof InputException mistake
                     && target.application().isPresent()
                     && failures.found().isEmpty()) {
                 var unused = conclude(run, failures, problem);
@@ -309,7 +310,7 @@ public final class Exploration {
                     .releaseOf(target.program())
                     .map(release -> select.apply(Optional.of(release)))
                     .orElse(null);
-        } catch (UsageException missing) {
+        } catch (InputException missing) {
             progress.log("every failure counts as new, because " + missing.getMessage());
             if (options.reference().acceptsOld()) {
                 missingReference = Optional.ofNullable(missing.getMessage());

@@ -1,8 +1,8 @@
 package io.schism.explore.internal.run;
 
 import io.schism.api.system.SettingSpace;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.explore.internal.compare.Attribution;

@@ -3,7 +3,7 @@ package io.schism.explore.internal.run;
 import io.schism.api.spi.application.ApplicationChecker;
 import io.schism.api.spi.application.ApplicationProvider;
 import io.schism.api.spi.application.UnsyncedFiles;
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.spi.raft.RaftRule;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.lockstep.spi.engine.Episode;

@@ -1,6 +1,6 @@
 package io.schism.explore.internal.run;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.explore.internal.compare.InconclusiveTrials;
 import io.schism.explore.internal.compare.Reference;

@@ -2,14 +2,14 @@ package io.schism.explore.internal.run;
 
 import io.schism.api.spi.application.ApplicationCall;
 import io.schism.api.spi.bugs.KnownBugs;
+import io.schism.base.spi.secret.Secrets;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Formats;
-import io.schism.checkers.spi.secret.Secrets;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.compare.Attribution;
 import io.schism.explore.internal.compare.Catalog;

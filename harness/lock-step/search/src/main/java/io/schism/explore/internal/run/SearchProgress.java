@@ -1,6 +1,6 @@
 package io.schism.explore.internal.run;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.explore.internal.search.SearchTotals;
 import java.util.function.Consumer;
 

@@ -1,7 +1,8 @@
 package io.schism.etcd.internal.admin;
 
 import io.schism.api.spi.system.Settings;
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
+import io.schism.base.spi.input.Durations;
 import io.schism.etcd.spi.server.EtcdVersion;
 import io.schism.etcd.spi.settings.EtcdFeature;
 import io.schism.etcd.spi.settings.EtcdSettings;
@@ -9,7 +10,6 @@ import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.SettingsControl;
 import io.schism.nemesis.plan.Parameter;
-import io.schism.nemesis.spi.input.Durations;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -85,7 +85,7 @@ public final class EtcdRetuning implements SettingsControl {
         });
         try {
             var unused = apply(settings, changes);
-        } catch (UsageException e) {
+        } catch (InputException e) {
             throw new FaultException(String.valueOf(e.getMessage()), e);
         }
         synchronized (roster.settingsLock) {

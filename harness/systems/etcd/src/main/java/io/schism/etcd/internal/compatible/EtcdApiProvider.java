@@ -2,10 +2,10 @@ package io.schism.etcd.internal.compatible;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.NodeConfig;
-import io.schism.api.spi.process.SearchPath;
 import io.schism.api.spi.system.Settings;
 import io.schism.api.system.Database;
 import io.schism.api.system.SystemOptions;
+import io.schism.base.spi.process.SearchPath;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.Parameter;
 import java.util.LinkedHashMap;

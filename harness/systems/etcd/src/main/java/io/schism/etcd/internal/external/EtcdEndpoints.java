@@ -2,8 +2,8 @@ package io.schism.etcd.internal.external;
 
 import io.schism.api.environment.Endpoint;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.base.spi.linkage.CauseChain;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.linkage.CauseChain;
 import io.schism.etcd.internal.security.ClientTls;
 import io.schism.etcd.internal.security.EtcdLogin;
 import io.schism.etcd.spi.client.Bytes;

@@ -1,14 +1,14 @@
 package io.schism.etcd.internal.jetcd;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.spi.process.SearchPath;
-import io.schism.api.spi.process.Sha256;
 import io.schism.api.spi.system.ReleaseFetcher;
+import io.schism.base.spi.file.ResourceText;
+import io.schism.base.spi.file.Sha256;
+import io.schism.base.spi.process.SearchPath;
 import io.schism.checkers.UsageException;
 import io.schism.etcd.internal.release.Staging;
 import io.schism.etcd.spi.settings.EtcdSettings;
 import io.schism.maven.spi.MavenRepositories;
-import io.schism.results.spi.file.ResourceText;
 import io.schism.results.spi.report.CommandLine;
 import java.io.IOException;
 import java.net.URI;

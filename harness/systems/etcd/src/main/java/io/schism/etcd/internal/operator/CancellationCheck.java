@@ -1,10 +1,10 @@
 package io.schism.etcd.internal.operator;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.GuaranteeTally;
 import io.schism.checkers.history.ExemptionRule;
-import io.schism.checkers.spi.Formats;
 import io.schism.etcd.internal.operator.OperatorEvent.DowngradeCancelled;
 import java.time.Duration;
 import java.util.HashMap;

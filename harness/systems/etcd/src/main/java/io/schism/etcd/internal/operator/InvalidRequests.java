@@ -2,8 +2,8 @@ package io.schism.etcd.internal.operator;
 
 import io.schism.api.spi.admin.NodePoll;
 import io.schism.api.spi.event.EventStream;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.spi.Formats;
 import io.schism.etcd.internal.security.EtcdAuth;
 import io.schism.etcd.spi.client.Bytes;
 import io.schism.etcd.spi.client.EtcdMembers;

@@ -1,7 +1,7 @@
 package io.schism.etcd.internal.operator;
 
 import io.schism.api.spi.admin.MemberData;
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.etcd.spi.client.EtcdMembers;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.ActiveFault;

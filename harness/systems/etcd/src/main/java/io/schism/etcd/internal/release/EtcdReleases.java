@@ -2,10 +2,10 @@ package io.schism.etcd.internal.release;
 
 import io.schism.api.environment.DoctorCheck;
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.spi.process.SearchPath;
 import io.schism.api.system.BuildFiles;
+import io.schism.base.spi.file.DirectoryTree;
+import io.schism.base.spi.process.SearchPath;
 import io.schism.etcd.spi.server.EtcdVersion;
-import io.schism.results.spi.file.DirectoryTree;
 import io.schism.results.spi.report.CommandLine;
 import java.io.IOException;
 import java.nio.file.Files;

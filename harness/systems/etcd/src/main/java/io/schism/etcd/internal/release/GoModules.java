@@ -1,7 +1,7 @@
 package io.schism.etcd.internal.release;
 
-import io.schism.api.spi.process.SearchPath;
-import io.schism.api.spi.process.Subprocess;
+import io.schism.base.spi.process.SearchPath;
+import io.schism.base.spi.process.Subprocess;
 import io.schism.etcd.spi.server.EtcdVersion;
 import java.io.File;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.schism.etcd.internal.release;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.spi.process.SearchPath;
-import io.schism.api.spi.process.Subprocess;
 import io.schism.api.spi.system.ReleaseFetcher;
+import io.schism.base.spi.process.SearchPath;
+import io.schism.base.spi.process.Subprocess;
 import io.schism.checkers.UsageException;
 import io.schism.results.spi.report.CommandLine;
 import java.io.IOException;

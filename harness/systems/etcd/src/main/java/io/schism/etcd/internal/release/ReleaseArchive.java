@@ -1,7 +1,7 @@
 package io.schism.etcd.internal.release;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.spi.process.Sha256;
+import io.schism.base.spi.file.Sha256;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

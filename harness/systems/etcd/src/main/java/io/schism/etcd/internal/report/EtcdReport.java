@@ -1,12 +1,12 @@
 package io.schism.etcd.internal.report;
 
+import io.schism.base.spi.json.Fields;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.history.RecordedHistory;
 import io.schism.checkers.history.Unmodeled;
-import io.schism.checkers.spi.json.Fields;
 import io.schism.checkers.store.Entry;
 import io.schism.checkers.store.KeyRange;
 import io.schism.checkers.store.StoreChecker;

@@ -1,7 +1,7 @@
 package io.schism.etcd.internal.report;
 
+import io.schism.base.spi.json.Fields;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.json.Fields;
 import io.schism.checkers.store.Entry;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreRequest.Delete;

@@ -1,8 +1,8 @@
 package io.schism.etcd.internal.report;
 
+import io.schism.base.spi.json.Fields;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Formats;
-import io.schism.checkers.spi.json.Fields;
 import io.schism.checkers.store.Column;
 import io.schism.checkers.store.Comparison;
 import io.schism.checkers.store.Comparison.Operator;

@@ -1,7 +1,7 @@
 package io.schism.etcd.spi.server;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.spi.process.Subprocess;
+import io.schism.base.spi.process.Subprocess;
 import io.schism.results.spi.report.CommandLine;
 import java.io.IOException;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.schism.etcd.internal.jetcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.schism.api.spi.process.Sha256;
+import io.schism.base.spi.file.Sha256;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;

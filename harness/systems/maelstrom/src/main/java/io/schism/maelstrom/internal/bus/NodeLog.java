@@ -1,6 +1,6 @@
 package io.schism.maelstrom.internal.bus;
 
-import io.schism.nemesis.spi.thread.DaemonThread;
+import io.schism.base.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.Reader;

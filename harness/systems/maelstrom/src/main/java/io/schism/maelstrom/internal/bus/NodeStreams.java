@@ -1,8 +1,8 @@
 package io.schism.maelstrom.internal.bus;
 
 import io.schism.api.spi.process.CrashReport;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.maelstrom.internal.bus.ProtocolViolations.Severity;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;

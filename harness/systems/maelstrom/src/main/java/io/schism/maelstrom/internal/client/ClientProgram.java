@@ -1,11 +1,11 @@
 package io.schism.maelstrom.internal.client;
 
 import io.schism.api.system.SystemOptions;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.history.History;
-import io.schism.checkers.spi.Formats;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

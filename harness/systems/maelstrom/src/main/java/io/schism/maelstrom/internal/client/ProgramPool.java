@@ -1,8 +1,8 @@
 package io.schism.maelstrom.internal.client;
 
 import io.schism.api.cluster.NotAppliedException;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.workloads.client.StoreException;
 import java.net.InetSocketAddress;
 import java.time.Duration;

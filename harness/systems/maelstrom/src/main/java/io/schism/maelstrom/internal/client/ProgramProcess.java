@@ -1,10 +1,10 @@
 package io.schism.maelstrom.internal.client;
 
-import io.schism.api.spi.process.Shell;
-import io.schism.checkers.spi.Formats;
-import io.schism.checkers.spi.secret.Secrets;
+import io.schism.base.spi.process.Shell;
+import io.schism.base.spi.secret.Secrets;
+import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.maelstrom.internal.bus.ProtocolViolations;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,9 +1,9 @@
 package io.schism.maelstrom.internal.workload;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Formats;
 import io.schism.maelstrom.internal.bus.NodeClient;
 import io.schism.maelstrom.internal.bus.ResponseSchema;
 import io.schism.maelstrom.internal.bus.ResponseSchema.FieldType;

@@ -1,10 +1,10 @@
 package io.schism.maelstrom.internal.workload;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.history.History;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.set.SetFull;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

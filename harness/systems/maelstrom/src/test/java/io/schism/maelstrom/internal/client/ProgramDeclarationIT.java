@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.cluster.Guarantees;
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Timeout;
@@ -31,7 +31,7 @@ class ProgramDeclarationIT {
             """)
     void stopsIfAProgramKnowsDescribeButFails(String onDescribe, String otherwise, String reason) {
         assertThatThrownBy(() -> declaration(onDescribe, otherwise))
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContaining(reason);
     }
 

@@ -7,7 +7,7 @@ import io.schism.api.application.ContractViolation;
 import io.schism.api.application.Payload;
 import io.schism.api.application.StandaloneReplica;
 import io.schism.api.cluster.NotAppliedException;
-import io.schism.checkers.spi.linkage.Linkage;
+import io.schism.base.spi.linkage.Linkage;
 import io.schism.ratis.spi.node.RatisApi;
 import java.io.IOException;
 import java.nio.file.Path;

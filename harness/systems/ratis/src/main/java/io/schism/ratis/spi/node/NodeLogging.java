@@ -1,6 +1,6 @@
 package io.schism.ratis.spi.node;
 
-import io.schism.checkers.spi.linkage.Linkage;
+import io.schism.base.spi.linkage.Linkage;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.reflect.Field;

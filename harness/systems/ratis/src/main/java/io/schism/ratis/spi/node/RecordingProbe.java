@@ -7,7 +7,7 @@ import io.schism.api.application.Payload;
 import io.schism.api.spi.application.ApplicationRecorder;
 import io.schism.api.spi.application.ApplicationWire;
 import io.schism.api.spi.application.ReplicaEvent.Disturbance;
-import io.schism.checkers.spi.linkage.CauseChain;
+import io.schism.base.spi.linkage.CauseChain;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

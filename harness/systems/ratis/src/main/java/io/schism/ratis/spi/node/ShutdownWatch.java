@@ -1,6 +1,6 @@
 package io.schism.ratis.spi.node;
 
-import io.schism.checkers.spi.linkage.CauseChain;
+import io.schism.base.spi.linkage.CauseChain;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;

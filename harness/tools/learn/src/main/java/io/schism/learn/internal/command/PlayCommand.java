@@ -3,6 +3,7 @@ package io.schism.learn.internal.command;
 import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.TestDefaults;
+import io.schism.base.InputException;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.cli.spi.console.ExitCode;
@@ -170,7 +171,7 @@ public final class PlayCommand extends Subcommand {
             if (file.toString().matches("[\\w-]+\\.schedule")) {
                 return LessonCatalog.builtIn().schedule(file.toString());
             }
-        } catch (IOException | UsageException missing) {
+        } catch (IOException | InputException missing) {
             // Reported below.
         }
         throw new UsageException(file + " is neither a readable schedule nor that of a lesson");

@@ -1,5 +1,6 @@
 package io.schism.learn.internal.lessons;
 
+import io.schism.base.InputException;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import java.util.List;
@@ -20,7 +21,7 @@ public sealed interface Experiment {
         Storyboard storyboard(Recordings.Recorded recorded, String language) {
             try {
                 return Storyboard.of(Commentary.of(schedule, language), recorded);
-            } catch (UsageException e) {
+            } catch (InputException e) {
                 throw new UsageException(name + ": " + e.getMessage(), e);
             }
         }

@@ -1,5 +1,6 @@
 package io.schism.learn.internal.lessons;
 
+import io.schism.base.InputException;
 import io.schism.checkers.UsageException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -77,7 +78,7 @@ public final class LessonCatalog {
         }
         try {
             return new Lesson(number, english.lab(), english.questions(this), texts);
-        } catch (UsageException e) {
+        } catch (InputException e) {
             throw new UsageException(number + ".md: " + e.getMessage(), e);
         }
     }

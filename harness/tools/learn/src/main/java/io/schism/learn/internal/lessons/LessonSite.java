@@ -1,11 +1,11 @@
 package io.schism.learn.internal.lessons;
 
+import io.schism.base.spi.file.ResourceText;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.run.LockStepService.Moment;
 import io.schism.learn.internal.lessons.Commentary.Remark;
 import io.schism.learn.internal.lessons.Experiment.Stepped;
 import io.schism.learn.internal.lessons.Recordings.Recorded;
-import io.schism.results.spi.file.ResourceText;
 import io.schism.results.spi.page.Page;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,6 @@
 package io.schism.learn.internal.lessons;
 
+import io.schism.base.InputException;
 import io.schism.checkers.UsageException;
 import java.util.List;
 import java.util.Locale;
@@ -61,7 +62,7 @@ record Mark(int line, int step, Kind kind, List<String> arguments) {
         return arguments.get(0);
     }
 
-    UsageException error(String problem) {
+    InputException error(String problem) {
         return new UsageException("line " + line + ": " + problem);
     }
 }

@@ -1,13 +1,13 @@
 package io.schism.learn.internal.play;
 
 import io.schism.api.system.ClientContext;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.checkers.store.StoreRequest.Get;
 import io.schism.checkers.store.StoreRequest.Part;
 import io.schism.core.spi.run.LiveCluster;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.results.spi.viewer.ViewerRecorder;
 import io.schism.workloads.client.KeyValue.Versioned;
 import io.schism.workloads.client.RevisionedStore;

@@ -3,6 +3,7 @@ package io.schism.learn.internal.play;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.base.InputException;
 import io.schism.checkers.UsageException;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.web.LoopbackServer;
@@ -190,7 +191,7 @@ public final class LiveServer implements AutoCloseable {
             return Reply.text(200, "accepted");
         } catch (JsonProcessingException e) {
             return Reply.text(400, "a command must be a JSON object");
-        } catch (UsageException e) {
+        } catch (InputException e) {
             return Reply.text(400, String.valueOf(e.getMessage()));
         } catch (IllegalStateException | EnvironmentException e) {
             return Reply.text(409, String.valueOf(e.getMessage()));

@@ -1,6 +1,7 @@
 package io.schism.learn.internal.play;
 
 import io.schism.api.system.CompositeSession;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
@@ -8,7 +9,6 @@ import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.Formats;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.KeyValue;
 import io.schism.workloads.client.Outcome;

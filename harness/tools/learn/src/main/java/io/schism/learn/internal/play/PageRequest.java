@@ -1,5 +1,6 @@
 package io.schism.learn.internal.play;
 
+import io.schism.base.InputException;
 import io.schism.checkers.UsageException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -53,7 +54,7 @@ public record PageRequest(Map<String, @Nullable Object> members) {
         throw invalid(name, "an object");
     }
 
-    private UsageException invalid(String name, String expected) {
+    private InputException invalid(String name, String expected) {
         return new UsageException(name + " (" + members.get(name) + ") must be " + expected);
     }
 }

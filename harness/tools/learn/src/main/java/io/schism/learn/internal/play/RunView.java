@@ -2,6 +2,7 @@ package io.schism.learn.internal.play;
 
 import io.schism.api.spi.event.RunEvent.FaultChanged;
 import io.schism.api.spi.event.RunEvent.OperationRecorded;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.FaultPeriod;
@@ -17,7 +18,6 @@ import io.schism.learn.internal.play.ClusterSampler.Sample;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.spi.lifecycle.FaultEvent;
 import io.schism.nemesis.spi.lifecycle.Problem;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.results.RoleChange;
 import io.schism.results.spi.cluster.Diagram;
 import io.schism.results.spi.report.CommandLine;

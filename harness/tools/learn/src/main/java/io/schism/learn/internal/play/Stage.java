@@ -1,10 +1,10 @@
 package io.schism.learn.internal.play;
 
+import io.schism.base.spi.file.ResourceText;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.run.TestRun;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.nemesis.Polling;
-import io.schism.results.spi.file.ResourceText;
 import io.schism.results.spi.page.Page;
 import java.net.URI;
 import java.nio.file.Path;

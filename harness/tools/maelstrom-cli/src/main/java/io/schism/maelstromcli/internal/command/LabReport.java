@@ -2,8 +2,8 @@ package io.schism.maelstromcli.internal.command;
 
 import static java.util.stream.Collectors.joining;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.Formats;
 import io.schism.maelstromcli.internal.lab.CaseOutcome;
 import io.schism.maelstromcli.internal.lab.LabCase;
 import io.schism.maelstromcli.internal.lab.LabStage;

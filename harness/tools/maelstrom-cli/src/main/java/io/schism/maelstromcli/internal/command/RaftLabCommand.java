@@ -1,8 +1,9 @@
 package io.schism.maelstromcli.internal.command;
 
+import io.schism.base.spi.secret.Secrets;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.secret.Secrets;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
@@ -12,7 +13,6 @@ import io.schism.maelstromcli.internal.lab.LabSearch;
 import io.schism.maelstromcli.internal.lab.LabStage;
 import io.schism.maelstromcli.internal.lab.RaftLab;
 import io.schism.maelstromcli.internal.lab.StageGrade;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.store.Json;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.schism.maelstromcli.internal.lab;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.Formats;
 import io.schism.results.spi.store.RunDirectory;
 import java.time.Duration;
 import java.time.Instant;

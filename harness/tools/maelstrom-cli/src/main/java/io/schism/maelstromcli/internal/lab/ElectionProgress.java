@@ -7,11 +7,11 @@ import static io.schism.maelstromcli.internal.lab.LabMessages.campaigns;
 import static io.schism.maelstromcli.internal.lab.LabMessages.isRequest;
 import static io.schism.maelstromcli.internal.lab.LabMessages.leads;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftEvent.Delivered;
 import io.schism.checkers.raft.RaftEvent.Sent;
 import io.schism.checkers.raft.RaftMessage;
-import io.schism.checkers.spi.Formats;
 import io.schism.maelstromcli.internal.lab.ProgressRule.Stall;
 import java.util.ArrayList;
 import java.util.Collection;

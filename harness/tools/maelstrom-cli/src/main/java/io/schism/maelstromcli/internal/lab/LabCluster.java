@@ -1,11 +1,11 @@
 package io.schism.maelstromcli.internal.lab;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.raft.RaftRule;
 import io.schism.maelstrom.spi.raft.RaftNetwork;

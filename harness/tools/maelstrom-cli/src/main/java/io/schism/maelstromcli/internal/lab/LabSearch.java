@@ -1,8 +1,8 @@
 package io.schism.maelstromcli.internal.lab;
 
 import io.schism.api.spi.shrink.DeltaDebugging;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.Formats;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

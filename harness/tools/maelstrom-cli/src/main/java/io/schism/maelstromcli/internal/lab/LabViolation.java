@@ -1,10 +1,10 @@
 package io.schism.maelstromcli.internal.lab;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.raft.RaftEvent;
-import io.schism.checkers.spi.Formats;
 import io.schism.checkers.spi.raft.ProtocolReport.Finding;
 import io.schism.checkers.spi.raft.SequenceDiagram;
 import io.schism.checkers.spi.raft.SequenceDiagram.Step;

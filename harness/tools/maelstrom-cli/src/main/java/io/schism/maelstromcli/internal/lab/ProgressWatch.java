@@ -2,10 +2,10 @@ package io.schism.maelstromcli.internal.lab;
 
 import static io.schism.maelstromcli.internal.lab.LabMessages.campaigns;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftEvent.Delivered;
 import io.schism.checkers.raft.RaftEvent.Sent;
-import io.schism.checkers.spi.Formats;
 import io.schism.maelstromcli.internal.lab.ProgressRule.Stall;
 import io.schism.maelstromcli.internal.lab.ReplicationProgress.Obstacle;
 import java.time.Duration;

@@ -8,6 +8,7 @@ import io.schism.api.spi.process.CrashReport;
 import io.schism.api.system.Database;
 import io.schism.api.system.Lifecycle;
 import io.schism.api.system.SystemOptions;
+import io.schism.base.InputException;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -169,7 +170,7 @@ public final class RaftLab {
             if (labCase.isIn(LabStage.PERSISTENCE) && !cluster.storesData()) {
                 hints.add(NO_PERSISTENCE);
             }
-        } catch (UsageException e) {
+        } catch (InputException e) {
             close(environment);
             store.discard(directory);
             throw e;

@@ -2,8 +2,8 @@ package io.schism.maelstromcli.internal.lab;
 
 import static java.util.stream.Collectors.groupingBy;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.raft.RaftEvent;
-import io.schism.checkers.spi.Formats;
 import io.schism.maelstromcli.internal.lab.ElectionTimeouts.Timeout;
 import java.time.Duration;
 import java.util.List;

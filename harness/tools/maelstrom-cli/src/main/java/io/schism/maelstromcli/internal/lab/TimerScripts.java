@@ -11,11 +11,11 @@ import static io.schism.maelstromcli.internal.lab.LabMessages.leads;
 import static io.schism.maelstromcli.internal.lab.LabMessages.mayAnswer;
 import static io.schism.maelstromcli.internal.lab.LabNetwork.Fate.deliverIf;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftEvent.Delivered;
 import io.schism.checkers.raft.RaftEvent.Sent;
 import io.schism.checkers.raft.RaftMessage;
-import io.schism.checkers.spi.Formats;
 import io.schism.maelstromcli.internal.lab.ElectionTimeouts.Timeout;
 import io.schism.maelstromcli.internal.lab.LabNetwork.Fate;
 import io.schism.maelstromcli.internal.lab.LabTrace.Leader;

@@ -2,9 +2,9 @@ package io.schism.maelstromcli.internal.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.checkers.Verdict;
 import io.schism.maelstromcli.internal.lab.SampleRaft.Bug;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.schism.maelstromcli.internal.lab;
 
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.maelstromcli.internal.lab.SampleRaft.Bug;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

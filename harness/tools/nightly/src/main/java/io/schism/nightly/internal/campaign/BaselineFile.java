@@ -1,12 +1,13 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.spi.bugs.KnownBugs;
+import io.schism.base.InputException;
+import io.schism.base.spi.input.InputValue;
+import io.schism.base.spi.input.Spelling;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nemesis.plan.FaultLabel;
-import io.schism.nemesis.spi.input.InputValue;
-import io.schism.nemesis.spi.input.Spelling;
 import io.schism.nightly.internal.format.RetiredBugs;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.results.spi.run.Cause;
@@ -84,7 +85,7 @@ public final class BaselineFile {
         String text = text(path);
         try {
             return KnownBug.parse(text);
-        } catch (UsageException e) {
+        } catch (InputException e) {
             throw new UsageException(path + ", " + e.getMessage(), e);
         }
     }
@@ -102,7 +103,7 @@ public final class BaselineFile {
         try {
             requireKnownNames(plugins, catalog, entry);
             return withTest(path, entry);
-        } catch (UsageException e) {
+        } catch (InputException e) {
             throw new UsageException(path + ", entry " + entry.id() + ": " + e.getMessage(), e);
         }
     }
@@ -211,7 +212,7 @@ public final class BaselineFile {
     private static boolean parsesAs(String text, List<KnownBug> entries) {
         try {
             return KnownBug.parse(text).equals(entries);
-        } catch (UsageException e) {
+        } catch (InputException e) {
             return false;
         }
     }

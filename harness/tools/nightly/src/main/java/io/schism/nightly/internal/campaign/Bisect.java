@@ -4,8 +4,9 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;
+import io.schism.base.InputException;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.run.TrialRunner;
@@ -78,7 +79,7 @@ public final class Bisect {
                 throw new UsageException(reason);
             });
             var unused = system.create(SystemOptions.local(Map.of(), Optional.of(binary)));
-        } catch (UsageException | EnvironmentException e) {
+        } catch (InputException | EnvironmentException e) {
             throw new UsageException("--binaries (" + binary + "): " + e.getMessage(), e);
         }
     }

@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.core.spi.plugin.Plugins;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

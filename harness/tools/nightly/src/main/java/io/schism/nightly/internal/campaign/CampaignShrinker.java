@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
 import io.schism.nightly.internal.report.CampaignDirectory;
@@ -155,7 +155,7 @@ final class CampaignShrinker {
                         .ifPresent(
                                 file -> recordNeeds(id, run, new RunReproducer(TestFile.read(file)), result.minimal()));
             }
-        } catch (EnvironmentException | RunStoreException | UsageException e) {
+        } catch (EnvironmentException | RunStoreException | InputException e) {
             progress.accept("cannot shrink " + run.directory() + ": " + e.getMessage());
         }
     }

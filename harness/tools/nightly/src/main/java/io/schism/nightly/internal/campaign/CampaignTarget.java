@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.system.TestDefaults;
-import io.schism.checkers.spi.secret.Secrets;
+import io.schism.base.spi.secret.Secrets;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.spi.catalog.FaultCatalog;

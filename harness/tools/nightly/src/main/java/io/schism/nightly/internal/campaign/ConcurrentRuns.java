@@ -1,8 +1,8 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.core.spi.options.Jobs;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import io.schism.results.spi.store.RunStoreException;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -46,7 +46,7 @@ final class ConcurrentTrials {
         try {
             trial.play(job);
             return true;
-        } catch (EnvironmentException | RunStoreException | UsageException e) {
+        } catch (EnvironmentException | RunStoreException | InputException e) {
             return false; // if the trial is needed, it is repeated alone, which reports the error
         }
     }

@@ -1,13 +1,13 @@
 package io.schism.nightly.internal.campaign;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.file.DirectoryTree;
+import io.schism.base.spi.file.Owned;
+import io.schism.base.spi.text.Formats;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Gate;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.ReferenceComparison;
-import io.schism.results.spi.file.DirectoryTree;
-import io.schism.results.spi.file.Owned;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.store.OwnedRun;
 import io.schism.results.spi.store.RunStore;

@@ -1,8 +1,8 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.Formats;
+import io.schism.base.InputException;
+import io.schism.base.spi.text.Formats;
 import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.run.TrialSeries;
 import io.schism.results.spi.spec.KnownBug;
@@ -63,7 +63,7 @@ final class EntryCanaries {
                 return shipped && bug.reproducerFile().isPresent()
                         ? playSchedule(bug, options)
                         : stays(bug, "unverified: it has no reproducer");
-            } catch (EnvironmentException | RunStoreException | UsageException e) {
+            } catch (EnvironmentException | RunStoreException | InputException e) {
                 return stays(bug, "unverified: " + e.getMessage());
             }
         });

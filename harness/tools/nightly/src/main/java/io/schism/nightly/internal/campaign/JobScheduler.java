@@ -2,9 +2,9 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.environment.EnvironmentProvider;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.KilledRuns;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.nightly.internal.campaign.CampaignJob.Assignment;
 import io.schism.nightly.internal.campaign.CampaignJob.Attempt;
 import io.schism.nightly.internal.report.CampaignDirectory;

@@ -3,6 +3,7 @@ package io.schism.nightly.internal.campaign;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.BuildFiles;
+import io.schism.base.InputException;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.spi.spec.TestKey;
@@ -63,7 +64,7 @@ public final class LocalBuilds {
     private static Optional<String> defaultReference(Binaries binaries, Matrix.Entry target) {
         try {
             return binaries.releaseOf(target.version());
-        } catch (EnvironmentException | UsageException e) {
+        } catch (EnvironmentException | InputException e) {
             // The build may be for another platform. A shard that lacks the reference reports that.
             return Optional.empty();
         }

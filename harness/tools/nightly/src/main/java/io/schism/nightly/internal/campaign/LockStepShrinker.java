@@ -2,8 +2,8 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.api.spi.environment.Placement;
 import io.schism.api.system.DatabaseProvider;
-import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.Formats;
+import io.schism.base.InputException;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.plugin.Plugins;
@@ -80,7 +80,7 @@ public final class LockStepShrinker {
         Optional<LockStepService.Found> found;
         try {
             found = search.get().search(system, clues, RunShrinker.trialsIn(run), limit, jobs, this::started);
-        } catch (UsageException e) {
+        } catch (InputException e) {
             progress.accept("  skipped: " + e.getMessage());
             return Optional.empty();
         }

@@ -1,9 +1,9 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
+import io.schism.base.spi.file.DirectoryTree;
 import io.schism.nightly.internal.report.CampaignDirectory;
-import io.schism.results.spi.file.DirectoryTree;
 import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunStoreException;
@@ -92,7 +92,7 @@ final class LostNights {
         try {
             salvage.accept(state);
             return ", and its report has the runs that had arrived";
-        } catch (EnvironmentException | RunStoreException | UsageException e) {
+        } catch (EnvironmentException | RunStoreException | InputException e) {
             return ", and has no report (" + e.getMessage() + ")";
         }
     }

@@ -3,14 +3,15 @@ package io.schism.nightly.internal.campaign;
 import io.schism.api.spi.client.ClientProgramProvider;
 import io.schism.api.spi.environment.EnvironmentProvider;
 import io.schism.api.spi.environment.Placement;
+import io.schism.base.InputException;
+import io.schism.base.spi.input.InputValue;
+import io.schism.base.spi.input.Spelling;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Limits;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
-import io.schism.nemesis.spi.input.InputValue;
-import io.schism.nemesis.spi.input.Spelling;
 import io.schism.nightly.internal.campaign.Matrix.Entry;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.results.spi.format.TextFormat;
@@ -73,7 +74,7 @@ record MatrixFile(Optional<Path> path, String text, InputValue root, TestSpec ov
         } catch (IOException e) {
             throw new UsageException(
                     "--matrix " + file.orElseThrow() + " cannot be read; check the path and its permissions", e);
-        } catch (UsageException e) {
+        } catch (InputException e) {
             throw in(file, e);
         }
     }
@@ -262,18 +263,18 @@ record MatrixFile(Optional<Path> path, String text, InputValue root, TestSpec ov
     }
 
     /** Returns an exception that names the line of a key of a target, which is counted from 0. */
-    UsageException invalid(int target, TestKey<?> key, String reason) {
+    InputException invalid(int target, TestKey<?> key, String reason) {
         return in(path, source(target, key).error(reason));
     }
 
     /** Like {@link #invalid}, for one of the target's settings. */
-    UsageException invalidSetting(int target, String name, String reason) {
+    InputException invalidSetting(int target, String name, String reason) {
         InputValue settings = source(target, TestKey.SET);
         return in(path, settings.find(name).orElse(settings).error(reason));
     }
 
-    private static UsageException in(Optional<Path> file, UsageException error) {
-        return file.map(name -> new UsageException(name + ", " + error.getMessage(), error))
+    private static InputException in(Optional<Path> file, InputException error) {
+        return file.<InputException>map(name -> new UsageException(name + ", " + error.getMessage(), error))
                 .orElse(error);
     }
 }

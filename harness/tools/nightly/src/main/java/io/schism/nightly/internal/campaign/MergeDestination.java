@@ -3,10 +3,10 @@ package io.schism.nightly.internal.campaign;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.base.spi.file.DirectoryTree;
 import io.schism.checkers.UsageException;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
-import io.schism.results.spi.file.DirectoryTree;
 import io.schism.results.spi.store.OwnedRun;
 import java.io.IOException;
 import java.nio.file.FileSystemException;

@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.base.InputException;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
@@ -198,7 +199,7 @@ public final class MergedCampaign {
                 .ifPresent(file -> {
                     try {
                         AtomicFile.write(file, TestFile.versioned(paths.apply(TestFile.parse(Files.readString(file)))));
-                    } catch (IOException | UsageException damaged) {
+                    } catch (IOException | InputException damaged) {
                         // The record of the run has the same test, and the verdict needs neither.
                     }
                 });

@@ -2,11 +2,12 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.application.ApplicationProvider;
-import io.schism.api.spi.process.SearchPath;
-import io.schism.api.spi.process.Sha256;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;
+import io.schism.base.InputException;
+import io.schism.base.spi.file.Sha256;
+import io.schism.base.spi.process.SearchPath;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.spi.spec.TestKey;
@@ -107,7 +108,7 @@ record PinnedBuilds(
             boolean released = release.isPresent() && selects(system, release, reference.build());
             return new PinnedBuilds(
                     tested.build(), reference.build(), against.get(), released, tested.isSame(reference), "");
-        } catch (UsageException | EnvironmentException e) {
+        } catch (InputException | EnvironmentException e) {
             if (named.isPresent()) {
                 throw new UsageException("--against (" + named.get() + ") cannot be used: " + e.getMessage(), e);
             }
@@ -162,7 +163,7 @@ record PinnedBuilds(
     private static boolean selects(DatabaseProvider system, Optional<String> program, Build build) {
         try {
             return ProbedBuild.of(system, program, Map.of()).build().isSame(build);
-        } catch (UsageException | EnvironmentException missing) {
+        } catch (InputException | EnvironmentException missing) {
             return false;
         }
     }

@@ -2,7 +2,8 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.api.spi.environment.EnvironmentProvider;
 import io.schism.api.spi.environment.Placement;
-import io.schism.api.spi.process.Sha256;
+import io.schism.base.InputException;
+import io.schism.base.spi.file.Sha256;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.LockStepService;
@@ -99,7 +100,7 @@ public final class Regressions {
                                     .map(TestFile::read)
                                     .filter(TestSpec::isSchedule)
                                     .isPresent());
-        } catch (IOException | UsageException damaged) {
+        } catch (IOException | InputException damaged) {
             return false; // opening it reports that
         }
     }

@@ -1,12 +1,12 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.base.spi.file.Owned;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
-import io.schism.results.spi.file.Owned;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.report.PathAliases;
 import io.schism.results.spi.store.Json;

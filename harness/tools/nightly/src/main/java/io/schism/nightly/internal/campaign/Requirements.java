@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.spi.Coverage;
 import io.schism.nightly.internal.report.CampaignMetrics;

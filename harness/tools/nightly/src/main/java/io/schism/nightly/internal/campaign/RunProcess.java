@@ -1,13 +1,13 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.spi.process.JvmOptions;
+import io.schism.base.spi.file.Owned;
+import io.schism.base.spi.process.JvmOptions;
+import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.secret.Secrets;
 import io.schism.core.spi.verdict.StoredRun;
 import io.schism.nightly.internal.report.CampaignRun;
-import io.schism.results.spi.file.Owned;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;

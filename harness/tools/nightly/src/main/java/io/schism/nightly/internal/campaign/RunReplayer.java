@@ -1,9 +1,9 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.base.spi.input.InputValue;
 import io.schism.core.spi.options.TestNames;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
-import io.schism.nemesis.spi.input.InputValue;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestFile;

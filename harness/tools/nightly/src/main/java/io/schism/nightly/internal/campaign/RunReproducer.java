@@ -1,14 +1,14 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.system.DatabaseProvider;
+import io.schism.base.spi.input.Durations;
+import io.schism.base.spi.secret.Secrets;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.Formats;
-import io.schism.checkers.spi.secret.Secrets;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nemesis.plan.PlannedFault;
-import io.schism.nemesis.spi.input.Durations;
 import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.spec.Expectation;
 import io.schism.results.spi.spec.FaultPlan;

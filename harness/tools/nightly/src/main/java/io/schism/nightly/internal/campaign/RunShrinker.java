@@ -1,8 +1,9 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.spi.shrink.DeltaDebugging;
+import io.schism.base.InputException;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer.Finding;
 import io.schism.core.spi.run.Replayer.Options;
@@ -468,7 +469,7 @@ public final class RunShrinker {
         }
         try {
             played.playUntil(enough);
-        } catch (UsageException e) {
+        } catch (InputException e) {
             progress.accept("  rejected: " + e.getMessage());
             return played.tally();
         }

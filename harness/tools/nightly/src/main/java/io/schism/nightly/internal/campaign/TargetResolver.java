@@ -11,8 +11,9 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
+import io.schism.base.InputException;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.doctor.Doctor;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.plugin.Plugins;
@@ -100,7 +101,7 @@ final class TargetResolver {
             CampaignTarget target;
             try {
                 target = probe ? probed(entry) : unprobed(entry);
-            } catch (EnvironmentException | UsageException e) {
+            } catch (EnvironmentException | InputException e) {
                 throw matrix.file().invalid(i, TestKey.ENV, String.valueOf(e.getMessage()));
             }
             if (targets.stream().anyMatch(other -> other.name().equals(target.name()))) {
@@ -123,7 +124,7 @@ final class TargetResolver {
         new TreeMap<>(entry.set()).forEach((name, value) -> {
             try {
                 var unused = Settings.of(type.parameters(), Map.of(name, value));
-            } catch (UsageException e) {
+            } catch (InputException e) {
                 throw file.invalidSetting(index, name, String.valueOf(e.getMessage()));
             }
         });
@@ -135,7 +136,7 @@ final class TargetResolver {
         }
         try {
             var unused = type.create(SystemOptions.local(entry.set(), entry.version()));
-        } catch (UsageException | EnvironmentException e) {
+        } catch (InputException | EnvironmentException e) {
             throw file.invalid(index, TestKey.BINARY, String.valueOf(e.getMessage()));
         }
     }

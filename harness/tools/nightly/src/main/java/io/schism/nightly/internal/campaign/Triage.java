@@ -2,7 +2,7 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.bugs.KnownBugs;
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
@@ -299,7 +299,7 @@ final class Triage {
                 campaignDirectory.update(run.withReferenceInconclusive());
             }
             return shared;
-        } catch (EnvironmentException | RunStoreException | UsageException e) {
+        } catch (EnvironmentException | RunStoreException | InputException e) {
             progress.accept("        it could not be tried on the reference: " + e.getMessage());
             return false;
         }
@@ -398,7 +398,7 @@ final class Triage {
             undecided.forEach(decision -> started.add(decision, RunStore.open(subject.directory())));
             trials.add(started);
             return Optional.of(started);
-        } catch (RunStoreException | UsageException e) {
+        } catch (RunStoreException | InputException e) {
             progress.accept("        it cannot be replayed: " + e.getMessage());
             return Optional.empty();
         }
@@ -413,7 +413,7 @@ final class Triage {
                 series.playNext();
                 store(series, gate);
             }
-        } catch (EnvironmentException | RunStoreException | UsageException e) {
+        } catch (EnvironmentException | RunStoreException | InputException e) {
             trials.remove(series);
             progress.accept("        it could not be tried on the reference: " + e.getMessage());
         }

@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.command;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.cli.spi.console.BaselineReader;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;

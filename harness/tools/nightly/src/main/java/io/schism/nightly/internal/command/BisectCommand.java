@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.command;
 
-import io.schism.api.spi.process.Sha256;
+import io.schism.base.spi.file.Sha256;
 import io.schism.checkers.UsageException;
 import io.schism.cli.Main;
 import io.schism.cli.spi.console.ExitCode;

@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.command;
 
+import io.schism.base.InputException;
 import io.schism.checkers.UsageException;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.Subcommand;
@@ -126,7 +127,7 @@ final class NightlyAcceptCommand extends Subcommand {
                     .with("until", lastDay(id))
                     .with("faults", String.join(",", faults))
                     .with("max-violations", maxViolations.map(String::valueOf).orElse(""));
-        } catch (UsageException e) {
+        } catch (InputException e) {
             throw new UsageException("--" + e.getMessage(), e); // each key is named like its option
         }
     }

@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.command;
 
+import io.schism.base.spi.input.Sizes;
 import io.schism.checkers.UsageException;
 import io.schism.cli.Main;
 import io.schism.cli.spi.console.ExitCode;
@@ -8,7 +9,6 @@ import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.verdict.Baseline;
-import io.schism.nemesis.spi.input.Sizes;
 import io.schism.nightly.internal.campaign.Campaign;
 import io.schism.nightly.internal.campaign.LocalBuilds;
 import io.schism.nightly.internal.campaign.MachineCapacity;

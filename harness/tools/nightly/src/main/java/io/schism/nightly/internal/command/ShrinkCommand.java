@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.command;
 
+import io.schism.base.InputException;
 import io.schism.checkers.UsageException;
 import io.schism.cli.Main;
 import io.schism.cli.spi.console.ExitCode;
@@ -110,7 +111,7 @@ public final class ShrinkCommand extends Subcommand {
                     out()::println);
         } catch (RunStoreException e) {
             throw new UsageException(e.getMessage() + "; specify the directory of an invalid run");
-        } catch (UsageException e) {
+        } catch (InputException e) {
             throw new UsageException(run + ": " + e.getMessage());
         }
     }

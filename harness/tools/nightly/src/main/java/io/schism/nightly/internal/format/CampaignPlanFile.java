@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.format;
 
-import io.schism.api.spi.process.Sha256;
+import io.schism.base.spi.file.Sha256;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.store.Json;
 import java.util.List;

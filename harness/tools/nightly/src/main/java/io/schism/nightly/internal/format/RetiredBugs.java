@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.format;
 
-import io.schism.nemesis.spi.input.InputValue;
-import io.schism.results.spi.file.ResourceText;
+import io.schism.base.spi.file.ResourceText;
+import io.schism.base.spi.input.InputValue;
 import io.schism.results.spi.spec.KnownBug;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.schism.nightly.internal.kubernetes;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.spi.process.Subprocess;
-import io.schism.nemesis.spi.thread.DaemonThread;
+import io.schism.base.spi.process.Subprocess;
+import io.schism.base.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,9 +1,9 @@
 package io.schism.nightly.internal.kubernetes;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.base.spi.secret.Secrets;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.Formats;
-import io.schism.checkers.spi.secret.Secrets;
 import io.schism.nemesis.Polling;
 import io.schism.nightly.internal.campaign.RemoteShards;
 import io.schism.nightly.internal.report.CampaignReport;

@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.kubernetes;
 
+import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.secret.Secrets;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.schism.nightly.internal.kubernetes;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.spi.process.JvmOptions;
+import io.schism.base.spi.process.JvmOptions;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.nemesis.Polling;
-import io.schism.nemesis.spi.thread.DaemonThread;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.Json;
 import java.io.BufferedReader;

@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.kubernetes;
 
-import io.schism.nemesis.spi.thread.DaemonThread;
+import io.schism.base.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

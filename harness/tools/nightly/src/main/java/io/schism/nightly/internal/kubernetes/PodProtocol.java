@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.kubernetes;
 
-import io.schism.results.spi.file.Owned;
+import io.schism.base.spi.file.Owned;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;

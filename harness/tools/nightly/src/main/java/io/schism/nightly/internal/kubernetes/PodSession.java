@@ -1,10 +1,11 @@
 package io.schism.nightly.internal.kubernetes;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.spi.process.JvmOptions;
-import io.schism.api.spi.process.SearchPath;
-import io.schism.api.spi.process.Sha256;
-import io.schism.api.spi.process.Subprocess;
+import io.schism.base.spi.file.Owned;
+import io.schism.base.spi.file.Sha256;
+import io.schism.base.spi.process.JvmOptions;
+import io.schism.base.spi.process.SearchPath;
+import io.schism.base.spi.process.Subprocess;
 import io.schism.core.spi.doctor.Doctor;
 import io.schism.nightly.internal.campaign.RemoteShards;
 import io.schism.nightly.internal.campaign.ShardFiles;
@@ -12,7 +13,6 @@ import io.schism.nightly.internal.kubernetes.PodProtocol.Kind;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Message;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Stamp;
 import io.schism.nightly.internal.report.CampaignDirectory;
-import io.schism.results.spi.file.Owned;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.Json;
 import java.io.EOFException;

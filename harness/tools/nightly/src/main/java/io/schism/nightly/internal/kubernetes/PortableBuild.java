@@ -1,9 +1,9 @@
 package io.schism.nightly.internal.kubernetes;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.spi.process.Sha256;
 import io.schism.api.system.BuildFiles;
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.file.Sha256;
+import io.schism.base.spi.text.Formats;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Kind;
 import java.io.File;
 import java.io.IOException;

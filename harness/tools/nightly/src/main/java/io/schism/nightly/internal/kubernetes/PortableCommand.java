@@ -2,10 +2,10 @@ package io.schism.nightly.internal.kubernetes;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.BuildFiles;
-import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.secret.Secrets;
+import io.schism.base.InputException;
+import io.schism.base.spi.input.InputValue;
+import io.schism.base.spi.secret.Secrets;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.nemesis.spi.input.InputValue;
 import io.schism.nightly.internal.campaign.ShardFiles;
 import io.schism.results.spi.report.PathAliases;
 import io.schism.results.spi.spec.TestFile;
@@ -164,7 +164,7 @@ public final class PortableCommand {
         String sealed;
         try {
             sealed = InputValue.parse(text).isScalar() ? Secrets.seal("", text) : TestFile.sealed(text);
-        } catch (UsageException notYaml) {
+        } catch (InputException notYaml) {
             sealed = Secrets.seal("", text);
         }
         return sealed.equals(text) ? content : sealed.getBytes(StandardCharsets.UTF_8);

@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.kubernetes;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.nightly.internal.campaign.ShardFiles;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.report;
 
+import io.schism.base.spi.file.DirectoryTree;
 import io.schism.checkers.UsageException;
-import io.schism.results.spi.file.DirectoryTree;
 import io.schism.results.spi.format.CampaignLine;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.store.AtomicFile;

@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.report;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.nightly.internal.format.SummaryFile;
 import io.schism.results.spi.comparison.SideBySide;
 import io.schism.results.spi.format.StoredFormat;

@@ -1,8 +1,8 @@
 package io.schism.nightly.internal.report;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.report.CommandLine;

@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.report;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.Formats;
 import io.schism.core.spi.verdict.Limits;
 import io.schism.results.spi.verdict.Assessment.Result;
 import io.schism.results.spi.verdict.Failure;

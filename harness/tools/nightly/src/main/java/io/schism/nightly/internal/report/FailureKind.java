@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.report;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.SideBySide;

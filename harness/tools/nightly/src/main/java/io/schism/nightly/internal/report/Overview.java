@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.report;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.nightly.internal.report.Sighting.Exposure;
 import io.schism.results.spi.verdict.Diagnosis;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.report;
 
-import io.schism.checkers.spi.secret.Secrets;
+import io.schism.base.spi.secret.Secrets;
 import io.schism.results.spi.report.PathAliases;
 import io.schism.results.spi.spec.TestSpec;
 import java.util.List;

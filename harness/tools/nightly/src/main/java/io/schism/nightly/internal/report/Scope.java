@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.report;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.report;
 
-import io.schism.nemesis.spi.input.InputValue;
+import io.schism.base.spi.input.InputValue;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.spec.TestKey;
 import java.util.List;

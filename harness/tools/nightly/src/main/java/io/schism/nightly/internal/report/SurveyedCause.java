@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.report;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.spi.Formats;
 import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.verdict.Diagnosis;
 import io.schism.results.spi.verdict.Status;

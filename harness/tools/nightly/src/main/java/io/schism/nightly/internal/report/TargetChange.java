@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.report;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.spi.Formats;
 import io.schism.results.spi.comparison.ChangeCoverage;
 import io.schism.results.spi.comparison.ChangeCoverage.SourceLines;
 import io.schism.results.spi.comparison.ChangeReport;

@@ -3,13 +3,13 @@ package io.schism.nightly.internal.campaign;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.spi.file.ScratchFiles;
+import io.schism.base.spi.file.Owner;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.KilledRuns;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.Gate;
 import io.schism.nightly.internal.report.SampleRuns;
-import io.schism.results.spi.file.Owner;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.spi.file.ScratchFiles;
 import io.schism.api.spi.process.CrashReport;
+import io.schism.base.spi.file.DirectoryTree;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.Verdict;
@@ -14,7 +15,6 @@ import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nightly.internal.campaign.SimulatedCampaign.Kind;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
-import io.schism.results.spi.file.DirectoryTree;
 import io.schism.results.spi.run.Cause;
 import io.schism.results.spi.spec.Expectation;
 import io.schism.results.spi.spec.KnownBug;

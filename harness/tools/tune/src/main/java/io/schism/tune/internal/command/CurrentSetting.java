@@ -3,7 +3,7 @@ package io.schism.tune.internal.command;
 import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import io.schism.tune.internal.configuration.Configuration;
 import io.schism.tune.internal.observation.ClusterLogs;
 import io.schism.tune.internal.observation.Observations;
@@ -92,7 +92,7 @@ record CurrentSetting(Timeouts timeouts, DeploymentProfile deployment, boolean a
                             found.add(of(read, read.deployment(), file));
                         }
                     }));
-        } catch (UsageException unusable) {
+        } catch (InputException unusable) {
             return List.of();
         }
         return List.copyOf(found);

@@ -1,8 +1,9 @@
 package io.schism.tune.internal.command;
 
+import io.schism.base.InputException;
+import io.schism.base.spi.input.Durations;
+import io.schism.base.spi.input.InputValue;
 import io.schism.checkers.UsageException;
-import io.schism.nemesis.spi.input.Durations;
-import io.schism.nemesis.spi.input.InputValue;
 import io.schism.results.spi.format.TextFormat;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.simulation.FailoverStatistics.Way;
@@ -81,7 +82,7 @@ final class DeploymentFile {
                     && Pattern.compile("(?m)^(?:\\{\\s*)?\"?(?:" + String.join("|", KEYS) + ")\"?:")
                             .matcher(read(Path.of(argument)))
                             .find();
-        } catch (UsageException | InvalidPathException unreadable) {
+        } catch (InputException | InvalidPathException unreadable) {
             return false;
         }
     }
@@ -113,7 +114,7 @@ final class DeploymentFile {
                     applied.put(key, input);
                 }
             });
-        } catch (UsageException e) {
+        } catch (InputException e) {
             throw new UsageException(path + ": " + e.getMessage(), e);
         }
         return new DeploymentFile(path, applied);
@@ -155,7 +156,7 @@ final class DeploymentFile {
         }
         try {
             return value.interpret(interpretation);
-        } catch (UsageException e) {
+        } catch (InputException e) {
             throw new UsageException(path + ": " + e.getMessage(), e);
         }
     }

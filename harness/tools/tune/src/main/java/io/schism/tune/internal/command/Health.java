@@ -1,7 +1,7 @@
 package io.schism.tune.internal.command;
 
 import io.schism.api.system.timeouts.Timeouts;
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.tune.internal.Advisor;
 import io.schism.tune.internal.StallProfile;
 import io.schism.tune.internal.observation.ClusterLogs;

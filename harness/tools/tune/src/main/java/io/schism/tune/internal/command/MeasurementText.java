@@ -2,7 +2,7 @@ package io.schism.tune.internal.command;
 
 import static io.schism.api.system.timeouts.Timeouts.format;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.tune.internal.Distribution;
 import io.schism.tune.internal.Measurement;

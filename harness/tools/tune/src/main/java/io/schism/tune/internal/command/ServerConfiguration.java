@@ -1,6 +1,6 @@
 package io.schism.tune.internal.command;
 
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import io.schism.tune.internal.Conditions;
 import io.schism.tune.internal.configuration.Configuration;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ record ServerConfiguration(Conditions conditions, List<String> ignored) {
         try {
             var unused = conditions.create(conditions.defaultTimeouts());
             return true;
-        } catch (UsageException rejected) {
+        } catch (InputException rejected) {
             return false;
         }
     }

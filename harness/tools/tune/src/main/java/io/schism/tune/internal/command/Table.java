@@ -1,6 +1,6 @@
 package io.schism.tune.internal.command;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;

@@ -2,10 +2,10 @@ package io.schism.tune.internal.command;
 
 import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.base.spi.input.Durations;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.cli.spi.console.Interrupts;
-import io.schism.nemesis.spi.input.Durations;
 import io.schism.results.spi.store.Json;
 import io.schism.tune.internal.Advice;
 import io.schism.tune.internal.Conditions;

@@ -1,6 +1,6 @@
 package io.schism.tune.internal.command;
 
-import io.schism.results.spi.file.DirectoryTree;
+import io.schism.base.spi.file.DirectoryTree;
 import io.schism.tune.internal.TunedDeployment;
 import java.io.IOException;
 import java.nio.file.Files;

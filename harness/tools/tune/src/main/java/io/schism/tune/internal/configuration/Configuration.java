@@ -3,6 +3,7 @@ package io.schism.tune.internal.configuration;
 import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.base.InputException;
 import io.schism.checkers.UsageException;
 import java.util.Collection;
 import java.util.Map;
@@ -52,7 +53,7 @@ public record Configuration(
                 .anyMatch(system -> system.deployments().stream().anyMatch(deployment -> {
                     try {
                         return read(path, text, system, Optional.of(deployment)).stated;
-                    } catch (UsageException declined) {
+                    } catch (InputException declined) {
                         return false;
                     }
                 }));

@@ -1,5 +1,6 @@
 package io.schism.tune.internal.configuration;
 
+import io.schism.base.InputException;
 import io.schism.checkers.UsageException;
 import io.schism.tune.internal.configuration.Section.Kind;
 import io.schism.tune.internal.configuration.Section.Overrides;
@@ -106,7 +107,7 @@ final class ConfigurationParser {
             try {
                 read(text.contains("\n") ? value : text, section);
                 text = "";
-            } catch (UsageException prose) {
+            } catch (InputException prose) {
                 // The text stays a value, and is declined if it mentions a timeout.
             }
             nesting--;

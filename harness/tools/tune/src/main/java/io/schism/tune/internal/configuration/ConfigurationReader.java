@@ -3,6 +3,7 @@ package io.schism.tune.internal.configuration;
 import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.base.InputException;
 import io.schism.checkers.UsageException;
 import io.schism.tune.internal.configuration.Section.Entry;
 import io.schism.tune.internal.configuration.Section.Kind;
@@ -45,7 +46,7 @@ final class ConfigurationReader {
         program = system.displayName().replaceFirst(".* ", "").toLowerCase(Locale.ROOT);
         try {
             sections = ConfigurationParser.parse(text, program);
-        } catch (UsageException e) {
+        } catch (InputException e) {
             throw incomplete(String.valueOf(e.getMessage()));
         }
     }
@@ -204,11 +205,11 @@ final class ConfigurationReader {
         }
     }
 
-    private static UsageException differing(String details) {
+    private static InputException differing(String details) {
         return new UsageException("has members that differ (" + details + "); give all members the same setting");
     }
 
-    private UsageException incomplete(String reason) {
+    private InputException incomplete(String reason) {
         return new UsageException(
                 reason + "; pass the file that sets the timeouts, or the timeouts themselves, such as "
                         + (system.timer() == TimeoutModel.Timer.TICKING ? "250ms/2500ms" : "1s/2s"));
@@ -234,7 +235,7 @@ final class ConfigurationReader {
         }
         try {
             return spelling.parse(values);
-        } catch (UsageException e) {
+        } catch (InputException e) {
             throw new UsageException("is invalid: " + e.getMessage(), e);
         }
     }
@@ -260,7 +261,7 @@ final class ConfigurationReader {
     private static boolean isTimeout(Entry entry, DeploymentProfile deployment) {
         try {
             return deployment.parse(Map.of(entry.key(), entry.value())).isPresent();
-        } catch (UsageException malformedValue) {
+        } catch (InputException malformedValue) {
             return true;
         }
     }

@@ -1,7 +1,7 @@
 package io.schism.tune.internal.input;
 
+import io.schism.base.spi.text.LineSplitter;
 import io.schism.checkers.history.MalformedHistoryException;
-import io.schism.results.spi.logtext.LineSplitter;
 import io.schism.results.spi.logtext.TimestampParser;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -9,7 +9,7 @@ import io.schism.api.system.timeouts.LogEvent.Campaign;
 import io.schism.api.system.timeouts.LogEvent.Stall;
 import io.schism.api.system.timeouts.LogEvent.Symptom;
 import io.schism.api.system.timeouts.Timeouts;
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.tune.internal.observation.ClusterLogs.Cause;
 import io.schism.tune.internal.observation.ClusterLogs.Election;
 import io.schism.tune.internal.observation.Finding.Kind;

@@ -4,7 +4,7 @@ import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.LogEvent;
 import io.schism.api.system.timeouts.LogEvent.Symptom;
 import io.schism.api.system.timeouts.TimeoutModel;
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.tune.internal.configuration.Configuration;
 import io.schism.tune.internal.input.InputFiles;
 import io.schism.tune.internal.input.LogEnvelopes;

@@ -1,6 +1,6 @@
 package io.schism.tune.internal.observation;
 
-import io.schism.nemesis.spi.input.Durations;
+import io.schism.base.spi.input.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -2,8 +2,8 @@ package io.schism.tune.internal.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.base.spi.file.DirectoryTree;
 import io.schism.cli.CommandRun;
-import io.schism.results.spi.file.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package io.schism.tune.internal.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.system.timeouts.TimeoutModel;
+import io.schism.base.spi.file.DirectoryTree;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.results.spi.file.DirectoryTree;
 import io.schism.tune.internal.Conditions;
 import io.schism.tune.internal.observation.ClusterLogs;
 import io.schism.tune.internal.observation.Observations;

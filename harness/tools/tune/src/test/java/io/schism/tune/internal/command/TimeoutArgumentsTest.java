@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.tune.internal.Conditions;
 import io.schism.tune.internal.command.simulate.TimeoutArguments;
@@ -76,7 +76,7 @@ class TimeoutArgumentsTest {
             })
     void rejectsMistakes(String name, String text, String reason) {
         assertThatThrownBy(() -> TimeoutArguments.timeouts("--check", text, SYSTEMS.get(name)))
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContaining(reason);
     }
 }

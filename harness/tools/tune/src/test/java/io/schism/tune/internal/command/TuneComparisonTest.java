@@ -3,7 +3,7 @@ package io.schism.tune.internal.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import io.schism.tune.internal.Conditions;
 import io.schism.tune.internal.MeasuredComparison;
 import io.schism.tune.internal.SampleDeployments;
@@ -26,7 +26,7 @@ class TuneComparisonTest {
         assertThat(TuneComparison.current(product, "2s").arguments())
                 .isEqualTo("--set election-s=2 --set heartbeat-ms=200");
         assertThatThrownBy(() -> TuneComparison.current(stated, "2s"))
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessage("--current and --set election-s=7 both state the timeout; omit one");
     }
 
@@ -38,10 +38,10 @@ class TuneComparisonTest {
     @Test
     void rejectsTimeoutThatAdapterCannotConfigure() {
         assertThatThrownBy(() -> settings("1500ms"))
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContainingAll("--try (1500ms) cannot be configured", "is 1 s");
         assertThatThrownBy(() -> settings("election-s=2"))
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContaining("must be an election timeout");
     }
 
@@ -55,7 +55,7 @@ class TuneComparisonTest {
         });
 
         assertThatThrownBy(() -> TuneComparison.current(unnamed, null))
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContainingAll("product names no timeout", "timeoutSettings");
     }
 

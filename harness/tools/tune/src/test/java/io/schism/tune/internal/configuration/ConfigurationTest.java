@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.system.timeouts.TimeoutModel;
-import io.schism.checkers.UsageException;
+import io.schism.base.InputException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.tune.internal.Conditions;
 import java.io.IOException;
@@ -148,7 +148,7 @@ class ConfigurationTest {
             """)
     void declinesWhatItCannotReadInFull(String system, String text, String reason) {
         assertThatThrownBy(() -> read(system, text))
-                .isInstanceOf(UsageException.class)
+                .isInstanceOf(InputException.class)
                 .hasMessageContaining(reason)
                 .hasMessageNotContaining("\n");
     }

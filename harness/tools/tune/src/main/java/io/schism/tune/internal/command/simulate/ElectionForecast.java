@@ -1,6 +1,6 @@
 package io.schism.tune.internal.command.simulate;
 
-import io.schism.checkers.spi.Formats;
+import io.schism.base.spi.text.Formats;
 import io.schism.results.spi.store.Json;
 import io.schism.simulation.ClusterModel;
 import io.schism.simulation.FailoverStatistics;

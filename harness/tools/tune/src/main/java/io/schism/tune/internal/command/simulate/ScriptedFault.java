@@ -1,8 +1,8 @@
 package io.schism.tune.internal.command.simulate;
 
+import io.schism.base.spi.input.Durations;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.control.Link;
-import io.schism.nemesis.spi.input.Durations;
 import io.schism.simulation.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;

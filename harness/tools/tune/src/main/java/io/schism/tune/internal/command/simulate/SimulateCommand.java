@@ -2,8 +2,8 @@ package io.schism.tune.internal.command.simulate;
 
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.spi.Formats;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Subcommand;

@@ -3,8 +3,9 @@ package io.schism.tune.internal.command.simulate;
 import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.base.InputException;
+import io.schism.base.spi.input.Durations;
 import io.schism.checkers.UsageException;
-import io.schism.nemesis.spi.input.Durations;
 import io.schism.tune.internal.configuration.Configuration;
 import java.io.IOException;
 import java.io.InputStream;
@@ -102,7 +103,7 @@ public final class TimeoutArguments {
         Configuration found;
         try {
             found = Configuration.read(text, content, system, known);
-        } catch (UsageException e) {
+        } catch (InputException e) {
             throw new UsageException(option + " (" + text.replace('\n', ' ') + ") " + e.getMessage(), e);
         }
         if (file.isEmpty()
@@ -159,7 +160,7 @@ public final class TimeoutArguments {
         return time;
     }
 
-    private static UsageException malformed(String option, String text, TimeoutModel system) {
+    private static InputException malformed(String option, String text, TimeoutModel system) {
         String own = system.deployments()
                 .get(0)
                 .configuration(system.defaults())

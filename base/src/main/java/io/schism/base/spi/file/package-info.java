@@ -1,0 +1,5 @@
+/** Finds, hashes and removes files. */
+@NullMarked
+package io.schism.base.spi.file;
+
+import org.jspecify.annotations.NullMarked;

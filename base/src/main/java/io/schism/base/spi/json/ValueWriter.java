@@ -1,0 +1,56 @@
+package io.schism.base.spi.json;
+
+import io.schism.base.spi.secret.Secrets;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.core.JsonGenerator;
+
+/** Writes the values of a history as JSON. Stateless. */
+public final class ValueWriter {
+    private ValueWriter() {}
+
+    /**
+     * Writes null, a Boolean, a Long, a finite Double, a String, a List, or a Map with String keys.
+     *
+     * @throws IllegalArgumentException if the value or a nested value has another type
+     */
+    public static void write(JsonGenerator generator, @Nullable Object value) throws IOException {
+        if (value == null) {
+            generator.writeNull();
+        } else if (value instanceof Long number) {
+            generator.writeNumber(number.longValue());
+        } else if (value instanceof String text) {
+            generator.writeString(Secrets.mask(text));
+        } else if (value instanceof List<?> list) {
+            generator.writeStartArray();
+            for (int i = 0; i < list.size(); i++) {
+                write(generator, list.get(i));
+            }
+            generator.writeEndArray();
+        } else if (value instanceof Map<?, ?> map) {
+            generator.writeStartObject();
+            for (Map.Entry<?, ?> entry : map.entrySet()) {
+                generator.writeFieldName(name(entry.getKey()));
+                write(generator, entry.getValue());
+            }
+            generator.writeEndObject();
+        } else if (value instanceof Boolean bool) {
+            generator.writeBoolean(bool);
+        } else if (value instanceof Double number && !number.isNaN() && !number.isInfinite()) {
+            generator.writeNumber(number.doubleValue());
+        } else {
+            throw new IllegalArgumentException(
+                    "value " + value + " (" + value.getClass().getSimpleName()
+                            + ") cannot be written to a history; use null, Boolean, Long, finite Double, String, List or Map");
+        }
+    }
+
+    private static String name(@Nullable Object key) {
+        if (key instanceof String text) {
+            return Secrets.mask(text);
+        }
+        throw new IllegalArgumentException("map key " + key + " cannot be written to a history; use a String");
+    }
+}

@@ -1,0 +1,5 @@
+/** Finds, starts and inspects programs. */
+@NullMarked
+package io.schism.base.spi.process;
+
+import org.jspecify.annotations.NullMarked;

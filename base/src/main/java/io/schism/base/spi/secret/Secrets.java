@@ -1,0 +1,278 @@
+package io.schism.base.spi.secret;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The secrets of this process. Thread-safe.
+ *
+ * <ol>
+ *   <li>Input is {@linkplain #seal sealed}: a reference such as <code>${SCHISM_SECRET_PASSWORD}</code> takes the place
+ *       of each secret, so the rest of Schism can store, print and compare it.
+ *   <li>The value is {@linkplain #reveal revealed} to the system under test only. It comes from the input of this
+ *       process, or from the environment variable that the reference names.
+ *   <li>Output is {@linkplain #mask masked}, because nodes, clients and adapters echo what they were given.
+ * </ol>
+ *
+ * The state is global, like the environment that it extends, because no writer may be left out.
+ */
+public final class Secrets {
+    /** A stored run may come from anyone, so it can name no other variable. */
+    private static final String PREFIX = "SCHISM_SECRET_";
+
+    private static final Pattern REFERENCE = Pattern.compile("\\$\\{(" + PREFIX + "\\w+)}");
+    private static final Pattern REFERENCE_START = Pattern.compile("\\$\\{\\w*$");
+    private static final int MAX_REFERENCE_LENGTH = 128;
+
+    private static final String ANONYMOUS = "***";
+    private static final int MAX_ORIGINALS = 1000;
+
+    /** The options of Schism whose values may have a secret. */
+    private static final Set<String> OPTIONS = Set.of("--set", "--set-both", "--client", "--arg", "--password");
+
+    private static final SecretRule RULE = new SecretRule();
+
+    /** The longest value comes first, because it may contain another. Replaced as a whole, under the class's lock. */
+    private static volatile List<Secret> known = List.of();
+
+    /** @param given false if it is only {@linkplain #watch watched} */
+    private record Secret(String variable, EchoPattern echo, boolean given) {}
+
+    static {
+        new TreeMap<>(System.getenv()).forEach((variable, value) -> {
+            if (variable.startsWith(PREFIX) && !value.isEmpty()) {
+                add(variable, value, true);
+            }
+        });
+    }
+
+    private Secrets() {}
+
+    /** Makes settings secret whose names do not say so. */
+    public static void mark(Collection<String> names) {
+        names.forEach(RULE::mark);
+    }
+
+    /** Returns the value of a setting with a reference in place of each secret, and remembers those. Idempotent. */
+    public static String seal(String name, String value) {
+        StringBuilder sealed = new StringBuilder();
+        int copied = 0;
+        for (SecretRule.Span span : RULE.find(name, value)) {
+            String secret = value.substring(span.start(), span.end());
+            sealed.append(value, copied, span.start()).append(remember(variableFor(name, span), secret, true));
+            copied = span.end();
+        }
+        return sealRepetitions(sealed.append(value, copied, value.length()).toString());
+    }
+
+    /** Seals the known secrets in a text. An escaped form is a secret of its own, so that it is revealed as written. */
+    private static String sealRepetitions(String text) {
+        String sealed = text;
+        for (Secret secret : known) {
+            sealed = secret.echo().replaceIn(sealed, echo -> remember(secret.variable(), echo, true));
+        }
+        return sealed;
+    }
+
+    /** {@linkplain #seal(String, String) Seals} each setting, in order. */
+    public static Map<String, String> seal(Map<String, String> settings) {
+        Map<String, String> sealed = new LinkedHashMap<>(settings);
+        sealed.replaceAll(Secrets::seal);
+        sealed.replaceAll((name, value) -> sealRepetitions(value)); // of a later setting's secret
+        return sealed;
+    }
+
+    /** Seals the arguments of a program, in which an option and its secret may be separate elements. */
+    public static List<String> sealArguments(List<String> arguments) {
+        List<String> sealed = new ArrayList<>();
+        String option = "";
+        for (String argument : arguments) {
+            sealed.add(seal(argument.startsWith("-") ? "" : option, argument));
+            option = argument.matches("--?[\\w.-]+") ? argument.replaceFirst("--?", "") : "";
+        }
+        return List.copyOf(sealed);
+    }
+
+    /** Seals the settings, and the arguments of programs, in a command line of Schism. */
+    public static List<String> sealCommand(List<String> command) {
+        List<String> sealed = new ArrayList<>(command);
+        List<String> nodeArguments = new ArrayList<>();
+        for (int i = 0; i < command.size(); i++) {
+            String option = command.get(i).split("=", 2)[0];
+            if (!OPTIONS.contains(option)) {
+                continue;
+            }
+            String head = command.get(i).equals(option) ? "" : option + "=";
+            if (head.isEmpty() && ++i == command.size()) {
+                break;
+            }
+            String value = command.get(i).substring(head.length());
+            if (option.equals("--arg")) {
+                nodeArguments.add(value);
+                sealed.set(i, head + sealArguments(nodeArguments).get(nodeArguments.size() - 1));
+            } else if (!option.startsWith("--set")) {
+                sealed.set(i, head + seal(option.substring(2), value));
+            } else if (value.contains("=")) {
+                String[] setting = value.split("=", 2);
+                sealed.set(i, head + setting[0] + "=" + seal(setting[0], setting[1]));
+            }
+        }
+        return List.copyOf(sealed);
+    }
+
+    /**
+     * Remembers the secrets among variables that Schism does not store, so that their echoes are masked. No reference
+     * reveals them, because a stored run could name them.
+     */
+    public static void watch(Map<String, String> variables) {
+        Map<String, String> others = new TreeMap<>(variables);
+        others.keySet().removeIf(name -> name.startsWith(PREFIX) || name.equals("PWD")); // the working directory
+        others.forEach((name, value) -> RULE.find(name, value)
+                .forEach(span -> remember(variableFor(name, span), value.substring(span.start(), span.end()), false)));
+    }
+
+    /** Returns whether a setting is secret as a whole, and sealed. */
+    public static boolean isSealed(String name, String value) {
+        return REFERENCE.matcher(value).matches() && RULE.isSecret(name, value);
+    }
+
+    /** Returns a text with the value in place of each reference, as far as the values are known. */
+    public static String reveal(String text) {
+        return REFERENCE
+                .matcher(text)
+                .replaceAll(match -> Matcher.quoteReplacement(values().getOrDefault(match.group(1), match.group())));
+    }
+
+    /** Returns a line that names the first secret of these settings whose value is unknown, and how to give it. */
+    public static Optional<String> missing(Map<String, String> settings) {
+        return settings.entrySet().stream()
+                .flatMap(setting -> variablesIn(setting.getValue())
+                        .filter(variable -> !values().containsKey(variable))
+                        .map(variable -> "the setting " + setting.getKey() + " needs a secret, which Schism does not"
+                                + " store; put it in the environment variable " + variable))
+                .findFirst();
+    }
+
+    /** Returns the environment variables that the references in a text name. */
+    public static Stream<String> variablesIn(String text) {
+        return REFERENCE.matcher(text).results().map(match -> match.group(1));
+    }
+
+    /** Returns the values that references reveal, by their variables. */
+    public static Map<String, String> values() {
+        return byVariable(known.stream().filter(Secret::given));
+    }
+
+    /** Returns the environment variables with which a child process of Schism can undo {@link #mask}. */
+    public static Map<String, String> forChild() {
+        return byVariable(known.stream());
+    }
+
+    private static Map<String, String> byVariable(Stream<Secret> secrets) {
+        return secrets.collect(
+                Collectors.toMap(Secret::variable, secret -> secret.echo().value()));
+    }
+
+    /** Returns whether there is anything to mask. */
+    public static boolean exist() {
+        return !known.isEmpty();
+    }
+
+    /** Returns a text with a reference in place of each echo of a secret. Texts that differ remain different. */
+    public static String mask(String text) {
+        String masked = text;
+        for (Secret secret : known) {
+            masked = secret.echo().replaceIn(masked, echo -> reference(secret.variable()));
+        }
+        return masked;
+    }
+
+    /** Returns a text of the same length, with asterisks in place of each echo of a secret. */
+    public static String blank(String text) {
+        String blanked = text;
+        for (Secret secret : known) {
+            blanked = secret.echo().replaceIn(blanked, echo -> "*".repeat(echo.length()));
+        }
+        return blanked;
+    }
+
+    /** Like {@link #blank}, for free text such as a log, which can also do without a secret that is a plain word. */
+    public static String blankProse(String text) {
+        String blanked = blank(text);
+        for (Secret secret : known) {
+            blanked = secret.echo().blankWordIn(blanked);
+        }
+        return blanked;
+    }
+
+    /** Returns a name that depends neither on the secrets in it, nor on the variables that hold them. */
+    public static String anonymize(String name) {
+        return REFERENCE.matcher(mask(name)).replaceAll(ANONYMOUS);
+    }
+
+    /** Returns the names that {@link #anonymize} may have turned into this one, given the secrets of this process. */
+    public static List<String> originals(String anonymous) {
+        String[] parts = anonymous.split(Pattern.quote(ANONYMOUS), -1);
+        Set<String> values = new TreeSet<>(values().values());
+        Stream<String> names = Stream.of(parts[0]);
+        for (String part : List.of(parts).subList(1, parts.length)) {
+            names = names.flatMap(start -> values.stream().map(value -> start + value + part));
+        }
+        return parts.length == 1 ? List.of() : names.limit(MAX_ORIGINALS).toList();
+    }
+
+    static boolean isInReference(String text, int index) {
+        return REFERENCE_START
+                .matcher(text)
+                .region(Math.max(0, index - MAX_REFERENCE_LENGTH), index)
+                .find();
+    }
+
+    private static String reference(String variable) {
+        return "${" + variable + "}";
+    }
+
+    private static String variableFor(String setting, SecretRule.Span span) {
+        String label = span.name().equals(setting) || setting.isEmpty() ? span.name() : setting + "_" + span.name();
+        return PREFIX + label.replaceAll("\\W+", "_").toUpperCase(Locale.ROOT);
+    }
+
+    /** Returns the reference for a value. A second value for the same variable gets a number. */
+    private static synchronized String remember(String plain, String value, boolean given) {
+        if (REFERENCE.matcher(value).find()) {
+            return value;
+        }
+        Map<String, String> taken = byVariable(known.stream());
+        String variable = IntStream.iterate(1, number -> number + 1)
+                .mapToObj(number -> number == 1 ? plain : plain + "_" + number)
+                .filter(candidate -> taken.getOrDefault(candidate, value).equals(value))
+                .findFirst()
+                .orElseThrow();
+        if (!(given ? values() : taken).containsKey(variable)) {
+            add(variable, value, given);
+        }
+        return reference(variable);
+    }
+
+    private static synchronized void add(String variable, String value, boolean given) {
+        known = Stream.concat(
+                        known.stream().filter(secret -> !secret.variable().equals(variable)),
+                        Stream.of(new Secret(variable, new EchoPattern(value), given)))
+                .sorted(Comparator.comparingInt(secret -> -secret.echo().value().length()))
+                .toList();
+    }
+}

@@ -1,0 +1,5 @@
+/** Background threads. */
+@NullMarked
+package io.schism.base.spi.thread;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Explains errors of the class path, which never count against a system under test. */
-@NullMarked
-package io.schism.checkers.spi.linkage;
-
-import org.jspecify.annotations.NullMarked;
