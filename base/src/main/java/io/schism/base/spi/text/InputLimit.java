@@ -1,33 +1,79 @@
 package io.schism.base.spi.text;
 
 import io.schism.base.InputException;
+import java.time.Duration;
 
-/** The limits on what Schism reads from files, nodes and servers. */
+/**
+ * The limits on what Schism reads from files, nodes and servers. Each lies above what real input needs. The page
+ * {@code docs/reference/input-limits.md} is generated from this list, in this order.
+ */
 public enum InputLimit {
-    /** The length of a file that is read whole, such as a configuration, a test file or a schedule. */
-    FILE_LENGTH(16 << 20, "characters");
+    // Users' files
+    FILE_LENGTH(16 << 20, "characters", "A file that is read whole, such as a configuration or a test file"),
 
-    private final int value;
+    LINE_LENGTH(64 << 20, "characters", "A line of a file that is read line by line, such as a history"),
+
+    NESTING(500, "levels", "The nesting of lists, maps and elements"),
+
+    NUMBER_LENGTH(1_000, "characters", "A number"),
+
+    EXPANSION(200, "times its size", "The expansion of compressed input, over a whole file or archive"),
+
+    // Servers
+    RESPONSE_SIZE(64 << 20, "bytes", "A server's response that is read whole"),
+
+    RESPONSE_TIME(60, "seconds", "The time for a server's whole response"),
+
+    // Nodes and helper programs
+    MESSAGE_LENGTH(16 << 20, "characters", "A message of one line from a node, a client program or a helper program");
+
+    private final long value;
     private final String unit;
+    private final String description;
 
-    InputLimit(int value, String unit) {
+    InputLimit(long value, String unit, String description) {
         this.value = value;
         this.unit = unit;
+        this.description = description;
+    }
+
+    /** Returns the largest amount that is accepted, for a limit below 2^31. */
+    public int value() {
+        return Math.toIntExact(value);
     }
 
     /** Returns the largest amount that is accepted. */
-    public int value() {
+    public long longValue() {
         return value;
     }
 
+    /** Returns a limit whose unit is seconds. */
+    public Duration duration() {
+        return Duration.ofSeconds(value);
+    }
+
+    /** Returns what the limit bounds, as Markdown. */
+    public String description() {
+        return description;
+    }
+
     /**
-     * Returns the exception for an input beyond this limit.
+     * Says that an input is beyond this limit.
+     *
+     * @param what the input, such as a file's name or {@code line 3 of metrics.txt}
+     */
+    public String exceededBy(String what) {
+        return what + " exceeds the limit of " + this;
+    }
+
+    /**
+     * Returns the exception for a user's input beyond this limit.
      *
      * @param what the input, such as a file's name or {@code line 3 of metrics.txt}
      * @param remedy what the user can do about it
      */
     public InputException exceededBy(String what, String remedy) {
-        return new InputException(what + " exceeds the limit of " + this + "; " + remedy);
+        return new InputException(exceededBy(what) + "; " + remedy);
     }
 
     /** Returns the limit with its unit. */

@@ -14,6 +14,8 @@ public enum ReferencePage {
     FAULTS("faults.md", FaultPage::text),
     /** The supported versions of the libraries that users provide. */
     SUPPORTED_VERSIONS("supported-versions.md", SupportedVersionsPage::text),
+    /** The limits on what Schism reads. */
+    INPUT_LIMITS("input-limits.md", InputLimitPage::text),
     /** A comparison of simulated and measured election times, and the partitions that a simulated cluster survives. */
     ELECTIONS("elections.md", ElectionPage::text);
 
