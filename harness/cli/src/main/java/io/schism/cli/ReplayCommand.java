@@ -12,7 +12,7 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
-import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.StoredJson;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,7 +111,7 @@ final class ReplayCommand extends Subcommand {
                 new ReplaySeries(recording, binary, against, once ? Optional.empty() : Optional.of(times), progress);
         try (Interrupts interrupts = Interrupts.handledBy(replays::stop)) {
             ReplaySeries.Result result = replays.run();
-            (json ? List.of(Json.line(result.json())) : result.lines()).forEach(out()::println);
+            (json ? List.of(StoredJson.line(result.json())) : result.lines()).forEach(out()::println);
             out().flush();
             return ExitCode.of(result.verdict()).number();
         }

@@ -3,6 +3,7 @@ package io.schism.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.learn.internal.lessons.Experiment.Stepped;
@@ -10,7 +11,7 @@ import io.schism.learn.internal.lessons.LessonCatalog;
 import io.schism.learn.internal.lessons.Recordings;
 import io.schism.linux.Requires;
 import io.schism.lockstep.spi.step.SteppedProcess;
-import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.StoredJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,9 +80,9 @@ class LearnCommandIT {
                 "needs the etcd that the lessons were recorded on");
 
         for (Stepped schedule : schedules) {
-            assertThat(Json.object(Json.line(recordings.record(schedule))))
+            assertThat(Json.object(StoredJson.line(recordings.record(schedule))))
                     .as(schedule.name())
-                    .isEqualTo(Json.object(Json.line(recordings.of(schedule))));
+                    .isEqualTo(Json.object(StoredJson.line(recordings.of(schedule))));
         }
         Stepped wrong = new Stepped("wrong.schedule", first.schedule().replace("term=3", "term=4"), first.expected());
         assertThatThrownBy(() -> recordings.of(wrong))

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.schism.api.system.DatabaseProvider;
+import io.schism.base.spi.json.Json;
 import io.schism.core.ClusterTest;
-import io.schism.results.spi.store.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;

@@ -1,4 +1,4 @@
-/** Reads JSON objects and writes JSON values. */
+/** Reads and writes JSON. Start at {@link Json}. */
 @NullMarked
 package io.schism.base.spi.json;
 

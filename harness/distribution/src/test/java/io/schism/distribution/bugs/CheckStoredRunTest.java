@@ -16,10 +16,10 @@ import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.KnownBug;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RoleLog;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
+import io.schism.results.spi.store.StoredJson;
 import io.schism.results.spi.verdict.RunVerdict;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -217,7 +217,7 @@ class CheckStoredRunTest extends RecognitionFixture {
         History history = history();
         Files.write(
                 directory.resolve("history.jsonl"),
-                history.operations().stream().map(Json::line).toList());
+                history.operations().stream().map(StoredJson::line).toList());
         RunDirectory run = RunStore.open(directory);
         run.writeInfo(info);
         try (RoleLog log = RoleLog.create(run.rolesFile())) {

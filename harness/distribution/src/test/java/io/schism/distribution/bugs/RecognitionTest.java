@@ -26,10 +26,10 @@ import io.schism.results.spi.logtext.LogFormat;
 import io.schism.results.spi.run.Incident;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.KnownBug;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RoleLog;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
+import io.schism.results.spi.store.StoredJson;
 import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.BugLabel;
 import io.schism.results.spi.verdict.Failure;
@@ -407,7 +407,7 @@ class RecognitionTest extends RecognitionFixture {
         run.writeInfo(record.info().withOrigin(Instant.EPOCH));
         Files.write(
                 run.historyFile(),
-                record.history().operations().stream().map(Json::line).toList());
+                record.history().operations().stream().map(StoredJson::line).toList());
         try (RoleLog log = RoleLog.create(run.rolesFile())) {
             roles.forEach(change -> log.append(change.node(), change.time(), change.role(), change.term()));
         }

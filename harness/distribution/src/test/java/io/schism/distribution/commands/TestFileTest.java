@@ -2,6 +2,7 @@ package io.schism.distribution.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.base.spi.json.Json;
 import io.schism.cli.CommandRun;
 import io.schism.cli.Main;
 import io.schism.cli.PublishedSchemas;
@@ -14,7 +15,6 @@ import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
-import io.schism.results.spi.store.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

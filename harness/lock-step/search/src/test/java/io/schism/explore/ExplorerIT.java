@@ -3,10 +3,11 @@ package io.schism.explore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.base.spi.json.Json;
 import io.schism.lockstep.NodeIsolation;
 import io.schism.lockstep.toy.ToyStore;
 import io.schism.results.spi.comparison.ReferenceComparison;
-import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.StoredJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,7 +105,8 @@ class ExplorerIT {
         assertThat(Files.readString(run.resolve("report.html")))
                 .contains("Comparison with the reference", "old-1.schedule")
                 .doesNotContain("Worst new violation");
-        ReferenceComparison comparison = Json.readFile(run.resolve(ReferenceComparison.FILE), ReferenceComparison.class)
+        ReferenceComparison comparison = StoredJson.readFile(
+                        run.resolve(ReferenceComparison.FILE), ReferenceComparison.class)
                 .orElseThrow();
         assertThatThrownBy(() -> Explorer.of(new Forgetful()).runs(directory).replay(run.resolve("old-1.schedule")))
                 .hasMessageContaining(comparison.old().get(0).message());

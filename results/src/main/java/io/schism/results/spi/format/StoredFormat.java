@@ -1,9 +1,7 @@
 package io.schism.results.spi.format;
 
-import java.io.IOException;
-import java.time.Instant;
+import io.schism.base.spi.json.Json;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -12,26 +10,18 @@ import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonSetter;
 import shaded.schism.com.fasterxml.jackson.annotation.Nulls;
 import shaded.schism.com.fasterxml.jackson.core.JsonParseException;
-import shaded.schism.com.fasterxml.jackson.core.JsonParser;
 import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
-import shaded.schism.com.fasterxml.jackson.databind.DeserializationContext;
 import shaded.schism.com.fasterxml.jackson.databind.DeserializationFeature;
-import shaded.schism.com.fasterxml.jackson.databind.JsonDeserializer;
 import shaded.schism.com.fasterxml.jackson.databind.JsonMappingException;
 import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.MapperFeature;
 import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
-import shaded.schism.com.fasterxml.jackson.databind.cfg.EnumFeature;
 import shaded.schism.com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import shaded.schism.com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import shaded.schism.com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import shaded.schism.com.fasterxml.jackson.databind.introspect.Annotated;
 import shaded.schism.com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import shaded.schism.com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
-import shaded.schism.com.fasterxml.jackson.databind.json.JsonMapper;
-import shaded.schism.com.fasterxml.jackson.databind.module.SimpleModule;
 import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
-import shaded.schism.com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 
 /**
  * A versioned JSON format: a record, and the migrations that lead to it. It describes a file, or each line of one.
@@ -47,19 +37,10 @@ public final class StoredFormat<T> {
     /** The key that holds the version. */
     public static final String VERSION_KEY = "formatVersion";
 
-    private static final JsonSetter.Value EMPTY = JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY);
-    private static final ObjectMapper MAPPER = JsonMapper.builder()
+    private static final ObjectMapper MAPPER = Json.builder()
             .annotationIntrospector(new RequiredUnlessOmitted())
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
-            .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
-            .enable(EnumFeature.WRITE_ENUMS_TO_LOWERCASE)
-            .withConfigOverride(String.class, type -> type.setSetterInfo(EMPTY))
-            .withConfigOverride(List.class, type -> type.setSetterInfo(EMPTY))
-            .withConfigOverride(Map.class, type -> type.setSetterInfo(EMPTY))
-            .addModule(new SimpleModule()
-                    .addSerializer(Instant.class, ToStringSerializer.instance)
-                    .addDeserializer(Instant.class, new IsoInstant()))
             .build();
 
     private final Class<?> type;
@@ -230,13 +211,6 @@ public final class StoredFormat<T> {
             return member.getRawType().isPrimitive() && !member.hasAnnotation(JsonInclude.class)
                     ? JsonSetter.Value.forValueNulls(Nulls.FAIL)
                     : super.findSetterInfo(member);
-        }
-    }
-
-    private static final class IsoInstant extends JsonDeserializer<Instant> {
-        @Override
-        public Instant deserialize(JsonParser parser, DeserializationContext context) throws IOException {
-            return Instant.parse(parser.getText());
         }
     }
 }

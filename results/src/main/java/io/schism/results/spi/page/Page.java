@@ -3,7 +3,7 @@ package io.schism.results.spi.page;
 import io.schism.base.spi.file.ResourceText;
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Verdict;
-import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.StoredJson;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -131,7 +131,7 @@ public final class Page {
      * escaping it preserves the meaning and hides {@code </script>} and {@code <!--} from the HTML parser.
      */
     private static String embeddableJson(Object data) {
-        return Json.line(data)
+        return StoredJson.line(data)
                 .replace("<", "\\u003c")
                 .replace("\u2028", "\\u2028")
                 .replace("\u2029", "\\u2029");

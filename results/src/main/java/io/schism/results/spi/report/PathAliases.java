@@ -1,7 +1,7 @@
 package io.schism.results.spi.report;
 
+import io.schism.base.spi.json.Json;
 import io.schism.results.spi.spec.TestSpec;
-import io.schism.results.spi.store.Json;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package io.schism.results.spi.spec;
 
 import io.schism.base.InputException;
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.spi.plan.Plan;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 import shaded.schism.com.fasterxml.jackson.databind.ObjectReader;
 
 /** The value of {@link TestKey#PLAN}: the faults of a test, or where to find them. Immutable. */
@@ -38,7 +38,7 @@ public sealed interface FaultPlan {
          * @throws UsageException if the file is unreadable or damaged; the message names it and the line
          */
         public static Inline readLog(Path file) {
-            ObjectReader json = new ObjectMapper().readerForMapOf(Object.class);
+            ObjectReader json = Json.plainMapper().readerForMapOf(Object.class);
             List<Step> steps = new ArrayList<>();
             int number = 0;
             try {

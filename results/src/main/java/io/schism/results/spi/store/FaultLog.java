@@ -1,5 +1,6 @@
 package io.schism.results.spi.store;
 
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.nemesis.spi.lifecycle.FaultEvent;
 import io.schism.results.spi.format.FaultLine;

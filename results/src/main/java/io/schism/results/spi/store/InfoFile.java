@@ -1,5 +1,6 @@
 package io.schism.results.spi.store;
 
+import io.schism.base.spi.json.Json;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;

@@ -1,5 +1,6 @@
 package io.schism.results.spi.store;
 
+import io.schism.base.spi.json.Json;
 import io.schism.base.spi.secret.Secrets;
 import io.schism.results.spi.format.StoredFormat;
 import java.io.BufferedInputStream;
@@ -48,7 +49,7 @@ public final class JsonLines implements Closeable {
      * @throws RunStoreException if the file is unreadable or any other line is damaged; the message names both
      */
     public static <T> List<T> read(Path file, Class<T> type) {
-        return read(file, Json.parser(type), Integer.MAX_VALUE);
+        return read(file, StoredJson.parser(type), Integer.MAX_VALUE);
     }
 
     /** Reads the records of a versioned format, as {@link #read(Path, Class)} does. Each line has its own version. */
@@ -56,7 +57,7 @@ public final class JsonLines implements Closeable {
         return read(file, format::read, Integer.MAX_VALUE);
     }
 
-    private static <T> List<T> read(Path file, Json.Parser<T> parser, int limit) {
+    private static <T> List<T> read(Path file, StoredJson.Parser<T> parser, int limit) {
         try (InputStream in = open(file)) {
             return parseLines(file, in, parser, limit);
         } catch (IOException e) {
@@ -66,12 +67,12 @@ public final class JsonLines implements Closeable {
 
     private static InputStream open(Path file) throws IOException {
         // Not a channel, which an interrupt would close: a run that was stopped must still read its files.
-        return Json.isMissing(file)
+        return StoredJson.isMissing(file)
                 ? InputStream.nullInputStream()
                 : new BufferedInputStream(new FileInputStream(file.toFile()));
     }
 
-    private static <T> List<T> parseLines(Path file, InputStream in, Json.Parser<T> parser, int limit)
+    private static <T> List<T> parseLines(Path file, InputStream in, StoredJson.Parser<T> parser, int limit)
             throws IOException {
         List<T> records = new ArrayList<>();
         boolean more = true;
@@ -88,7 +89,7 @@ public final class JsonLines implements Closeable {
     /** Reads a file of immutable records repeatedly, and parses only the lines that have changed. Thread-safe. */
     public static final class CachingReader<T> {
         private final Path file;
-        private final Json.Parser<T> parser;
+        private final StoredJson.Parser<T> parser;
         private byte[] parsed = new byte[0];
         private List<T> records = List.of();
         private Map<String, T> byLine = Map.of();
@@ -105,7 +106,7 @@ public final class JsonLines implements Closeable {
                 byte[] content = in.readAllBytes();
                 if (!Arrays.equals(content, parsed)) {
                     Map<String, T> present = new HashMap<>();
-                    Json.Parser<T> reusing = line -> {
+                    StoredJson.Parser<T> reusing = line -> {
                         T known = byLine.get(line);
                         T record = known == null ? parser.parse(line) : known;
                         present.put(line, record);
@@ -139,11 +140,12 @@ public final class JsonLines implements Closeable {
         return line.toString(StandardCharsets.UTF_8);
     }
 
-    private static <T> T parse(Path file, int number, String line, Json.Parser<T> parser) {
+    private static <T> T parse(Path file, int number, String line, StoredJson.Parser<T> parser) {
         try {
             return parser.parse(line);
         } catch (JsonProcessingException e) {
-            throw Json.unparsable(file, " is damaged at line " + number + "; restore the file or remove the line", e);
+            throw StoredJson.unparsable(
+                    file, " is damaged at line " + number + "; restore the file or remove the line", e);
         }
     }
 
@@ -162,7 +164,10 @@ public final class JsonLines implements Closeable {
                 finishLastLine(file);
             }
             Files.writeString(
-                    file, Secrets.mask(Json.line(line)) + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+                    file,
+                    Secrets.mask(StoredJson.line(line)) + "\n",
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.APPEND);
         } catch (IOException e) {
             throw new RunStoreException("cannot write", file, e);
         }
@@ -197,7 +202,7 @@ public final class JsonLines implements Closeable {
      */
     public synchronized void append(Object line) {
         try {
-            writer.write(Secrets.mask(Json.line(line)));
+            writer.write(Secrets.mask(StoredJson.line(line)));
             writer.write('\n');
             writer.flush();
         } catch (IOException e) {

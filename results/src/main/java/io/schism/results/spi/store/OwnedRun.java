@@ -66,7 +66,7 @@ public final class OwnedRun {
         }
         try {
             directory.requireSupportedFormat();
-            return Json.readFile(directory.infoFile(), Identity.class)
+            return StoredJson.readFile(directory.infoFile(), Identity.class)
                     .filter(Identity::isComplete)
                     .map(identity -> new OwnedRun(directory, identity));
         } catch (RunStoreException noProof) {

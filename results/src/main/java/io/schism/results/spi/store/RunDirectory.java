@@ -2,6 +2,7 @@ package io.schism.results.spi.store;
 
 import io.schism.base.InputException;
 import io.schism.base.spi.input.InputValue;
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
@@ -223,7 +224,7 @@ public final class RunDirectory {
     /** Returns the stored test, or the empty one if there is none. */
     private TestSpec readTest() {
         try {
-            return Json.isMissing(testFile()) ? TestSpec.EMPTY : TestFile.read(testFile(), this::readKnownKeys);
+            return StoredJson.isMissing(testFile()) ? TestSpec.EMPTY : TestFile.read(testFile(), this::readKnownKeys);
         } catch (InputException e) {
             throw new RunStoreException(testFile() + " is damaged; restore it (" + e.getMessage() + ")");
         }
@@ -234,7 +235,7 @@ public final class RunDirectory {
         TextFormat.TEST
                 .refusal(test, TestKey.all().stream().map(TestKey::name).toList())
                 .ifPresent(refusal -> {
-                    throw Json.unparsable(testFile(), "", refusal);
+                    throw StoredJson.unparsable(testFile(), "", refusal);
                 });
         return TestFile.read(test);
     }
@@ -309,7 +310,7 @@ public final class RunDirectory {
 
     /** Returns the steps of the stored episode; none for a real-time run. */
     public List<String> readSteps() {
-        return Json.readFile(path.resolve(STEPS), String[].class)
+        return StoredJson.readFile(path.resolve(STEPS), String[].class)
                 .map(Arrays::asList)
                 .orElse(List.of());
     }
@@ -381,7 +382,7 @@ public final class RunDirectory {
 
     /** Refuses a run in a newer format, whose files could be misread. */
     void requireSupportedFormat() {
-        long version = Json.readFile(infoFile(), Header.class)
+        long version = StoredJson.readFile(infoFile(), Header.class)
                 .map(Header::formatVersion)
                 .orElse(0L);
         if (version > StoredInfo.FORMAT.version()) {

@@ -1,5 +1,6 @@
 package io.schism.results.spi.store;
 
+import io.schism.base.spi.json.Json;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.format.StoredCards;
@@ -43,7 +44,7 @@ public final class RunFile<T> {
 
     private RunFile(String name, StoredFormat<?> format, Class<T> type) {
         this.name = name;
-        this.format = Json.withSameKeys(format, type);
+        this.format = StoredJson.withSameKeys(format, type);
     }
 
     /** Returns {@code interim.json} as a record with the list {@code violations}. */
@@ -62,7 +63,7 @@ public final class RunFile<T> {
      * @throws RunStoreException if it is unreadable, damaged or too new
      */
     public Optional<T> read(Path run) {
-        return Json.readFile(in(run), format);
+        return StoredJson.readFile(in(run), format);
     }
 
     /**

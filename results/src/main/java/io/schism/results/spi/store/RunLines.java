@@ -33,7 +33,7 @@ public final class RunLines<T> {
 
     /** The lines of {@code crash-points.jsonl}. Each has a version, because several runs can share the file. */
     public static final RunLines<CrashPointEntry> CRASH_POINTS =
-            new RunLines<>(Json.withSameKeys(CrashPointLine.FORMAT, CrashPointEntry.class), true);
+            new RunLines<>(StoredJson.withSameKeys(CrashPointLine.FORMAT, CrashPointEntry.class), true);
 
     private final StoredFormat<T> format;
     private final boolean versioned;
@@ -45,12 +45,12 @@ public final class RunLines<T> {
 
     /** Returns lines that the version of {@code run.json} covers. */
     static <T> RunLines<T> ofRun(StoredFormat<?> format, Class<T> type) {
-        return new RunLines<>(Json.withSameKeys(format, type), false);
+        return new RunLines<>(StoredJson.withSameKeys(format, type), false);
     }
 
     /** Returns the line of {@code faults.jsonl} for an event. */
     public static Object faultLine(FaultEvent event) {
-        ObjectNode line = Json.tree(event);
+        ObjectNode line = StoredJson.tree(event);
         var unused = FaultLine.FORMAT.bind(line); // fails if the event has a key that the format lacks
         return line;
     }

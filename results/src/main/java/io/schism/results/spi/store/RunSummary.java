@@ -51,7 +51,7 @@ public record RunSummary(
                     Verdict.UNKNOWN,
                     e.getCause() instanceof FormatException
                             ? String.valueOf(e.getMessage()).replace(run.path() + File.separator, "")
-                            : Json.parserFailure(e).orElse("test.yaml or run.json is damaged"),
+                            : StoredJson.parserFailure(e).orElse("test.yaml or run.json is damaged"),
                     lastModified(run.path()));
         }
         Verdict verdict = null;

@@ -4,9 +4,9 @@ import io.schism.base.spi.file.DirectoryTree;
 import io.schism.results.spi.format.CampaignLine;
 import io.schism.results.spi.format.ResultFormats;
 import io.schism.results.spi.format.StoredFormat;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunStoreException;
+import io.schism.results.spi.store.StoredJson;
 import io.schism.results.spi.verdict.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,7 +39,7 @@ record CampaignRow(
         String reason) {
     private static final String RUNS = "campaign.jsonl";
     private static final String PAGE = "campaign.html";
-    private static final StoredFormat<Run> FORMAT = Json.withSameKeys(CampaignLine.FORMAT, Run.class);
+    private static final StoredFormat<Run> FORMAT = StoredJson.withSameKeys(CampaignLine.FORMAT, Run.class);
 
     /** The number of runs with one verdict. */
     record Count(String verdict, long runs) {}

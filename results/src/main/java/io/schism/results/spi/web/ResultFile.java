@@ -2,8 +2,8 @@ package io.schism.results.spi.web;
 
 import io.schism.results.spi.format.FormatException;
 import io.schism.results.spi.format.StoredFormat;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunStoreException;
+import io.schism.results.spi.store.StoredJson;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -17,7 +17,7 @@ record ResultFile(Map<?, ?> content) {
         try {
             return new ResultFile(
                     Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
-                            ? (Map<?, ?>) Json.readFile(file, format).orElse(Map.of())
+                            ? (Map<?, ?>) StoredJson.readFile(file, format).orElse(Map.of())
                             : Map.of());
         } catch (RunStoreException e) {
             return unreadable(file, e);

@@ -3,9 +3,10 @@ package io.schism.results.spi.format;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.schism.results.spi.store.Json;
+import io.schism.base.spi.json.Json;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunStoreException;
+import io.schism.results.spi.store.StoredJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,11 +55,11 @@ class StoredFormatTest {
         StoredFormat<Integer> numbers =
                 StoredFormat.of(Part.class).as(part -> Integer.valueOf(part.id()), id -> new Part(id.toString()));
         Path file = Files.writeString(directory.resolve("number.json"), Json.line(numbers.write(7)));
-        assertThat(Json.readFile(file, numbers)).contains(7);
+        assertThat(StoredJson.readFile(file, numbers)).contains(7);
 
         Files.writeString(file, "{\"id\":\"seven\"}");
 
-        assertThatThrownBy(() -> Json.readFile(file, numbers))
+        assertThatThrownBy(() -> StoredJson.readFile(file, numbers))
                 .isInstanceOf(RunStoreException.class)
                 .hasMessageContainingAll(file + " has an invalid value", "seven");
     }
@@ -75,7 +76,7 @@ class StoredFormatTest {
     void refusesWhatItCouldMisread(String content, String message) throws IOException {
         Path file = Files.writeString(directory.resolve("sample.json"), content);
 
-        assertThatThrownBy(() -> Json.readFile(file, FORMAT))
+        assertThatThrownBy(() -> StoredJson.readFile(file, FORMAT))
                 .isInstanceOf(RunStoreException.class)
                 .hasMessage(file + " " + message);
     }

@@ -2,11 +2,11 @@ package io.schism.results.spi.logs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.base.spi.json.Json;
 import io.schism.results.spi.logs.MergedLog.Moment;
 import io.schism.results.spi.logtext.LogFormat;
 import io.schism.results.spi.logtext.LogLine;
 import io.schism.results.spi.logtext.LogLine.Level;
-import io.schism.results.spi.store.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

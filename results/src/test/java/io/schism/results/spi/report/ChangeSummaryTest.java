@@ -2,6 +2,7 @@ package io.schism.results.spi.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.results.SampleRuns;
@@ -13,7 +14,6 @@ import io.schism.results.spi.logtext.LogFormat;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.Needs;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.verdict.Decision;

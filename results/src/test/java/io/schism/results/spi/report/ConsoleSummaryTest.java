@@ -25,7 +25,7 @@ import io.schism.results.spi.CoverageSummary;
 import io.schism.results.spi.Thoroughness;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
-import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.StoredJson;
 import io.schism.results.spi.verdict.Failure;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -348,7 +348,7 @@ class ConsoleSummaryTest {
         assertThat(Report.html(run, "r"))
                 .contains("<td>database space exceeded on member …</td>", "&lt;b&gt;")
                 .doesNotContain("<td>other</td>", "<b>\uFFFD", "x".repeat(200));
-        assertThat(Json.line(result.details()))
+        assertThat(StoredJson.line(result.details()))
                 .contains("{\"message\":\"database space exceeded on member 0\",\"count\":3,")
                 .doesNotContain("x".repeat(200));
     }

@@ -3,6 +3,7 @@ package io.schism.results.spi.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.base.spi.json.Json;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;

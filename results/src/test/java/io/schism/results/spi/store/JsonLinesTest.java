@@ -83,7 +83,7 @@ class JsonLinesTest {
     void doesNotCallAFileDamagedIfTheParserFails(@TempDir Path files) throws IOException {
         Path intact = Files.writeString(files.resolve("intact.json"), "{\"number\": 1}\n");
 
-        assertThatThrownBy(() -> Json.readFile(intact, Unlinked.class))
+        assertThatThrownBy(() -> StoredJson.readFile(intact, Unlinked.class))
                 .hasMessageStartingWith("cannot read " + intact)
                 .hasMessageContaining("needs lib.Extra");
         assertThatThrownBy(() -> JsonLines.read(intact, Runnable.class))

@@ -1,5 +1,6 @@
 package io.schism.cli.internal.check;
 
+import io.schism.base.spi.json.Json;
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
@@ -9,7 +10,6 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.OperationWriter;
 import io.schism.checkers.spi.txn.IsolationDetails;
 import io.schism.results.spi.Thoroughness;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.verdict.BugLabel;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.RunVerdict;

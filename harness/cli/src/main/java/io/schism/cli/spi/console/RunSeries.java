@@ -13,7 +13,7 @@ import io.schism.results.spi.report.ConsoleSummary;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
-import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.StoredJson;
 import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.BugLabel;
 import io.schism.results.spi.verdict.Decision;
@@ -233,7 +233,7 @@ public record RunSeries(
                         .map(part -> new Part(part.checker(), part.verdict(), part.reason()))
                         .toList(),
                 outcome.record().notes());
-        return Json.line(object) + "\n";
+        return StoredJson.line(object) + "\n";
     }
 
     @JsonInclude(JsonInclude.Include.NON_NULL)

@@ -9,8 +9,8 @@ import io.schism.core.spi.run.Replayer.Recording;
 import io.schism.core.spi.run.Replayer.Trial;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.format.TrialLine;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
+import io.schism.results.spi.store.StoredJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ import java.util.function.Consumer;
  * resumes. Thread-safe.
  */
 public final class TrialRunner {
-    private static final StoredFormat<Logged> LOGGED = Json.withSameKeys(TrialLine.FORMAT, Logged.class);
+    private static final StoredFormat<Logged> LOGGED = StoredJson.withSameKeys(TrialLine.FORMAT, Logged.class);
 
     private final Consumer<String> progress;
     private final Optional<Duration> budget;

@@ -3,6 +3,7 @@ package io.schism.core.spi.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.spi.event.RunEvent.ReplicaObserved;
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.FaultPeriod;
@@ -22,7 +23,6 @@ import io.schism.nemesis.spi.lifecycle.FaultEvent.Skipped;
 import io.schism.nemesis.spi.lifecycle.Problem;
 import io.schism.nemesis.spi.plan.Plan;
 import io.schism.results.spi.run.RunRecord;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import java.nio.file.Path;

@@ -3,11 +3,11 @@ package io.schism.core.spi.verdict;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.spi.system.Settings;
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.Anomaly;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.results.spi.run.Cause;
 import io.schism.results.spi.run.RunInfo;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import java.time.Instant;

@@ -4,6 +4,7 @@ import com.github.dockerjava.api.model.Container;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.file.ScratchFiles;
 import io.schism.base.InputException;
+import io.schism.base.spi.json.Json;
 import io.schism.base.spi.process.SearchPath;
 import io.schism.base.spi.process.Subprocess;
 import io.schism.checkers.UsageException;
@@ -21,7 +22,6 @@ import java.util.UUID;
 import java.util.function.Function;
 import shaded.schism.com.fasterxml.jackson.core.JacksonException;
 import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 import shaded.schism.com.fasterxml.jackson.databind.node.MissingNode;
 import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 import shaded.schism.com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
@@ -127,7 +127,7 @@ final class ComposeCommand {
         int json = ("\n" + config.output()).indexOf("\n{"); // warnings come first
         return config.exitCode() != 0 || json < 0
                 ? Optional.empty()
-                : Optional.of(new ObjectMapper().readValue(config.output().substring(json), ObjectNode.class));
+                : Optional.of(Json.plainMapper().readValue(config.output().substring(json), ObjectNode.class));
     }
 
     /**

@@ -6,20 +6,19 @@ import com.github.dockerjava.transport.DockerHttpClient;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
+import io.schism.base.spi.json.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.testcontainers.dockerclient.TransportConfig;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 
 /**
  * Changes the settings of a container, as {@code docker update} does. It sends the request itself, because the update
  * command of Testcontainers 1 lacks restart policies and {@code --cpus}, and has other signatures for CPU quotas.
  */
 final class ContainerUpdate {
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private ContainerUpdate() {}
 
@@ -57,7 +56,7 @@ final class ContainerUpdate {
                 .method(Request.Method.POST)
                 .path(path)
                 .putHeader("Content-Type", "application/json")
-                .bodyBytes(JSON.writeValueAsBytes(body))
+                .bodyBytes(Json.plainMapper().writeValueAsBytes(body))
                 .build();
     }
 }

@@ -1,6 +1,7 @@
 package io.schism.docker.internal;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.base.spi.json.Json;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -15,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 
 /**
  * Where a container engine listens.
@@ -81,7 +81,7 @@ record EngineAddress(URI host, Optional<Path> certificates, String source) {
 
     private static Optional<JsonNode> read(Path file) {
         try {
-            return Files.exists(file) ? Optional.of(new ObjectMapper().readTree(file.toFile())) : Optional.empty();
+            return Files.exists(file) ? Optional.of(Json.plainMapper().readTree(file.toFile())) : Optional.empty();
         } catch (IOException e) {
             throw new EnvironmentException(
                     "cannot read " + file + ", which may name the container engine; repair it, or set " + HOST, e);

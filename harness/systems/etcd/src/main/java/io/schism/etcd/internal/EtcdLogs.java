@@ -1,8 +1,8 @@
 package io.schism.etcd.internal;
 
+import io.schism.base.spi.json.Json;
 import io.schism.results.spi.logtext.LogLine;
 import io.schism.results.spi.run.NodeEvent;
-import io.schism.results.spi.store.Json;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

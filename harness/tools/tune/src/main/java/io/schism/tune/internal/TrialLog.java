@@ -5,8 +5,8 @@ import io.schism.nemesis.spi.thread.Uninterrupted;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.spi.format.StoredFormat;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
+import io.schism.results.spi.store.StoredJson;
 import io.schism.tune.internal.Measurement.Consistency;
 import io.schism.tune.internal.Measurement.Failover;
 import io.schism.tune.internal.format.TrialsFile;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 record TrialLog(List<Event> events, List<RoleChange> roles, boolean over, String problem, Consistency consistency) {
     private static final String NAME = "trials.json";
-    private static final StoredFormat<TrialLog> FORMAT = Json.withSameKeys(TrialsFile.FORMAT, TrialLog.class);
+    private static final StoredFormat<TrialLog> FORMAT = StoredJson.withSameKeys(TrialsFile.FORMAT, TrialLog.class);
 
     /**
      * A leader fault on the clock of the run, and whether it caused an election.

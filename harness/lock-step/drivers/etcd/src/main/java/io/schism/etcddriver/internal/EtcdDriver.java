@@ -3,6 +3,7 @@ package io.schism.etcddriver.internal;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.system.RaftDecoder;
 import io.schism.base.spi.file.Owned;
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.etcd.spi.settings.EtcdIssue;
 import io.schism.etcddriver.internal.UnixSockets.Connection;
@@ -184,7 +185,7 @@ public final class EtcdDriver implements LockStep.Driver {
     @Override
     public Optional<RaftEvent.Configured> configuration(Node node, long time) throws IOException {
         byte[] request = HttpCodecs.request(HttpMethod.POST, "/v3/maintenance/status", Map.of(), NO_BODY);
-        long applied = GatewayCall.JSON
+        long applied = Json.plainMapper()
                 .readTree(ask(node, "client", request))
                 .path("raftAppliedIndex")
                 .asLong();

@@ -1,5 +1,6 @@
 package io.schism.etcddriver.internal;
 
+import io.schism.base.spi.json.Json;
 import io.schism.lockstep.LockStep.Request;
 import io.schism.lockstep.LockStep.Response;
 import io.schism.nemesis.control.Node;
@@ -17,7 +18,6 @@ import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 import shaded.schism.io.netty.handler.codec.http.HttpMethod;
 
 /**
@@ -25,7 +25,6 @@ import shaded.schism.io.netty.handler.codec.http.HttpMethod;
  * the list is a key, and the order of the list is that of their revisions.
  */
 record GatewayCall(String path, String body) {
-    static final ObjectMapper JSON = new ObjectMapper();
 
     /** Exceeds the 1 MiB that etcd puts into one append, but not the 1.5 MiB that it accepts in a request. */
     private static final int LARGE_VALUE_BYTES = 1_050_000;
@@ -97,12 +96,13 @@ record GatewayCall(String path, String body) {
      */
     static Response response(boolean ok, String body) throws IOException {
         if (!ok) {
-            String message =
-                    body.startsWith("{") ? JSON.readTree(body).path("message").asText() : body;
+            String message = body.startsWith("{")
+                    ? Json.plainMapper().readTree(body).path("message").asText()
+                    : body;
             return new Response(Optional.of(message.strip()), List.of());
         }
         List<JsonNode> keys = new ArrayList<>();
-        JSON.readTree(body).path("kvs").forEach(keys::add);
+        Json.plainMapper().readTree(body).path("kvs").forEach(keys::add);
         keys.sort(Comparator.comparingLong(key -> key.path("mod_revision").asLong()));
         List<Long> elements = new ArrayList<>();
         for (JsonNode key : keys) {

@@ -1,5 +1,6 @@
 package io.schism.etcddriver.internal;
 
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
@@ -25,7 +26,7 @@ final class MemberLists {
 
     static Set<Node> membersIn(String list) throws IOException {
         Set<Node> members = new TreeSet<>();
-        for (JsonNode member : GatewayCall.JSON.readTree(list)) {
+        for (JsonNode member : Json.plainMapper().readTree(list)) {
             nodeIn(member.path("peerURLs").toString()).ifPresent(members::add);
         }
         return members;
@@ -35,7 +36,7 @@ final class MemberLists {
     static Optional<RaftEvent.Configured> configured(long time, Node node, long applied, String list)
             throws IOException {
         List<String> names = new ArrayList<>();
-        for (JsonNode member : GatewayCall.JSON.readTree(list)) {
+        for (JsonNode member : Json.plainMapper().readTree(list)) {
             if (!member.path("isLearner").asBoolean()) {
                 nodeIn(member.path("peerURLs").toString()).ifPresent(voter -> names.add(voter.name()));
             }

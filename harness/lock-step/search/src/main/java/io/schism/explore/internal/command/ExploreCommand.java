@@ -18,7 +18,7 @@ import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ExtraSteps;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
-import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.StoredJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -169,7 +169,7 @@ public final class ExploreCommand extends LockStepCommand {
             }
         }
         if (json) {
-            out().println(Json.line(ExploreJson.of(result)));
+            out().println(StoredJson.line(ExploreJson.of(result)));
         } else {
             new ExploreOutput(out())
                     .print(result, target.application().isPresent(), schedule -> replayCommand(test, schedule));

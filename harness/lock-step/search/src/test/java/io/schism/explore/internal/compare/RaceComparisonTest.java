@@ -4,6 +4,7 @@ import static io.schism.explore.internal.compare.ToyBuilds.SHAPE;
 import static io.schism.explore.internal.compare.ToyBuilds.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.base.spi.json.Json;
 import io.schism.explore.RacyStore;
 import io.schism.explore.internal.search.EpisodeSource;
 import io.schism.explore.internal.search.RandomSearch.Hit;
@@ -13,7 +14,6 @@ import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Stepper;
 import io.schism.lockstep.spi.process.Preemption.Arrival;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.schism.etcd.internal.admin;
 
+import io.schism.base.spi.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -11,7 +12,6 @@ import java.util.Optional;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 
 /**
  * A member's Raft state from {@code /debug/vars}. The fields are consistent with each other, because the Raft goroutine
@@ -25,7 +25,6 @@ import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
  * @param commit the commit index
  */
 record EtcdRaftStatus(long term, long vote, boolean isLeader, long lead, long commit) {
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final int HEXADECIMAL = 16;
 
     /**
@@ -49,7 +48,7 @@ record EtcdRaftStatus(long term, long vote, boolean isLeader, long lead, long co
             connection.setConnectTimeout((int) timeout.toMillis());
             connection.setReadTimeout((int) timeout.toMillis());
             try (InputStream body = connection.getInputStream()) {
-                return read(JSON.readTree(body).path("raft.status"));
+                return read(Json.plainMapper().readTree(body).path("raft.status"));
             }
         } catch (IOException | NumberFormatException e) {
             return Optional.empty(); // the member is down, or its version uses another format

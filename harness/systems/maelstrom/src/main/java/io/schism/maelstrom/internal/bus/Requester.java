@@ -1,5 +1,6 @@
 package io.schism.maelstrom.internal.bus;
 
+import io.schism.base.spi.json.Json;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -10,14 +11,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
-import shaded.schism.com.fasterxml.jackson.databind.DeserializationFeature;
 import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
 /** Sends requests and matches responses by {@code in_reply_to}. A response may come from any node. Thread-safe. */
 final class Requester implements MessageBus.Recipient, AutoCloseable {
     /** Parses integers as {@link Long}, the type that histories use. */
-    static final ObjectMapper JSON = new ObjectMapper().configure(DeserializationFeature.USE_LONG_FOR_INTS, true);
+    static final ObjectMapper JSON = Json.mapper();
 
     private final String name;
     private final MessageBus bus;

@@ -1,5 +1,6 @@
 package io.schism.maelstrom.internal.service;
 
+import io.schism.base.spi.json.Json;
 import io.schism.maelstrom.internal.bus.Envelope;
 import io.schism.maelstrom.internal.bus.Mailbox;
 import io.schism.maelstrom.internal.bus.MessageBus;
@@ -9,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
-import shaded.schism.com.fasterxml.jackson.databind.DeserializationFeature;
 import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
@@ -18,8 +18,7 @@ import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
  * to other nodes. Faults do not affect them.
  */
 public final class Services {
-    private static final ObjectMapper JSON =
-            new ObjectMapper().configure(DeserializationFeature.USE_LONG_FOR_INTS, true);
+    private static final ObjectMapper JSON = Json.mapper();
 
     private Services() {}
 

@@ -1,5 +1,6 @@
 package io.schism.maelstrom.spi.raft;
 
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
@@ -25,7 +26,6 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 
 /**
  * Writes the Raft trace that the nodes could have supplied, from their messages. There is no trace if the messages do
@@ -34,8 +34,6 @@ import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 public final class RaftTap implements MessageBus.Tap, AutoCloseable {
     /** Limits the trace to about 300 MB, counting events and their entries. */
     private static final long MAX_RECORDS = 1_000_000;
-
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final RaftVocabulary vocabulary;
     private final RaftTranslator translator;
@@ -97,7 +95,7 @@ public final class RaftTap implements MessageBus.Tap, AutoCloseable {
     private Optional<RaftMessage> translate(Envelope message) {
         PeerBody body;
         try {
-            body = new PeerBody(JSON.readTree(message.body()), vocabulary);
+            body = new PeerBody(Json.plainMapper().readTree(message.body()), vocabulary);
         } catch (JsonProcessingException impossible) {
             throw new IllegalStateException("cannot parse a body that was already validated", impossible);
         }

@@ -1,5 +1,6 @@
 package io.schism.learn.internal.lessons;
 
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.store.Entry;
 import io.schism.checkers.store.StoreRequest.Changes;
@@ -11,7 +12,7 @@ import io.schism.core.spi.run.LockStepService.Moment;
 import io.schism.learn.internal.lessons.Mark.Kind;
 import io.schism.learn.internal.lessons.Recordings.Recorded;
 import io.schism.results.spi.run.RecordedCall.Ending;
-import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.StoredJson;
 import io.schism.results.spi.viewer.ViewerRecording.Member;
 import io.schism.results.spi.viewer.ViewerRecording.Trace;
 import java.math.BigDecimal;
@@ -64,7 +65,9 @@ final class RecordedFacts {
     RecordedFacts(Commentary commentary, Recorded recorded) {
         this.commentary = commentary;
         this.recorded = recorded;
-        trace = Json.read(Json.line(recorded.run()), Traced.class).orElseThrow().trace();
+        trace = Json.read(StoredJson.line(recorded.run()), Traced.class)
+                .orElseThrow()
+                .trace();
     }
 
     /** Returns the calls that clients have sent so far. */

@@ -1,6 +1,7 @@
 package io.schism.learn.internal.lessons;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
@@ -11,7 +12,7 @@ import io.schism.learn.internal.lessons.Experiment.HandWritten;
 import io.schism.learn.internal.lessons.Experiment.Stepped;
 import io.schism.results.spi.format.FormatException;
 import io.schism.results.spi.format.StoredFormat;
-import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.StoredJson;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,7 +33,8 @@ import java.util.zip.GZIPOutputStream;
  * run, so a changed experiment has no recording until it has been run again. Not thread-safe.
  */
 public final class Recordings {
-    private static final StoredFormat<Recorded> FORMAT = Json.withSameKeys(StoredRecording.FORMAT, Recorded.class);
+    private static final StoredFormat<Recorded> FORMAT =
+            StoredJson.withSameKeys(StoredRecording.FORMAT, Recorded.class);
 
     private final LessonCatalog catalog;
     private final Plugins plugins;

@@ -4,8 +4,9 @@ import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.InputException;
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.UsageException;
-import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.StoredJson;
 import io.schism.results.spi.web.LoopbackServer;
 import java.io.IOException;
 import java.net.URI;
@@ -106,7 +107,7 @@ public final class LiveServer implements AutoCloseable {
                         200,
                         "application/json; charset=utf-8",
                         DATA_POLICY,
-                        Json.line(value.get().orElse(null))));
+                        StoredJson.line(value.get().orElse(null))));
     }
 
     /** Serves the report of a run. */

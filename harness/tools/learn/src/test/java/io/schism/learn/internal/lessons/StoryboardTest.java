@@ -3,11 +3,12 @@ package io.schism.learn.internal.lessons;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.learn.internal.lessons.Experiment.Stepped;
 import io.schism.learn.internal.lessons.Mark.Kind;
-import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.StoredJson;
 import io.schism.results.spi.viewer.ViewerRecording.Member;
 import io.schism.results.spi.viewer.ViewerRecording.Trace;
 import java.util.HashMap;
@@ -92,7 +93,7 @@ class StoryboardTest {
                                 .map(line -> line.replace("000ms", "s"))
                                 .toList());
             } else if (experiment instanceof Experiment.HandWritten written) {
-                shown.append(written.requests()).append(find(NAME, Json.line(RECORDINGS.of(written))));
+                shown.append(written.requests()).append(find(NAME, StoredJson.line(RECORDINGS.of(written))));
             }
         }
         List<String> wrong = lesson.questions().stream()
@@ -148,7 +149,7 @@ class StoryboardTest {
     @MethodSource("schedules")
     void namesEveryEntryThatItDraws(Stepped schedule) {
         Storyboard story = storyOf(schedule);
-        Trace trace = Json.read(Json.line(RECORDINGS.of(schedule).run()), Traced.class)
+        Trace trace = Json.read(StoredJson.line(RECORDINGS.of(schedule).run()), Traced.class)
                 .orElseThrow()
                 .trace();
         long setup = 0;

@@ -2,6 +2,7 @@ package io.schism.learn.internal.play;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.learn.internal.play.ClusterSampler.Sample;
 import io.schism.learn.internal.play.Frame.LinkState;
@@ -9,7 +10,6 @@ import io.schism.learn.internal.play.Frame.NodeState;
 import io.schism.nemesis.control.Link;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
-import io.schism.results.spi.store.Json;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -1,5 +1,6 @@
 package io.schism.maelstromcli.internal.command;
 
+import io.schism.base.spi.json.Json;
 import io.schism.base.spi.secret.Secrets;
 import io.schism.base.spi.thread.DaemonThread;
 import io.schism.checkers.UsageException;
@@ -14,7 +15,6 @@ import io.schism.maelstromcli.internal.lab.LabStage;
 import io.schism.maelstromcli.internal.lab.RaftLab;
 import io.schism.maelstromcli.internal.lab.StageGrade;
 import io.schism.results.spi.report.CommandLine;
-import io.schism.results.spi.store.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

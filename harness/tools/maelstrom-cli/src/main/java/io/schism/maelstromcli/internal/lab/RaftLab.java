@@ -32,10 +32,10 @@ import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RoleLog;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
+import io.schism.results.spi.store.StoredJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -314,7 +314,9 @@ public final class RaftLab {
                     .forEach(change -> roles.append(change.node(), change.time(), change.role(), change.term()));
             Files.write(
                     directory.historyFile(),
-                    recorded.history().operations().stream().map(Json::line).toList());
+                    recorded.history().operations().stream()
+                            .map(StoredJson::line)
+                            .toList());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

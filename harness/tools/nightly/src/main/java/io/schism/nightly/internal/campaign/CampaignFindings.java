@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.Anomaly;
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.nightly.internal.report.CampaignDirectory;
@@ -8,7 +9,7 @@ import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Gate;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.comparison.ReferenceComparison.Finding;
-import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.StoredJson;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.ReferenceEvidence.Sampled;
 import io.schism.results.spi.verdict.Status;
@@ -63,7 +64,7 @@ final class CampaignFindings {
     /** Returns the findings of a campaign or a shard, with the latest that it has received from the other shards. */
     static CampaignFindings knownTo(CampaignDirectory shard, Gate gate) {
         return of(shard.runs(), gate)
-                .plus(Json.readFile(shard.path().resolve(FILE), Stored.class)
+                .plus(StoredJson.readFile(shard.path().resolve(FILE), Stored.class)
                         .map(others -> sum(others.tallies.stream(), others.episodes))
                         .orElse(NONE));
     }

@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
 import static io.schism.nightly.internal.report.StoredTests.checked;
-import static io.schism.results.spi.store.Json.withSameKeys;
+import static io.schism.results.spi.store.StoredJson.withSameKeys;
 
 import io.schism.nightly.internal.format.BaselineLine;
 import io.schism.nightly.internal.format.CallerFiles;

@@ -2,11 +2,11 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.file.Owned;
+import io.schism.base.spi.json.Json;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Purpose;
 import io.schism.results.spi.spec.TestSpec;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunStoreException;
 import java.io.IOException;

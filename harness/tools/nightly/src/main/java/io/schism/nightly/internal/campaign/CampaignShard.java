@@ -1,7 +1,8 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.base.spi.json.Json;
 import io.schism.nightly.internal.report.CampaignDirectory;
-import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.StoredJson;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -37,6 +38,6 @@ record CampaignShard(
 
     /** Reads the progress from a campaign's directory; empty if none is stored. */
     static Optional<CampaignShard> read(Path campaign) {
-        return Json.readFile(campaign.resolve(FILE), CampaignFormats.SHARD);
+        return StoredJson.readFile(campaign.resolve(FILE), CampaignFormats.SHARD);
     }
 }

@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.api.system.TestDefaults;
+import io.schism.base.spi.json.Json;
 import io.schism.base.spi.secret.Secrets;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.plan.FaultLabel;
@@ -12,7 +13,6 @@ import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Scope;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
 import java.nio.file.Path;
 import java.util.ArrayList;

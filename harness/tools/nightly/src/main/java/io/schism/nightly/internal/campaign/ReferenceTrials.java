@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.run.Replayer;
@@ -11,9 +12,9 @@ import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.AtomicFile;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
+import io.schism.results.spi.store.StoredJson;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
@@ -120,7 +121,7 @@ final class ReferenceTrials {
         this.reference = reference;
         this.options = options;
         this.context = context;
-        this.plan = Json.readFile(options.runs().resolve(Choice.FILE), CampaignFormats.CHOICE)
+        this.plan = StoredJson.readFile(options.runs().resolve(Choice.FILE), CampaignFormats.CHOICE)
                 .map(this::reproducer);
     }
 

@@ -2,6 +2,7 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.file.Owned;
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
@@ -9,7 +10,6 @@ import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.report.PathAliases;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.OwnedRun;
 import java.io.IOException;

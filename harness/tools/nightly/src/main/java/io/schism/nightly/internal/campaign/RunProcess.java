@@ -2,6 +2,7 @@ package io.schism.nightly.internal.campaign;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.file.Owned;
+import io.schism.base.spi.json.Json;
 import io.schism.base.spi.process.JvmOptions;
 import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.CheckResult;
@@ -12,11 +13,11 @@ import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.AtomicFile;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
+import io.schism.results.spi.store.StoredJson;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -438,7 +439,7 @@ public final class RunProcess implements Runner {
     @Override
     public <T> Optional<T> printed(Class<T> type) {
         try {
-            return Json.readFile(out(), type);
+            return StoredJson.readFile(out(), type);
         } catch (RunStoreException e) {
             return Optional.empty(); // a run that failed or was killed printed nothing, or only a part
         }

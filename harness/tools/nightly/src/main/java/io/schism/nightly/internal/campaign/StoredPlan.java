@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.report.CampaignDirectory;
@@ -7,7 +8,6 @@ import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.EarlierCampaigns;
 import io.schism.nightly.internal.report.Gate;
 import io.schism.results.spi.format.FormatException;
-import io.schism.results.spi.store.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

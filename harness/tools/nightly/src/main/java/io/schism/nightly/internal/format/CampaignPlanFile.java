@@ -1,8 +1,8 @@
 package io.schism.nightly.internal.format;
 
 import io.schism.base.spi.file.Sha256;
+import io.schism.base.spi.json.Json;
 import io.schism.results.spi.format.StoredFormat;
-import io.schism.results.spi.store.Json;
 import java.util.List;
 import java.util.Map;
 

@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.kubernetes;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.base.spi.json.Json;
 import io.schism.base.spi.process.Subprocess;
 import io.schism.base.spi.thread.DaemonThread;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
 import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.json.JsonMapper;
 
 /**
  * Runs {@code kubectl}, which brings the user's contexts and login plug-ins. Immutable.
@@ -28,8 +28,6 @@ import shaded.schism.com.fasterxml.jackson.databind.json.JsonMapper;
 record Kubectl(List<String> program, String context, String namespace) {
     /** Enforced by killing kubectl, because {@code --request-timeout} disables its in-cluster configuration. */
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
-
-    private static final JsonMapper JSON = new JsonMapper();
 
     /** The permissions that the caller needs, as arguments of {@code kubectl auth can-i}. */
     private static final List<String> PERMISSIONS = List.of(
@@ -191,7 +189,7 @@ record Kubectl(List<String> program, String context, String namespace) {
 
     private static JsonNode parse(String text) {
         try {
-            return JSON.readTree(text);
+            return Json.plainMapper().readTree(text);
         } catch (JsonProcessingException e) {
             throw new EnvironmentException("kubectl printed something other than JSON: " + e.getOriginalMessage(), e);
         }

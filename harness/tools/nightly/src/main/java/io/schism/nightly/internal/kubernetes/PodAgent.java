@@ -1,11 +1,11 @@
 package io.schism.nightly.internal.kubernetes;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.base.spi.json.Json;
 import io.schism.base.spi.process.JvmOptions;
 import io.schism.base.spi.thread.DaemonThread;
 import io.schism.nemesis.Polling;
 import io.schism.results.spi.store.AtomicFile;
-import io.schism.results.spi.store.Json;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;

@@ -3,6 +3,7 @@ package io.schism.nightly.internal.kubernetes;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.file.Owned;
 import io.schism.base.spi.file.Sha256;
+import io.schism.base.spi.json.Json;
 import io.schism.base.spi.process.JvmOptions;
 import io.schism.base.spi.process.SearchPath;
 import io.schism.base.spi.process.Subprocess;
@@ -14,7 +15,7 @@ import io.schism.nightly.internal.kubernetes.PodProtocol.Message;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Stamp;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.results.spi.store.AtomicFile;
-import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.StoredJson;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -63,7 +64,7 @@ public final class PodSession {
         this.directory = new PodDirectory(root);
         this.schism = List.copyOf(schism);
         this.wire = new PodProtocol(in, out, this::beat);
-        Json.readFile(directory.delivered(), Delivered.class).ifPresent(stored -> {
+        StoredJson.readFile(directory.delivered(), Delivered.class).ifPresent(stored -> {
             delivered.putAll(stored.files);
             deliveredRuns = stored.runs;
         });
@@ -166,7 +167,7 @@ public final class PodSession {
                 // Until the caller confirms this version, a later connection cannot know which one it has.
                 Owned.recognized(
                                 directory.delivered(),
-                                own -> Json.readFile(own, Delivered.class).isPresent())
+                                own -> StoredJson.readFile(own, Delivered.class).isPresent())
                         .delete();
             }
             wire.sendFile(record.getKey(), content, grown ? deliveredRuns.length : 0);

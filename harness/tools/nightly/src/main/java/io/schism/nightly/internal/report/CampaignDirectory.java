@@ -1,13 +1,14 @@
 package io.schism.nightly.internal.report;
 
 import io.schism.base.spi.file.DirectoryTree;
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.UsageException;
 import io.schism.results.spi.format.CampaignLine;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.store.AtomicFile;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunStoreException;
+import io.schism.results.spi.store.StoredJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -48,7 +49,7 @@ public final class CampaignDirectory {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
     private static final Pattern DATE_NAME = Pattern.compile("(\\d{4}-\\d\\d-\\d\\d)(-\\d+)?");
 
-    private static final StoredFormat<CampaignRun> RUN = Json.withSameKeys(
+    private static final StoredFormat<CampaignRun> RUN = StoredJson.withSameKeys(
             StoredTests.checked(CampaignLine.FORMAT, line -> Stream.of(line.test())), CampaignRun.class);
 
     private final Path path;

@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.report;
 
+import io.schism.base.spi.json.Json;
 import io.schism.base.spi.text.Formats;
 import io.schism.nightly.internal.format.SummaryFile;
 import io.schism.results.spi.comparison.SideBySide;
@@ -7,7 +8,7 @@ import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.report.ChangeAnswer;
 import io.schism.results.spi.report.MarkdownText;
-import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.StoredJson;
 import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.Failure;
 import java.util.ArrayList;
@@ -28,7 +29,7 @@ final class CampaignExports {
     /** The verdicts in the order of their exit codes. */
     private static final List<String> VERDICT_VALUES = List.of("valid", "invalid", "unknown");
 
-    private static final StoredFormat<Summary> SUMMARY = Json.withSameKeys(SummaryFile.FORMAT, Summary.class);
+    private static final StoredFormat<Summary> SUMMARY = StoredJson.withSameKeys(SummaryFile.FORMAT, Summary.class);
 
     private CampaignExports() {}
 

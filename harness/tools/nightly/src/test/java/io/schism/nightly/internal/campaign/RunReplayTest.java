@@ -3,6 +3,7 @@ package io.schism.nightly.internal.campaign;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
@@ -11,7 +12,6 @@ import io.schism.core.spi.run.Replayer.Trial;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestSpec;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.verdict.Failure;
 import java.io.IOException;

@@ -11,8 +11,8 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunStore;
+import io.schism.results.spi.store.StoredJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -113,7 +113,7 @@ class RunShrinkerTest {
         History slowWrite = History.of(List.of(
                 new Operation(0, 0, 0, Operation.Type.INVOKE, "write", null, 1L, null),
                 new Operation(1, 600_000_000, 0, Operation.Type.OK, "write", null, 1L, null)));
-        String statistics = Json.line(new Statistics().check(slowWrite, Budget.ofDefaults()));
+        String statistics = StoredJson.line(new Statistics().check(slowWrite, Budget.ofDefaults()));
         edit("verdict.json", "\"checkers\": [", "\"checkers\": [" + statistics + ",");
 
         RunReproducer shrunk = shrink(FAILS_WITH_PARTITION);

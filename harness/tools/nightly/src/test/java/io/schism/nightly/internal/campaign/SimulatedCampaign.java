@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.campaign;
 
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
@@ -15,7 +16,6 @@ import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.verdict.Failure;
 import java.io.IOException;

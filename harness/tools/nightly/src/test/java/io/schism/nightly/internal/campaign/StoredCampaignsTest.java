@@ -3,6 +3,7 @@ package io.schism.nightly.internal.campaign;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
@@ -14,7 +15,6 @@ import io.schism.results.spi.format.FormatException;
 import io.schism.results.spi.format.ResultFormats;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.spec.KnownBug;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunStoreException;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,6 +3,7 @@ package io.schism.nightly.internal.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.base.spi.json.Json;
 import io.schism.base.spi.thread.DaemonThread;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
@@ -16,7 +17,6 @@ import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.Purposes;
 import io.schism.nightly.internal.report.SampleRuns;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;

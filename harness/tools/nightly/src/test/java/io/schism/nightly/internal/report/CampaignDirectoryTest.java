@@ -3,10 +3,10 @@ package io.schism.nightly.internal.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
 import io.schism.results.spi.spec.TestSpec;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.verdict.Failure;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package io.schism.nightly.internal.report;
 
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
 import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.spec.TestSpec;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.verdict.Diagnosis;
 import io.schism.results.spi.verdict.Failure;
 import java.time.Instant;

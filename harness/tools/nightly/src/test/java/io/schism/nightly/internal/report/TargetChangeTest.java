@@ -5,6 +5,7 @@ import static io.schism.nightly.internal.report.SampleRuns.LEASE;
 import static io.schism.nightly.internal.report.SampleRuns.LOST;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.results.spi.comparison.ChangeCoverage;
@@ -14,7 +15,6 @@ import io.schism.results.spi.comparison.ChangeReport.Fix;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.comparison.SideBySide;
 import io.schism.results.spi.spec.TestSpec;
-import io.schism.results.spi.store.Json;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.Trials;

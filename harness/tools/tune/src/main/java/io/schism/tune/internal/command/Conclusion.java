@@ -1,8 +1,8 @@
 package io.schism.tune.internal.command;
 
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.Verdict;
 import io.schism.results.spi.report.JunitXml;
-import io.schism.results.spi.store.Json;
 import io.schism.tune.internal.Advice;
 import io.schism.tune.internal.Advisor;
 import io.schism.tune.internal.Evaluation;

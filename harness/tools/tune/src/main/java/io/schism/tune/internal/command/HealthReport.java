@@ -1,7 +1,7 @@
 package io.schism.tune.internal.command;
 
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.Verdict;
-import io.schism.results.spi.store.Json;
 import io.schism.tune.internal.StallProfile;
 import io.schism.tune.internal.observation.ClusterLogs;
 import io.schism.tune.internal.observation.Observations;

@@ -1,11 +1,12 @@
 package io.schism.tune.internal.command;
 
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.Verdict;
 import io.schism.results.spi.format.ResultFormats;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.store.AtomicFile;
-import io.schism.results.spi.store.Json;
+import io.schism.results.spi.store.StoredJson;
 import io.schism.simulation.StallForecast;
 import io.schism.tune.internal.Advice;
 import io.schism.tune.internal.Advisor;
@@ -305,7 +306,8 @@ final class TuneReport {
     }
 
     String json() {
-        return Json.line(Json.withSameKeys(ResultFormats.TUNING, Object.class).write(data())) + "\n";
+        return Json.line(StoredJson.withSameKeys(ResultFormats.TUNING, Object.class)
+                        .write(data())) + "\n";
     }
 
     private Map<String, @Nullable Object> data() {

@@ -3,9 +3,9 @@ package io.schism.tune.internal.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.system.timeouts.TimeoutModel;
+import io.schism.base.spi.json.Json;
 import io.schism.cli.CommandRun;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.results.spi.store.Json;
 import io.schism.tune.internal.Conditions;
 import io.schism.tune.internal.observation.ClusterLogs;
 import io.schism.tune.internal.observation.ClusterLogs.Cause;

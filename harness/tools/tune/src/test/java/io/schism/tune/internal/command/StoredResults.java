@@ -1,6 +1,6 @@
 package io.schism.tune.internal.command;
 
-import io.schism.results.spi.store.Json;
+import io.schism.base.spi.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

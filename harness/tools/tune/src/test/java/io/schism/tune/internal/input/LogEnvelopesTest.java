@@ -2,7 +2,7 @@ package io.schism.tune.internal.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.results.spi.store.Json;
+import io.schism.base.spi.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.schism.tune.internal.command.simulate;
 
+import io.schism.base.spi.json.Json;
 import io.schism.base.spi.text.Formats;
-import io.schism.results.spi.store.Json;
 import io.schism.simulation.ClusterModel;
 import io.schism.simulation.FailoverStatistics;
 import io.schism.simulation.LeaderPauses;

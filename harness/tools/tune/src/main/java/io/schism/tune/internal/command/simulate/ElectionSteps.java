@@ -1,5 +1,6 @@
 package io.schism.tune.internal.command.simulate;
 
+import io.schism.base.spi.json.Json;
 import io.schism.nemesis.control.Link;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.spi.cluster.Diagram;
@@ -10,7 +11,6 @@ import io.schism.results.spi.cluster.Diagram.Partition;
 import io.schism.results.spi.cluster.Diagram.Span;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.run.RecordedCall.Ending;
-import io.schism.results.spi.store.Json;
 import io.schism.simulation.ClusterModel;
 import io.schism.simulation.Simulation;
 import io.schism.simulation.SimulationEvent;

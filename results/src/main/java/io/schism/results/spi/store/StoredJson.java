@@ -1,5 +1,6 @@
 package io.schism.results.spi.store;
 
+import io.schism.base.spi.json.Json;
 import io.schism.base.spi.linkage.Linkage;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
@@ -11,93 +12,42 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.fasterxml.jackson.annotation.JsonSetter;
-import shaded.schism.com.fasterxml.jackson.annotation.Nulls;
-import shaded.schism.com.fasterxml.jackson.core.JsonGenerator;
 import shaded.schism.com.fasterxml.jackson.core.JsonParseException;
 import shaded.schism.com.fasterxml.jackson.core.JsonParser;
 import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
-import shaded.schism.com.fasterxml.jackson.core.type.TypeReference;
 import shaded.schism.com.fasterxml.jackson.databind.DeserializationContext;
 import shaded.schism.com.fasterxml.jackson.databind.DeserializationFeature;
 import shaded.schism.com.fasterxml.jackson.databind.JsonDeserializer;
-import shaded.schism.com.fasterxml.jackson.databind.JsonSerializer;
-import shaded.schism.com.fasterxml.jackson.databind.MapperFeature;
 import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
-import shaded.schism.com.fasterxml.jackson.databind.SerializationFeature;
-import shaded.schism.com.fasterxml.jackson.databind.SerializerProvider;
 import shaded.schism.com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import shaded.schism.com.fasterxml.jackson.databind.annotation.JsonSerialize;
-import shaded.schism.com.fasterxml.jackson.databind.cfg.EnumFeature;
 import shaded.schism.com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import shaded.schism.com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
-import shaded.schism.com.fasterxml.jackson.databind.json.JsonMapper;
 import shaded.schism.com.fasterxml.jackson.databind.module.SimpleModule;
 import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
-import shaded.schism.com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import shaded.schism.com.fasterxml.jackson.databind.util.StdConverter;
 
 /**
- * Converts records, maps and lists to and from JSON. Durations are written in nanoseconds. Integers in maps are read as
- * {@link Long}, as in operations and results. Missing properties become empty, null or zero, and unknown ones are
- * ignored, so what Schism stores is read with a {@link StoredFormat} instead. Thread-safe.
+ * Extends {@link Json} to what a run stores: operations, verdicts, and files whose failures are a
+ * {@link RunStoreException}. Binding is lenient unless a {@link StoredFormat} is given. Thread-safe.
  */
-public final class Json {
-    private static final JsonSetter.Value EMPTY = JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY);
-    private static final ObjectMapper MAPPER = JsonMapper.builder()
-            .enable(DeserializationFeature.USE_LONG_FOR_INTS)
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
-            .enable(EnumFeature.WRITE_ENUMS_TO_LOWERCASE)
-            .withConfigOverride(String.class, type -> type.setSetterInfo(EMPTY))
-            .withConfigOverride(List.class, type -> type.setSetterInfo(EMPTY))
-            .withConfigOverride(Map.class, type -> type.setSetterInfo(EMPTY))
-            .addModule(new SimpleModule()
-                    .addSerializer(Instant.class, ToStringSerializer.instance)
-                    .addSerializer(Duration.class, new Nanos())
-                    .addDeserializer(Instant.class, fromString(Instant::parse))
-                    .addDeserializer(Verdict.class, fromString(VerdictFile::verdict)))
+public final class StoredJson {
+    private static final ObjectMapper MAPPER = Json.mapper()
+            .copy()
             .addMixIn(Operation.class, OperationMembers.class)
-            .build();
-    private static final ObjectMapper INDENTED = MAPPER.copy().enable(SerializationFeature.INDENT_OUTPUT);
+            .registerModule(new SimpleModule().addDeserializer(Verdict.class, new VerdictId()));
     private static final ObjectMapper EXACT = MAPPER.copy()
             .disable(DeserializationFeature.USE_LONG_FOR_INTS)
             .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
-    private static final TypeReference<Map<String, @Nullable Object>> OBJECT = new TypeReference<>() {};
 
-    private Json() {}
+    private StoredJson() {}
 
-    /** Serializes a value on one line. */
+    /** Serializes a value that may contain operations on one line. */
     public static String line(@Nullable Object value) {
-        return write(MAPPER, value);
-    }
-
-    /** Serializes a value with indentation. */
-    public static String indented(@Nullable Object value) {
-        return write(INDENTED, value);
-    }
-
-    /**
-     * Parses a JSON object.
-     *
-     * @throws JsonProcessingException if the text is not a single JSON object
-     */
-    public static Map<String, @Nullable Object> object(String text) throws JsonProcessingException {
-        Map<String, @Nullable Object> object = MAPPER.readValue(text, OBJECT);
-        return object == null ? Map.of() : object;
-    }
-
-    /** Returns an object as it would be read back, so that equal numbers have the same type. */
-    static Map<String, @Nullable Object> members(Map<String, ? extends @Nullable Object> object) {
-        return MAPPER.convertValue(object, OBJECT);
+        return Json.write(MAPPER.writer(), value);
     }
 
     /** Returns the JSON of a value as a tree. */
@@ -114,42 +64,16 @@ public final class Json {
                 stored -> MAPPER.convertValue(format.members(stored), type), value -> format.bind(tree(value)));
     }
 
-    /** Parses a record; empty if the text is malformed, for example a line truncated by a crash. */
-    public static <T> Optional<T> read(String text, Class<T> type) {
-        try {
-            return Optional.ofNullable(MAPPER.readValue(text, type));
-        } catch (JsonProcessingException damaged) {
-            return Optional.empty();
-        }
-    }
-
-    private static String write(ObjectMapper mapper, @Nullable Object value) {
-        try {
-            return mapper.writeValueAsString(value);
-        } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("cannot serialize the value as JSON: " + e.getOriginalMessage(), e);
-        }
-    }
-
-    private static <T> JsonDeserializer<T> fromString(Function<String, T> reader) {
-        return new JsonDeserializer<>() {
-            @Override
-            public T deserialize(JsonParser parser, DeserializationContext context) throws IOException {
-                return reader.apply(parser.getText());
-            }
-        };
-    }
-
     interface OperationMembers {
         @JsonSerialize(converter = ProcessName.class)
         @JsonDeserialize(converter = ProcessNumber.class)
         int process();
     }
 
-    private static final class Nanos extends JsonSerializer<Duration> {
+    private static final class VerdictId extends JsonDeserializer<Verdict> {
         @Override
-        public void serialize(Duration time, JsonGenerator generator, SerializerProvider provider) throws IOException {
-            generator.writeNumber(time.toNanos());
+        public Verdict deserialize(JsonParser parser, DeserializationContext context) throws IOException {
+            return VerdictFile.verdict(parser.getText());
         }
     }
 

@@ -1,0 +1,79 @@
+package io.schism.base.spi.text;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Makes text fit a line: shortens it, wraps it, and removes what would act on a terminal. Stateless. */
+public final class Texts {
+    private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Cf}]");
+    private static final Pattern TERMINAL_CODE = Pattern.compile("\\e\\[[0-?]*+[ -/]*+[@-~]");
+
+    private Texts() {}
+
+    /**
+     * Keeps at most {@code length} chars of a text, and appends {@code …} if it had more. Never splits a surrogate
+     * pair.
+     */
+    public static String truncate(String text, int length) {
+        return text.length() <= length ? text : head(text, length) + "…";
+    }
+
+    /** Like {@link #truncate}, but the {@code …} counts towards the width. */
+    public static String fit(String text, int width) {
+        return text.length() <= width ? text : head(text, Math.max(0, width - 1)) + "…";
+    }
+
+    /** Returns at most the first {@code length} chars of a text. Never splits a surrogate pair. */
+    public static String head(String text, int length) {
+        int end = Math.min(length, text.length());
+        return text.substring(0, splitsPair(text, end) ? end - 1 : end);
+    }
+
+    /** Returns at most the last {@code length} chars of a text. Never splits a surrogate pair. */
+    public static String tail(String text, int length) {
+        int start = Math.max(0, text.length() - length);
+        return text.substring(splitsPair(text, start) ? start + 1 : start);
+    }
+
+    private static boolean splitsPair(String text, int index) {
+        return index > 0
+                && index < text.length()
+                && Character.isSurrogatePair(text.charAt(index - 1), text.charAt(index));
+    }
+
+    /** Replaces each control or format character, such as a line break or a change of direction, with a space. */
+    public static String blankControls(String text) {
+        return replaceControls(text, ' ');
+    }
+
+    /** Replaces each control or format character with U+FFFD, so that the reader sees where it was. */
+    public static String markControls(String text) {
+        return replaceControls(text, '\uFFFD');
+    }
+
+    /** Replaces each control or format character with a mark. */
+    public static String replaceControls(String text, char mark) {
+        return CONTROL.matcher(text).replaceAll("\\" + mark);
+    }
+
+    /** Removes a terminal's control sequences, such as those that set a color or erase a line. */
+    public static String withoutColors(String text) {
+        // Logs have millions of lines, and indexOf is far cheaper than the pattern.
+        return text.indexOf('\033') < 0 ? text : TERMINAL_CODE.matcher(text).replaceAll("");
+    }
+
+    /** Joins words into lines of at most {@code width} chars. A longer word gets a line of its own. */
+    public static List<String> wrap(List<String> words, int width) {
+        List<String> lines = new ArrayList<>();
+        for (String word : words) {
+            int last = lines.size() - 1;
+            if (last >= 0 && lines.get(last).length() + word.length() < width) {
+                lines.set(last, lines.get(last) + " " + word);
+            } else {
+                lines.add(word);
+            }
+        }
+        return lines;
+    }
+}
