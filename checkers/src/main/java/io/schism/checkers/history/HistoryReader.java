@@ -1,7 +1,7 @@
 package io.schism.checkers.history;
 
-import java.io.BufferedInputStream;
-import java.io.EOFException;
+import io.schism.base.InputException;
+import io.schism.base.spi.text.Decompression;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,7 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +35,6 @@ import org.jspecify.annotations.Nullable;
  * @see HistoryStream
  */
 public final class HistoryReader {
-    private static final int BUFFER = 1 << 16;
     /** The file size in bytes below which parallel reading is not worthwhile. */
     private static final long PARALLEL_THRESHOLD_BYTES = JsonBlocks.BLOCK;
 
@@ -98,11 +96,11 @@ public final class HistoryReader {
 
     private static Optional<List<Operation>> readInParallel(Path file, HistoryOptions options) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            InputStream plain = decompressIfGzipped(new BufferedInputStream(in, BUFFER), file.toString());
+            InputStream plain = Decompression.open(in, file.toString());
             return Format.of(file.toString(), plain) == Format.JSON
                     ? JsonBlocks.read(plain, JsonBlocks.BLOCK, options)
                     : Optional.empty();
-        } catch (ZipException | EOFException corruptGzip) {
+        } catch (InputException corruptGzip) {
             return Optional.empty(); // The sequential reader reports it.
         }
     }
@@ -116,7 +114,7 @@ public final class HistoryReader {
     public static List<RecordedHistory> readRuns(InputStream in, String name, HistoryOptions options)
             throws IOException {
         try {
-            InputStream plain = decompressIfGzipped(new BufferedInputStream(in, BUFFER), name);
+            InputStream plain = Decompression.open(in, name);
             Processes processes = new Processes();
             OperationFields fields = new OperationFields(options.independentTuples(), processes);
             Format format = Format.of(name, plain);
@@ -141,9 +139,8 @@ public final class HistoryReader {
             // RowSource has already applied the renames, because it needs an operation's name to interpret its row.
             HistoryOptions remainingOptions = format == Format.ROWS ? options.withRenames(Map.of()) : options;
             return recorded(name, Runs.split(operations, format == Format.TEXT), source, remainingOptions);
-        } catch (ZipException | EOFException e) {
-            throw new MalformedHistoryException(
-                    name + ": the gzip data is corrupt or truncated (" + e.getMessage() + "); copy the file again");
+        } catch (InputException e) {
+            throw new MalformedHistoryException(String.valueOf(e.getMessage()));
         }
     }
 
@@ -206,18 +203,6 @@ public final class HistoryReader {
                         .onMalformedInput(CodingErrorAction.REPLACE)
                         .onUnmappableCharacter(CodingErrorAction.REPLACE)
                         .replaceWith(String.valueOf(EdnParser.INVALID_UTF8_MARKER)));
-    }
-
-    private static InputStream decompressIfGzipped(BufferedInputStream in, String name) throws IOException {
-        return decompressIfGzipped(in, name, Runtime.getRuntime().maxMemory());
-    }
-
-    /** Returns the plain content, which supports marks. If it is gzipped, it may have at most {@code limit} bytes. */
-    static InputStream decompressIfGzipped(BufferedInputStream in, String name, long limit) throws IOException {
-        in.mark(2);
-        boolean zipped = in.read() == 0x1f && in.read() == 0x8b;
-        in.reset();
-        return zipped ? new BufferedInputStream(new BoundedGzipStream(in, name, limit), BUFFER) : in;
     }
 
     /**

@@ -1,6 +1,6 @@
 package io.schism.checkers.history;
 
-import java.io.BufferedInputStream;
+import io.schism.base.spi.text.Decompression;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -134,13 +134,13 @@ public final class HistoryStream implements HistoryArchive {
     private InputStream open(Position position) throws IOException {
         InputStream raw = source.open();
         try {
-            InputStream in = HistoryReader.decompressIfGzipped(new BufferedInputStream(raw), name, Long.MAX_VALUE);
+            InputStream in = Decompression.open(raw, name);
             if (Format.of(name, in) != Format.JSON) {
                 throw new MalformedHistoryException("the format is not JSON lines");
             }
             in.skipNBytes(position.offset);
             return in;
-        } catch (IOException | MalformedHistoryException e) {
+        } catch (IOException | RuntimeException e) {
             raw.close();
             throw e;
         }

@@ -34,7 +34,6 @@ class ApiUsageTest {
     private static final Set<String> TIED_TO_THE_API = Set.of(
             "ApplicationCodec",
             "ApplicationRequest",
-            "BoundedGzipStream",
             "FaultLabel",
             "Generators",
             "GuaranteeTally",

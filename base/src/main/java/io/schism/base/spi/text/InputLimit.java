@@ -13,16 +13,20 @@ public enum InputLimit {
 
     LINE_LENGTH(64 << 20, "characters", "A line of a file that is read line by line, such as a history"),
 
+    METRICS_LINE_LENGTH(1 << 20, "characters", "A line of a `/metrics` page"),
+
+    LOG_LINE_LENGTH(1 << 16, "characters", "A line of a log that `tune` reads; the rest of a longer line is ignored"),
+
     NESTING(500, "levels", "The nesting of lists, maps and elements"),
 
     NUMBER_LENGTH(1_000, "characters", "A number"),
 
-    EXPANSION(200, "times its size", "The expansion of compressed input, over a whole file or archive"),
+    EXPANSION(500, "times its size", "The expansion of compressed input beyond 4 MiB, over a whole file or archive"),
 
     // Servers
     RESPONSE_SIZE(64 << 20, "bytes", "A server's response that is read whole"),
 
-    RESPONSE_TIME(60, "seconds", "The time for a server's whole response"),
+    RESPONSE_TIME(120, "seconds", "The time for a server's whole response"),
 
     // Nodes and helper programs
     MESSAGE_LENGTH(16 << 20, "characters", "A message of one line from a node, a client program or a helper program");

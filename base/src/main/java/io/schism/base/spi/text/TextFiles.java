@@ -3,6 +3,7 @@ package io.schism.base.spi.text;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.schism.base.InputException;
+import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -14,13 +15,19 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.CodingErrorAction;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 import shaded.schism.org.apache.commons.io.ByteOrderMark;
 import shaded.schism.org.apache.commons.io.IOUtils;
 import shaded.schism.org.apache.commons.io.input.BOMInputStream;
 import shaded.schism.org.apache.commons.io.input.ProxyReader;
 
-/** Opens a user's text, which is UTF-8 unless it starts with the byte order mark of UTF-16. Stateless. */
+/** Opens a user's text, which may be gzipped, and is UTF-8 unless a byte order mark says otherwise. Stateless. */
 public final class TextFiles {
+    private static final int SAMPLE_BYTES = 8_192;
+
+    /** Text that no program prints on purpose. A run counts once, because a crash leaves whole blocks of zeros. */
+    private static final Pattern DAMAGE = Pattern.compile("[\\x00-\\x06\\x10-\\x19\\x{FFFD}]++");
+
     private TextFiles() {}
 
     /**
@@ -43,19 +50,32 @@ public final class TextFiles {
     }
 
     /**
-     * Decodes a stream, without its byte order mark.
+     * Decompresses and decodes a stream, without its byte order mark.
      *
      * @param name the name of the stream in messages
      * @param undecodable {@code REPORT} makes reading throw an {@link InputException} that names the encoding;
      *     {@code REPLACE} suits logs, into which a program may print any bytes
+     * @throws InputException if the stream does not start like text; also see {@link Decompression#open}
      */
     public static BufferedReader open(InputStream bytes, String name, CodingErrorAction undecodable)
             throws IOException {
-        BOMInputStream content = BOMInputStream.builder()
-                .setInputStream(bytes)
-                .setByteOrderMarks(ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)
+        BOMInputStream marked = BOMInputStream.builder()
+                .setInputStream(Decompression.open(bytes, name))
+                .setByteOrderMarks(
+                        ByteOrderMark.UTF_8,
+                        ByteOrderMark.UTF_16LE,
+                        ByteOrderMark.UTF_16BE,
+                        ByteOrderMark.UTF_32LE,
+                        ByteOrderMark.UTF_32BE)
                 .get();
-        Charset charset = content.hasBOM() ? Charset.forName(content.getBOMCharsetName()) : UTF_8;
+        Charset charset = marked.hasBOM() ? Charset.forName(marked.getBOMCharsetName()) : UTF_8;
+        InputStream content = new BufferedInputStream(marked, SAMPLE_BYTES);
+        content.mark(SAMPLE_BYTES);
+        if (!isText(new String(content.readNBytes(SAMPLE_BYTES), charset))) {
+            throw new InputException(name + " is not valid " + charset + " but binary data, such as xz, zstd or UTF-16"
+                    + " without a byte order mark; decompress it, or save it as UTF-8");
+        }
+        content.reset();
         Reader text = new InputStreamReader(content, charset.newDecoder().onMalformedInput(undecodable));
         return new BufferedReader(new ProxyReader(text) {
             @Override
@@ -66,5 +86,12 @@ public final class TextFiles {
                 throw e;
             }
         });
+    }
+
+    /** Tells stray bytes in a text from binary data, which is damaged every few characters. */
+    private static boolean isText(String sample) {
+        long damaged = DAMAGE.matcher(sample).results().count();
+        return damaged <= 2
+                || damaged * 10 < DAMAGE.matcher(sample).replaceAll("").length();
     }
 }

@@ -239,7 +239,7 @@ class CheckAssumptionsTest {
             out.write(" ".repeat(5 << 20).getBytes(UTF_8));
         }
 
-        assertResult(CommandRun.of("check", file.toString()), 64, "more than 500 times its size");
+        assertResult(CommandRun.of("check", file.toString()), 64, "limit of 500 times its size");
     }
 
     @ParameterizedTest

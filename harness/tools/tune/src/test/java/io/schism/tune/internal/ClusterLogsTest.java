@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.GZIPOutputStream;
@@ -92,9 +93,9 @@ class ClusterLogsTest {
             gzip.write(new byte[5 << 20]);
         }
 
-        assertThatThrownBy(() -> ClusterLogs.read(List.of(log), SYSTEMS))
+        assertThatThrownBy(() -> ClusterLogs.read(List.of(directory), SYSTEMS))
                 .isInstanceOf(IOException.class)
-                .hasMessageContainingAll(log.toString(), "more than 500 times its size");
+                .hasMessageContainingAll(log.toString(), "limit of 500 times its size");
     }
 
     @Test
@@ -290,10 +291,12 @@ class ClusterLogsTest {
 
     @Test
     void rejectsUnsupportedCompression() throws IOException {
-        Files.write(directory.resolve("etcd.log.2.xz"), new byte[] {(byte) 0xfd, '7', 'z', 'X', 'Z', 0});
+        Path log = Files.write(
+                directory.resolve("etcd.log.2.xz"),
+                HexFormat.of().parseHex("fd377a585a000004e6d6b4460200210116000000742fe5a3010001610a00000055"));
 
         assertThatThrownBy(() -> ClusterLogs.read(List.of(directory), SYSTEMS))
-                .hasMessageContainingAll("etcd.log.2.xz", "xz format");
+                .hasMessageContainingAll("etcd.log.2.xz", "binary data, such as xz");
     }
 
     @Test

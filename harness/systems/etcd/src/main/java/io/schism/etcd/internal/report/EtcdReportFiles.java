@@ -1,8 +1,8 @@
 package io.schism.etcd.internal.report;
 
 import io.schism.api.spi.system.ReportFormat;
+import io.schism.base.spi.text.Decompression;
 import io.schism.checkers.UsageException;
-import io.schism.checkers.history.BoundedGzipStream;
 import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.history.RecordedHistory;
 import java.io.BufferedInputStream;
@@ -140,7 +140,7 @@ record EtcdReportFiles(Path path, List<Path> files) implements ReportFormat.Sour
     }
 
     private void unpack(InputStream in, EtcdReport report) throws IOException {
-        InputStream plain = path.toString().endsWith(".tar") ? in : new BoundedGzipStream(in, path.toString());
+        InputStream plain = Decompression.open(in, path.toString());
         boolean found = false;
         try (TarArchiveInputStream tar = new TarArchiveInputStream(plain)) {
             for (ArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {

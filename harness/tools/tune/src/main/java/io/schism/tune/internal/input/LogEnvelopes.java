@@ -1,11 +1,14 @@
 package io.schism.tune.internal.input;
 
+import io.schism.base.InputException;
+import io.schism.base.spi.text.InputLimit;
 import io.schism.base.spi.text.LineSplitter;
-import io.schism.checkers.history.MalformedHistoryException;
+import io.schism.base.spi.text.TextFiles;
 import io.schism.results.spi.logtext.TimestampParser;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.CodingErrorAction;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -101,7 +104,7 @@ public final class LogEnvelopes {
     public static void read(String file, InputStream content, Predicate<String> wanted, Consumer<Message> consumer)
             throws IOException {
         LogEnvelopes envelopes = new LogEnvelopes(wanted, consumer);
-        try (BufferedReader text = InputFiles.open(content)) {
+        try (BufferedReader text = TextFiles.open(content, file, CodingErrorAction.REPLACE)) {
             char[] head = new char[HEAD_LENGTH];
             text.mark(HEAD_LENGTH);
             int length = Math.max(0, text.read(head));
@@ -113,12 +116,14 @@ public final class LogEnvelopes {
                     envelopes.document(documents.nextValue());
                 }
             } else {
-                LineSplitter.split(text, InputFiles.MAX_LINE_LENGTH, envelopes::line);
+                LineSplitter.split(text, InputLimit.LOG_LINE_LENGTH.value(), envelopes::line);
                 envelopes.unwrap("", "", envelopes.partial.toString(), 0);
             }
         } catch (JsonProcessingException e) {
             throw new IOException(file + " is not valid JSON; save the complete export", e);
-        } catch (IOException | MalformedHistoryException e) {
+        } catch (InputException e) {
+            throw new IOException(e.getMessage(), e);
+        } catch (IOException e) {
             throw new IOException(file + " cannot be read (" + e.getMessage() + ")", e);
         }
     }
@@ -144,7 +149,7 @@ public final class LogEnvelopes {
         Matcher part = CRI_PART.matcher(line);
         if (part.lookingAt()) {
             partial.append(partial.isEmpty() ? line : line.substring(part.end()));
-            if (part.group(1).equals("F") || partial.length() > InputFiles.MAX_LINE_LENGTH) {
+            if (part.group(1).equals("F") || partial.length() > InputLimit.LOG_LINE_LENGTH.value()) {
                 unwrap("", "", partial.toString(), 0);
                 partial.setLength(0);
             }

@@ -1,9 +1,13 @@
 package io.schism.tune.internal.input;
 
-import io.schism.checkers.history.MalformedHistoryException;
+import io.schism.base.InputException;
+import io.schism.base.spi.text.TextFiles;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.Reader;
 import java.io.StringWriter;
+import java.nio.charset.CodingErrorAction;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,9 +65,12 @@ public final class MetricsFile {
      */
     public static List<Series> read(Path path) throws IOException {
         StringWriter content = new StringWriter();
-        try (Reader reader = InputFiles.open(path)) {
+        try (InputStream bytes = new FileInputStream(path.toFile());
+                Reader reader = TextFiles.open(bytes, path.toString(), CodingErrorAction.REPLACE)) {
             reader.transferTo(content);
-        } catch (IOException | MalformedHistoryException e) {
+        } catch (InputException e) {
+            throw new IOException(e.getMessage(), e);
+        } catch (IOException e) {
             throw new IOException(path + " cannot be read (" + e.getMessage() + ")", e);
         }
         String text = content.toString().strip();
