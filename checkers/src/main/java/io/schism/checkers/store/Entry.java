@@ -1,6 +1,7 @@
 package io.schism.checkers.store;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.Texts;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -170,7 +171,7 @@ public record Entry(
         int length = value.length();
         return length <= MAX_DISPLAYED_LENGTH
                 ? value
-                : value.substring(0, 20) + "…" + value.substring(length - 20) + " (" + length + " characters)";
+                : Texts.head(value, 20) + "…" + Texts.tail(value, 20) + " (" + length + " characters)";
     }
 
     /**

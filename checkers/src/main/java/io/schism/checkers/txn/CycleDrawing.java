@@ -1,6 +1,7 @@
 package io.schism.checkers.txn;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.Texts;
 import io.schism.checkers.txn.DependencyCycle.Edge;
 import java.math.BigDecimal;
 import java.util.List;
@@ -167,7 +168,7 @@ final class CycleDrawing {
             svg.append(round(chip)).append("\" height=\"22\" rx=\"4\" fill=\"").append(read ? "#ddf4ff" : "#fff1d6");
             svg.append("\" stroke=\"").append(read ? "#54aeff" : "#d4a72c").append("\">");
             svg.append("<title>").append(Formats.xml(microOperation)).append("</title></rect>\n");
-            text(x + 7, y + 43, "#1f2328", "", truncate(microOperation));
+            text(x + 7, y + 43, "#1f2328", "", Texts.fit(microOperation, MAX_CHIP_LENGTH));
             x += chip + 8;
         }
     }
@@ -209,7 +210,7 @@ final class CycleDrawing {
                 .append(' ');
         svg.append(to).append("\" ").append(stroke).append("/>\n");
         text(10, (from + to) / 2.0 - 4, color(arrow.type()), "", label(arrow.type()));
-        text(10, (from + to) / 2.0 + 12, color(arrow.type()), "", truncate(arrow.detail()));
+        text(10, (from + to) / 2.0 + 12, color(arrow.type()), "", Texts.fit(arrow.detail(), MAX_CHIP_LENGTH));
     }
 
     private void text(double x, double y, String fill, String attributes, String content) {
@@ -231,11 +232,7 @@ final class CycleDrawing {
     }
 
     private static double chipWidth(String text) {
-        return truncate(text).length() * CHARACTER_WIDTH + 14;
-    }
-
-    private static String truncate(String text) {
-        return text.length() <= MAX_CHIP_LENGTH ? text : text.substring(0, MAX_CHIP_LENGTH - 1) + "…";
+        return Texts.fit(text, MAX_CHIP_LENGTH).length() * CHARACTER_WIDTH + 14;
     }
 
     private static String round(double value) {

@@ -1,5 +1,6 @@
 package io.schism.nemesis.control;
 
+import io.schism.base.spi.text.Texts;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -93,7 +94,7 @@ public interface DiskControl {
             files.forEach((path, bytes) -> items.add(String.format(Locale.ROOT, "%,d bytes of %s", bytes, path)));
             undone.forEach(change -> items.add("the " + change));
             String first = String.join(", ", items.subList(0, Math.min(items.size(), MAX_DESCRIBED)));
-            return first.replaceAll("\\p{Cntrl}", "?")
+            return Texts.replaceControls(first, '?')
                     + (items.size() > MAX_DESCRIBED ? " and " + (items.size() - MAX_DESCRIBED) + " more" : "");
         }
     }

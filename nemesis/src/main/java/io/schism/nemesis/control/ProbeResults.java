@@ -1,6 +1,6 @@
 package io.schism.nemesis.control;
 
-import io.schism.nemesis.internal.text.Plurals;
+import io.schism.base.spi.text.Formats;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,7 +43,7 @@ public record ProbeResults(Map<String, Optional<Duration>> roundTrips) {
                         Locale.ROOT,
                         ", median RTT %.1f ms",
                         times.get((times.size() - 1) / 2).toNanos() / 1e6);
-        return times.size() + " of " + Plurals.count(roundTrips.size(), "probe") + " succeeded" + latency;
+        return times.size() + " of " + Formats.count(roundTrips.size(), "probe") + " succeeded" + latency;
     }
 
     /** Returns the round-trip time in milliseconds by pair, or {@code silent} for a pair that did not respond. */

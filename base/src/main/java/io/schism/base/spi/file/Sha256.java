@@ -55,7 +55,8 @@ public final class Sha256 {
         return HexFormat.of().formatHex(newDigest().digest(content));
     }
 
-    private static MessageDigest newDigest() {
+    /** Returns an empty digest, for content that comes in parts or is not shown in hexadecimal. */
+    public static MessageDigest newDigest() {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {

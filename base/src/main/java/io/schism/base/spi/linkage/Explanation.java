@@ -1,12 +1,12 @@
 package io.schism.base.spi.linkage;
 
 import io.schism.base.spi.linkage.Thrown.Frame;
+import io.schism.base.spi.text.Texts;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -175,13 +175,8 @@ final class Explanation {
     }
 
     private static String text(String type, Thrown thrown) {
-        String message = thrown.message()
-                .lines()
-                .limit(1)
-                .flatMapToInt(String::codePoints)
-                .limit(MAX_MESSAGE_LENGTH)
-                .mapToObj(character -> Character.isISOControl(character) ? " " : Character.toString(character))
-                .collect(Collectors.joining());
+        String message = Texts.blankControls(
+                Texts.head(thrown.message().lines().findFirst().orElse(""), MAX_MESSAGE_LENGTH));
         return message.isEmpty() ? type : type + ": " + message;
     }
 }

@@ -32,6 +32,11 @@ public final class Formats {
         return count(number) + " " + noun + (number == 1 ? "" : "s");
     }
 
+    /** Formats a count whose unit is given as a regular plural, such as {@code packets}. */
+    public static String countOf(long number, String plural) {
+        return count(number, plural.replaceFirst("s$", ""));
+    }
+
     /** Formats a finite number with a fixed number of decimals, rounding half up: {@code 2.30}. */
     public static String decimal(double number, int decimals) {
         return BigDecimal.valueOf(number)

@@ -52,6 +52,11 @@ public final class Texts {
         return replaceControls(text, '\uFFFD');
     }
 
+    /** Collapses white space, and {@linkplain #markControls marks} the other control characters. */
+    public static String oneLine(String text) {
+        return markControls(text.replaceAll("\\s+", " "));
+    }
+
     /** Replaces each control or format character with a mark. */
     public static String replaceControls(String text, char mark) {
         return CONTROL.matcher(text).replaceAll("\\" + mark);

@@ -27,6 +27,7 @@ class TextsTest {
     @Test
     void replacesControlAndFormatCharacters() {
         assertThat(Texts.blankControls("a\nb\u009bc\u202edé")).isEqualTo("a b c dé");
+        assertThat(Texts.oneLine("a\r\n\tb\033")).isEqualTo("a b\uFFFD");
         assertThat(Texts.markControls("a\0b")).isEqualTo("a\uFFFDb");
         assertThat(Texts.replaceControls("a\tb", '$')).isEqualTo("a$b");
     }

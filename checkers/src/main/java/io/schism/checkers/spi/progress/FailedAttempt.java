@@ -1,6 +1,7 @@
 package io.schism.checkers.spi.progress;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.Texts;
 import io.schism.checkers.spi.liveness.Attempt;
 import java.util.Collection;
 import java.util.Comparator;
@@ -45,9 +46,7 @@ final class FailedAttempt {
         Map.Entry<String, Integer> top = counts.entrySet().stream()
                 .max(Comparator.comparingInt(Map.Entry::getValue))
                 .orElseThrow();
-        String error = top.getKey().length() > MAX_ERROR_LENGTH
-                ? top.getKey().substring(0, MAX_ERROR_LENGTH) + "…"
-                : top.getKey();
+        String error = Texts.truncate(top.getKey(), MAX_ERROR_LENGTH);
         return Formats.count(top.getValue()) + " of " + Formats.count(failures.size(), "attempt") + " " + error;
     }
 }

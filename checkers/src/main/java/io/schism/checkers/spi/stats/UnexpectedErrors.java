@@ -1,5 +1,6 @@
 package io.schism.checkers.spi.stats;
 
+import io.schism.base.spi.text.Texts;
 import io.schism.checkers.history.Operation;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -72,12 +73,7 @@ public record UnexpectedErrors(long total, List<Group> groups) {
     public static String message(Operation completion) {
         String text = String.valueOf(completion.error());
         text = text.startsWith("other: ") ? text.substring("other: ".length()) : text;
-        if (text.codePointCount(0, text.length()) > MAX_LENGTH) {
-            text = text.substring(0, text.offsetByCodePoints(0, MAX_LENGTH - 1)) + "…";
-        }
-        return text.replaceAll("\\s+", " ")
-                .replaceAll("[\\p{Cc}\\p{Cf}]", "\uFFFD")
-                .strip();
+        return Texts.oneLine(Texts.fit(text, MAX_LENGTH)).strip();
     }
 
     /** Replaces each number in a message with an ellipsis. Messages with the same result form one group. */

@@ -1,5 +1,6 @@
 package io.schism.api.application;
 
+import io.schism.base.spi.text.Texts;
 import io.schism.checkers.history.OperationJson;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -170,7 +171,7 @@ public record StateFields(String value, Map<String, StateFields> children) {
 
     /** Returns text from a state machine as one bounded line, without control characters. */
     static String abbreviate(String text) {
-        String bounded = text.length() <= MAX_WIDTH ? text : text.substring(0, MAX_WIDTH) + "...";
+        String bounded = text.length() <= MAX_WIDTH ? text : Texts.head(text, MAX_WIDTH) + "...";
         return CONTROL.matcher(bounded.replace("\n", "\\n")).replaceAll("?");
     }
 }

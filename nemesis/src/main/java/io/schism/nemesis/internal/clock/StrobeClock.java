@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.clock;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Impact;
@@ -11,7 +12,6 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.family.SharedClocks;
-import io.schism.nemesis.internal.text.Plurals;
 import io.schism.nemesis.plan.Intensity;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.nemesis.plan.Target;
@@ -86,7 +86,7 @@ record StrobeClock(List<Node> nodes, Duration offset, Duration period, Controls 
                 readings.verify(node -> holds.on(node).measuredWallOffset(), node -> offset.dividedBy(2));
         return new Verification(
                 measured.verified() && strobe.failure().isEmpty(),
-                measured.message() + " (maximum over " + Plurals.count(strobe.rounds(), "jump") + ")"
+                measured.message() + " (maximum over " + Formats.count(strobe.rounds(), "jump") + ")"
                         + strobe.failureSuffix(),
                 measured.measurements());
     }

@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.disk;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Hazard;
@@ -13,7 +14,6 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
-import io.schism.nemesis.internal.text.Plurals;
 import io.schism.nemesis.internal.verification.Readings;
 import io.schism.nemesis.internal.verification.Readings.Reading;
 import io.schism.nemesis.plan.Intensity;
@@ -169,6 +169,6 @@ record FailingDisk(DiskImpairment impairment, boolean stops, List<Node> nodes, C
 
     private static Reading read(Node node, long affected) {
         return new Reading(
-                affected > 0, Plurals.count(affected, "disk operation") + " failed or delayed on " + node, affected);
+                affected > 0, Formats.count(affected, "disk operation") + " failed or delayed on " + node, affected);
     }
 }

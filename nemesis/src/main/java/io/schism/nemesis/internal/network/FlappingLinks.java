@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.network;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Impact;
@@ -10,7 +11,6 @@ import io.schism.nemesis.control.NetworkControl;
 import io.schism.nemesis.control.NetworkControl.ActiveLinkImpairment;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
-import io.schism.nemesis.internal.text.Plurals;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.spi.thread.RecurringTask;
@@ -118,8 +118,8 @@ record FlappingLinks(Cut cut, Duration period, NetworkControl network) implement
             long total = blocked.get() + (current == null ? 0 : current.affected());
             return new Verification(
                     total > 0 && recurring.failure().isEmpty(),
-                    Plurals.countOf(total, unit) + " blocked on "
-                            + Plurals.count(cut.links().size(), "link") + " in " + Plurals.count(cuts, "cut")
+                    Formats.countOf(total, unit) + " blocked on "
+                            + Formats.count(cut.links().size(), "link") + " in " + Formats.count(cuts, "cut")
                             + recurring.failureSuffix(),
                     Map.of("affected", total, "cuts", cuts));
         }

@@ -1,12 +1,12 @@
 package io.schism.nemesis.internal.network;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Verification;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.NetworkControl;
 import io.schism.nemesis.control.NetworkControl.ActiveLinkImpairment;
 import io.schism.nemesis.control.ProbeResults;
-import io.schism.nemesis.internal.text.Plurals;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -47,7 +47,7 @@ record ImpairedLinks(
                 && probe.map(ProbeResults::succeeded).orElse(0L) > 0;
         return new Verification(
                 affected > 0 && !refuted,
-                Plurals.countOf(affected, impairment.unit()) + " " + verb + " on " + Plurals.count(links.size(), "link")
+                Formats.countOf(affected, impairment.unit()) + " " + verb + " on " + Formats.count(links.size(), "link")
                         + probe.map(results -> "; " + results.describe()).orElse("")
                         + impairment
                                 .noTrafficHint()

@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.network;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Impact;
@@ -12,7 +13,6 @@ import io.schism.nemesis.control.MessageControl.Message;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
-import io.schism.nemesis.internal.text.Plurals;
 import io.schism.nemesis.plan.Intensity;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.nemesis.plan.PlannedFault;
@@ -140,7 +140,7 @@ record MessageFault(
                 return new Verification(
                         total > 0,
                         total == 0,
-                        total == 0 ? "no matching message was seen" : Plurals.count(total, "message") + " " + verb,
+                        total == 0 ? "no matching message was seen" : Formats.count(total, "message") + " " + verb,
                         Map.of("affected", total, "types", byType));
             }
 

@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.process;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
@@ -16,7 +17,6 @@ import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.family.SharedProcesses;
 import io.schism.nemesis.family.SharedProcesses.Hold;
-import io.schism.nemesis.internal.text.Plurals;
 import io.schism.nemesis.internal.verification.Readings;
 import io.schism.nemesis.internal.verification.Readings.Reading;
 import io.schism.nemesis.spi.family.PerNode;
@@ -103,7 +103,7 @@ record ExhaustMemory(List<Node> nodes, MemoryControl memory, SharedProcesses pro
     private Reading read(Node node, long kills) {
         return new Reading(
                 kills > 0 && processes.state(node) == State.DEAD,
-                node + " was OOM-killed " + Plurals.count(kills, "time"),
+                node + " was OOM-killed " + Formats.count(kills, "time"),
                 kills);
     }
 

@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.process;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Impact;
@@ -7,7 +8,6 @@ import io.schism.nemesis.Verification;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultVariant;
-import io.schism.nemesis.internal.text.Plurals;
 import io.schism.nemesis.plan.Intensity;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.nemesis.spi.family.Recovery;
@@ -83,7 +83,7 @@ record RollingRestart(List<Node> order, Duration gap, Controls controls) impleme
         restarted.forEach((node, pid) -> pids.put(node.name(), pid));
         return new Verification(
                 !restarted.isEmpty() && rollout.failure().isEmpty(),
-                restarted.size() + " of " + Plurals.count(order.size(), "node") + " restarted with a new pid"
+                restarted.size() + " of " + Formats.count(order.size(), "node") + " restarted with a new pid"
                         + rollout.failureSuffix(),
                 Collections.unmodifiableMap(pids));
     }

@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.process;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Impact;
@@ -10,7 +11,6 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.family.SharedProcesses;
-import io.schism.nemesis.internal.text.Plurals;
 import io.schism.nemesis.internal.verification.Readings;
 import io.schism.nemesis.internal.verification.Readings.Reading;
 import io.schism.nemesis.plan.Parameter;
@@ -63,6 +63,6 @@ record ThrottleCpu(List<Node> nodes, double cores, CpuControl cpu, SharedProcess
     }
 
     private static Reading read(Node node, long throttled) {
-        return new Reading(throttled > 0, node + " was throttled " + Plurals.count(throttled, "time"), throttled);
+        return new Reading(throttled > 0, node + " was throttled " + Formats.count(throttled, "time"), throttled);
     }
 }

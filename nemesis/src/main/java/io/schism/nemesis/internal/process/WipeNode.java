@@ -1,5 +1,6 @@
 package io.schism.nemesis.internal.process;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
@@ -14,7 +15,6 @@ import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.family.SharedProcesses.Hold;
-import io.schism.nemesis.internal.text.Plurals;
 import io.schism.nemesis.plan.Intensity;
 import io.schism.nemesis.plan.Target;
 import io.schism.nemesis.spi.family.Recovery;
@@ -114,7 +114,7 @@ record WipeNode(Node node, Controls controls, MembershipControl membership) impl
         public Verification verify() {
             return new Verification(
                     wipedBytes > 0,
-                    Plurals.count(wipedBytes, "byte") + " deleted on " + node + "; " + status,
+                    Formats.count(wipedBytes, "byte") + " deleted on " + node + "; " + status,
                     Map.of("bytes", wipedBytes));
         }
 

@@ -1,5 +1,6 @@
 package io.schism.nemesis.spi.crash;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.nemesis.spi.crash.CrashPointEntry.Attempt;
 import io.schism.nemesis.spi.crash.CrashPointEntry.CrashOutcome;
 import java.util.ArrayList;
@@ -87,9 +88,9 @@ public record CrashPointTable(List<Row> rows) {
     /** Returns how many of the discovered points were hit, in one line. */
     public String describe() {
         List<Row> hit = rows.stream().filter(Row::hit).toList();
-        return "hit " + hit.size() + " of " + count(rows.size(), "crash point") + ", and "
+        return "hit " + hit.size() + " of " + Formats.count(rows.size(), "crash point") + ", and "
                 + hit.stream().map(Row::step).distinct().count() + " of their "
-                + count(rows.stream().map(Row::step).distinct().count(), "distinct step");
+                + Formats.count(rows.stream().map(Row::step).distinct().count(), "distinct step");
     }
 
     boolean any() {
@@ -98,9 +99,5 @@ public record CrashPointTable(List<Row> rows) {
 
     List<String> modes() {
         return Stream.of(CrashMode.values()).map(CrashMode::label).toList();
-    }
-
-    private static String count(long number, String noun) {
-        return number + " " + noun + (number == 1 ? "" : "s");
     }
 }

@@ -1,5 +1,6 @@
 package io.schism.nemesis.spi.event;
 
+import io.schism.base.spi.text.Texts;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.DiskControl;
 import io.schism.nemesis.control.DiskControl.FileListener;
@@ -98,6 +99,6 @@ public final class FileEvents implements EventSource {
 
     private static String describe(FileOperation operation) {
         return operation.node() + " was just " + operation.phase().id() + " the "
-                + operation.kind().id() + " of " + operation.path().replaceAll("\\p{Cntrl}", "?");
+                + operation.kind().id() + " of " + Texts.replaceControls(operation.path(), '?');
     }
 }

@@ -1,6 +1,6 @@
 package io.schism.nemesis.spi.run;
 
-import io.schism.nemesis.internal.text.Plurals;
+import io.schism.base.spi.text.Formats;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.spi.lifecycle.Problem;
 import java.time.Duration;
@@ -151,7 +151,7 @@ public record NemesisSummary(
         if (problems.isEmpty()) {
             return summary;
         }
-        String more = problems.size() == 1 ? "" : " (and " + Plurals.count(problems.size() - 1, "more problem") + ")";
+        String more = problems.size() == 1 ? "" : " (and " + Formats.count(problems.size() - 1, "more problem") + ")";
         return lastingProblem().orElse(problems.get(0)).message() + more + "; " + summary;
     }
 }

@@ -1,6 +1,7 @@
 package io.schism.results.internal.text;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.Texts;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.GeneratedCall;
 import io.schism.checkers.store.StoreText;
@@ -42,21 +43,21 @@ public final class OperationText {
                 ? StoreText.of(invocation.f(), request, succeeded ? response : null)
                 : Optional.empty();
         if (store.isPresent()) {
-            return truncateTo(MAX_LENGTH, store.get());
+            return Texts.truncate(store.get(), MAX_LENGTH);
         }
         if (request instanceof Map && Set.of("get", "txn").contains(invocation.f())) {
             // A key-value store's response does not repeat the request's keys or comparisons, so show both.
             return plain(invocation.f(), request, succeeded, response);
         }
-        return truncateTo(
-                MAX_LENGTH,
+        String text =
                 switch (invocation.f()) {
                     case "txn" -> transaction(succeeded ? response : request, succeeded);
                     case "cas" -> "cas " + change(request);
                     case "transfer" -> "transfer " + transfer(request);
                     case "read", "get", "r" -> invocation.f() + (succeeded ? " → " + read(response) : "");
                     default -> plain(invocation.f(), request, succeeded, response);
-                });
+                };
+        return Texts.truncate(text, MAX_LENGTH);
     }
 
     /** Formats a value, truncating it if it is long. */
@@ -156,10 +157,6 @@ public final class OperationText {
 
     /** Truncates text from the system under test to the maximum length of a value. */
     public static String truncate(String text) {
-        return truncateTo(MAX_VALUE_LENGTH, text);
-    }
-
-    private static String truncateTo(int maxLength, String text) {
-        return text.length() <= maxLength ? text : text.substring(0, maxLength) + "…";
+        return Texts.truncate(text, MAX_VALUE_LENGTH);
     }
 }

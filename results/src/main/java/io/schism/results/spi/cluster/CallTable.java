@@ -1,6 +1,7 @@
 package io.schism.results.spi.cluster;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.Texts;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.spi.run.RecordedCall;
@@ -109,7 +110,7 @@ final class CallTable {
                         call.completion() == null
                                 ? "no response"
                                 : formatTime(call.completion().time()),
-                        (text.length() <= size.textLength ? text : text.substring(0, size.textLength) + "…")
+                        Texts.truncate(text, size.textLength)
                                 + (call.ending() == Ending.OK
                                         ? ""
                                         : " (" + call.ending().label() + ")")));

@@ -1,5 +1,6 @@
 package io.schism.results.spi.cluster;
 
+import io.schism.base.spi.text.Texts;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.spi.run.RecordedCall.Ending;
 import io.schism.results.spi.run.RunRecord;
@@ -148,7 +149,8 @@ public record Diagram(
             long interval,
             List<List<List<Integer>>> counts,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long firstInterval) {}
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            Long firstInterval) {}
 
     /**
      * Returns the data for {@code cluster.js}.
@@ -264,8 +266,6 @@ public record Diagram(
                 message.sent() / 1000,
                 message.arrived() < 0 ? -1 : message.arrived() / 1000,
                 message.lost(),
-                message.body().length() <= MAX_BODY_LENGTH
-                        ? message.body()
-                        : message.body().substring(0, MAX_BODY_LENGTH) + "…");
+                Texts.truncate(message.body(), MAX_BODY_LENGTH));
     }
 }

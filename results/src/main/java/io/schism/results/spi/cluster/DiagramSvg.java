@@ -1,5 +1,6 @@
 package io.schism.results.spi.cluster;
 
+import io.schism.base.spi.text.Texts;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.spi.cluster.Diagram.Call;
 import io.schism.results.spi.cluster.Diagram.Gap;
@@ -127,13 +128,13 @@ final class DiagramSvg {
     private void addLabel(String kind, double begin, double end, int y, String text) {
         boolean after = end + text.length() * CHARACTER_WIDTH < RIGHT || RIGHT - end > begin - LEFT;
         int fit = (int) ((after ? RIGHT - end : begin - LEFT) / CHARACTER_WIDTH);
-        String shown = text.length() <= fit ? text : text.substring(0, Math.max(0, fit - 1)) + "…";
+        String shown = Texts.fit(text, fit);
         labels.add(new Label(
                 kind,
                 number(after ? end + 5 : begin - 5),
                 y,
                 after ? "start" : "end",
-                shown.replaceAll("[\\p{Cc}\\p{Cf}]", "\uFFFD"))); // not allowed in XML
+                Texts.markControls(shown))); // not allowed in XML
     }
 
     private void bar(String kind, long begin, long end, int y, int height) {

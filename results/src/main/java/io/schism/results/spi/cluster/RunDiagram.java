@@ -1,6 +1,7 @@
 package io.schism.results.spi.cluster;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.Texts;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.Operation;
@@ -366,7 +367,7 @@ public final class RunDiagram {
                 completion != null && completion.value() instanceof Map<?, ?> response && response.containsKey("at")
                         ? revisionedLabel(call.invocation(), response)
                         : call.describe();
-        return text.length() <= MAX_LABEL_LENGTH ? text : text.substring(0, MAX_LABEL_LENGTH) + "…";
+        return Texts.truncate(text, MAX_LABEL_LENGTH);
     }
 
     /** Describes a request to a store with revisions, such as etcd, and the relevant part of its response. */

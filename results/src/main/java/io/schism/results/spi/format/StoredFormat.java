@@ -1,6 +1,7 @@
 package io.schism.results.spi.format;
 
 import io.schism.base.spi.json.Json;
+import io.schism.base.spi.text.Texts;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -173,7 +174,7 @@ public final class StoredFormat<T> {
             return fromRecord.apply(record);
         } catch (RuntimeException e) {
             throw new FormatException("has an invalid value ("
-                    + String.valueOf(e.getMessage()).replaceAll("\\p{Cntrl}", " ")
+                    + Texts.blankControls(String.valueOf(e.getMessage()))
                     + "); restore the file, or upgrade Schism");
         }
     }
@@ -190,7 +191,7 @@ public final class StoredFormat<T> {
     }
 
     private static String quoted(String key) {
-        return '"' + key.replaceAll("\\p{Cntrl}", " ") + '"';
+        return '"' + Texts.blankControls(key) + '"';
     }
 
     private static String key(JsonMappingException failure) {

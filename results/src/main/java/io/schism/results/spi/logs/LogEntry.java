@@ -1,5 +1,6 @@
 package io.schism.results.spi.logs;
 
+import io.schism.base.spi.text.Texts;
 import io.schism.results.spi.logtext.LogLine.Level;
 import java.util.regex.Pattern;
 
@@ -24,7 +25,7 @@ record LogEntry(long time, long line, long lines, Level level, String text, long
     private static final Pattern VARIABLE = Pattern.compile("(?s)  [\\w -]{1,40}=.*|\\b[a-zA-Z_]*+\\d\\w*+");
 
     LogEntry {
-        text = text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH - 1) + "…";
+        text = Texts.fit(text, MAX_TEXT_LENGTH);
     }
 
     /** Returns what the entry has in common with repeats of the same message. */

@@ -1,5 +1,6 @@
 package io.schism.results.spi.logs;
 
+import io.schism.base.spi.text.Texts;
 import io.schism.results.spi.logs.LogTimes.Growth;
 import io.schism.results.spi.logtext.LogFile;
 import io.schism.results.spi.logtext.LogFormat;
@@ -25,7 +26,6 @@ final class LogReader {
     private static final int MAX_MEMBER_IDS = 1_000;
     private static final Pattern CONTINUATION = Pattern.compile(
             "\\s|$|Caused by: |goroutine \\d|created by |[\\w.$]+(Exception|Error)\\b|[\\w./@*()-]+\\(.*\\)$");
-    private static final Pattern TERMINAL_COLOR = Pattern.compile("\\e\\[[0-9;]*m|\\r");
 
     private final LogFormat format;
     private final long origin;
@@ -76,8 +76,7 @@ final class LogReader {
             flush(); // most lines of a long run end here, without the cost of parsing them
             return;
         }
-        boolean plain = raw.indexOf('\033') < 0 && raw.indexOf('\r') < 0; // far cheaper than the pattern
-        String text = plain ? raw : TERMINAL_COLOR.matcher(raw).replaceAll("");
+        String text = Texts.withoutColors(raw).replace("\r", "");
         LogLine line = format.parseLine(text);
         LogEntry previous = pending;
         if (previous != null

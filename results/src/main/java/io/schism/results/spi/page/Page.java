@@ -1,13 +1,12 @@
 package io.schism.results.spi.page;
 
 import io.schism.base.spi.file.ResourceText;
+import io.schism.base.spi.file.Sha256;
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Verdict;
 import io.schism.results.spi.store.StoredJson;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -161,12 +160,8 @@ public final class Page {
     }
 
     private static String hash(String text) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-            return "'sha256-" + Base64.getEncoder().encodeToString(digest) + "'";
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        byte[] digest = Sha256.newDigest().digest(text.getBytes(StandardCharsets.UTF_8));
+        return "'sha256-" + Base64.getEncoder().encodeToString(digest) + "'";
     }
 
     /** Reads a text resource of this package. */

@@ -1,6 +1,7 @@
 package io.schism.results.spi.report;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.Texts;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,10 +13,7 @@ final class Abridged {
 
     /** Returns one printable line of limited length. */
     static String line(String text) {
-        String line = ConsoleSummary.printable(text);
-        return line.codePointCount(0, line.length()) <= MAX_CHARACTERS
-                ? line
-                : line.substring(0, line.offsetByCodePoints(0, MAX_CHARACTERS)) + "…";
+        return Texts.truncate(Texts.oneLine(text), MAX_CHARACTERS);
     }
 
     /** Returns the first and the last items, each as a {@link #line}, with a count of those in between. */

@@ -1,6 +1,7 @@
 package io.schism.results.spi.report;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.Texts;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.availability.AvailabilityMetrics;
@@ -105,7 +106,7 @@ public final class ConsoleSummary {
     private void title(RunInfo info, String status) {
         layout.add(
                 Priority.ESSENTIAL,
-                List.of(styled(colour(status), status.toUpperCase(Locale.ROOT)) + "  " + printable(info.subject())
+                List.of(styled(colour(status), status.toUpperCase(Locale.ROOT)) + "  " + Texts.oneLine(info.subject())
                         + " on " + info.system() + ", " + info.environment() + ", seed " + info.seed()));
         blankLine();
     }
@@ -151,7 +152,7 @@ public final class ConsoleSummary {
         }
         if (!diagram.table().isEmpty()) {
             blankLine();
-            diagram.table().forEach(row -> line("", row.replaceAll("[\\p{Cc}\\p{Cf}]", "\uFFFD"), ""));
+            diagram.table().forEach(row -> line("", Texts.markControls(row), ""));
         }
         if (!diagram.cause().isEmpty()) {
             blankLine();
@@ -163,7 +164,7 @@ public final class ConsoleSummary {
     private void facts(List<String> facts) {
         if (!facts.isEmpty()) {
             blankLine();
-            facts.forEach(fact -> paragraph("", fact.replaceAll("[\\p{Cc}\\p{Cf}]", "\uFFFD"), ""));
+            facts.forEach(fact -> paragraph("", Texts.markControls(fact), ""));
         }
     }
 
@@ -182,7 +183,7 @@ public final class ConsoleSummary {
                             : cards.stream().skip(1).map(Failure.Card::violation))
                     .filter(message -> !headline.contains(message))
                     .limit(MAX_FURTHER_ANOMALIES)
-                    .forEach(message -> paragraph("also", message.replaceAll("[\\p{Cc}\\p{Cf}]", "\uFFFD"), ""));
+                    .forEach(message -> paragraph("also", Texts.markControls(message), ""));
         }
     }
 
@@ -306,15 +307,15 @@ public final class ConsoleSummary {
     /** Prints comma-separated items, breaking lines only between items. */
     private void list(Priority priority, List<String> items) {
         List<String> parts = new ArrayList<>();
-        items.forEach(item -> parts.add(printable(item) + (parts.size() + 1 < items.size() ? "," : "")));
+        items.forEach(item -> parts.add(Texts.oneLine(item) + (parts.size() + 1 < items.size() ? "," : "")));
         layout.add(priority, wrap("", parts, ""));
     }
 
     private void nextSteps(RunInfo info, String directory) {
         Optional<Failure.Card> lead = cards.stream().findFirst();
         lead.ifPresent(card -> {
-            line("id", printable(card.id()), "");
-            line("build", printable(card.build()), "");
+            line("id", Texts.oneLine(card.id()), "");
+            line("build", Texts.oneLine(card.build()), "");
         });
         command("report", directory + "/report.html");
         if (info.commandLine().isEmpty()) {
@@ -328,23 +329,15 @@ public final class ConsoleSummary {
 
     /** Prints a label, followed by text that is wrapped in its own column. */
     private void paragraph(String name, String content, String style) {
-        layout.add(Priority.ESSENTIAL, wrap(name, CommandLine.unbreakableParts(printable(content)), style));
+        layout.add(Priority.ESSENTIAL, wrap(name, CommandLine.unbreakableParts(Texts.oneLine(content)), style));
     }
 
     private void paragraph(Priority priority, String name, String content) {
-        layout.add(priority, wrap(name, CommandLine.unbreakableParts(printable(content)), ""));
+        layout.add(priority, wrap(name, CommandLine.unbreakableParts(Texts.oneLine(content)), ""));
     }
 
     private List<String> wrap(String name, List<String> words, String style) {
-        List<String> lines = new ArrayList<>();
-        for (String word : words) {
-            int last = lines.size() - 1;
-            if (last >= 0 && INDENT + lines.get(last).length() + word.length() < WIDTH) {
-                lines.set(last, lines.get(last) + " " + word);
-            } else {
-                lines.add(word);
-            }
-        }
+        List<String> lines = new ArrayList<>(Texts.wrap(words, WIDTH - INDENT));
         for (int i = 0; i < lines.size(); i++) {
             lines.set(i, pad(i == 0 ? name : "") + styled(style, lines.get(i)));
         }
@@ -361,7 +354,7 @@ public final class ConsoleSummary {
 
     /** Prints a command without wrapping, so that it can be copied. */
     private void command(String name, String command) {
-        line(name, printable(command), BOLD);
+        line(name, Texts.oneLine(command), BOLD);
     }
 
     private static String pad(String name) {
@@ -370,11 +363,6 @@ public final class ConsoleSummary {
 
     private String styled(String style, String content) {
         return colours && !style.isEmpty() ? style + content + RESET : content;
-    }
-
-    /** Removes control characters: text from a tested system must not move the cursor or change colours. */
-    static String printable(String content) {
-        return content.replaceAll("\\s+", " ").replaceAll("[\\p{Cc}\\p{Cf}]", "\uFFFD");
     }
 
     private static String colour(String verdict) {

@@ -1,6 +1,7 @@
 package io.schism.results.spi.report;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.Texts;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
@@ -229,7 +230,7 @@ record EvidenceSection(
         if (text.equals(evidence.message().strip())) {
             return "";
         }
-        return text.length() <= MAX_EXPLANATION_LENGTH ? text : text.substring(0, MAX_EXPLANATION_LENGTH) + "\n…";
+        return text.length() <= MAX_EXPLANATION_LENGTH ? text : Texts.head(text, MAX_EXPLANATION_LENGTH) + "\n…";
     }
 
     private static String timelineCaption(Evidence evidence, int calls, int drawn) {

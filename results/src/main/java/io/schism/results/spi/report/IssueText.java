@@ -1,6 +1,7 @@
 package io.schism.results.spi.report;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.Texts;
 import io.schism.results.spi.cluster.RunDiagram;
 import io.schism.results.spi.logs.MergedLog;
 import io.schism.results.spi.run.RunInfo;
@@ -144,6 +145,6 @@ final class IssueText {
 
     private String escape(String prose) {
         String portable = paths.removeFrom(leaseIds.printedIn(prose));
-        return MARKUP.matcher(portable.replaceAll("\\p{Cc}", " ")).replaceAll("\\\\$0");
+        return MARKUP.matcher(Texts.blankControls(portable)).replaceAll("\\\\$0");
     }
 }

@@ -1,5 +1,6 @@
 package io.schism.results.spi.report;
 
+import io.schism.base.spi.text.Texts;
 import java.util.regex.Pattern;
 
 /** Quotes untrusted text for GitHub's Markdown. Thread-safe. */
@@ -10,7 +11,7 @@ public final class MarkdownText {
 
     /** Returns the text as one line without markup or mentions, for a paragraph or a table cell. */
     public static String escape(String text) {
-        return ConsoleSummary.printable(text)
+        return Texts.oneLine(text)
                 .replaceAll("[\\\\`*_{}\\[\\]#|~!$]", "\\\\$0")
                 .replace("&", "&amp;")
                 .replace("<", "&lt;")

@@ -1,6 +1,7 @@
 package io.schism.results.spi.report;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.Texts;
 import io.schism.results.spi.comparison.SideBySide;
 import io.schism.results.spi.comparison.SideBySide.StepRow;
 import java.util.ArrayList;
@@ -118,13 +119,8 @@ public record SideBySideCard(List<String> context, List<ShownStep> steps) {
 
     private static List<String> wrap(String prefix, String text) {
         List<String> lines = new ArrayList<>();
-        for (String word : CommandLine.unbreakableParts(text)) {
-            int last = lines.size() - 1;
-            if (last >= 0 && lines.get(last).length() + word.length() < WIDTH) {
-                lines.set(last, lines.get(last) + " " + word);
-            } else {
-                lines.add((last < 0 ? prefix : " ".repeat(prefix.length())) + word);
-            }
+        for (String line : Texts.wrap(CommandLine.unbreakableParts(text), WIDTH - prefix.length())) {
+            lines.add((lines.isEmpty() ? prefix : " ".repeat(prefix.length())) + line);
         }
         return lines;
     }

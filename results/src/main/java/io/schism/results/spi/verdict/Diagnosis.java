@@ -1,5 +1,6 @@
 package io.schism.results.spi.verdict;
 
+import io.schism.base.spi.text.Texts;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.spi.check.Harm;
@@ -77,6 +78,6 @@ public record Diagnosis(String cause, String title, String advice, Anomaly leads
                 .replaceFirst(".*caused by ", "")
                 .replaceAll("\\b(?:[a-z]\\w*\\.)+(?=[A-Z])", "")
                 .replaceFirst("[\\s:]*_?$", "");
-        return " (" + (error.length() <= MAX_DETAIL ? error : error.substring(0, MAX_DETAIL - 1) + "…") + ")";
+        return " (" + Texts.fit(error, MAX_DETAIL) + ")";
     }
 }

@@ -1,5 +1,6 @@
 package io.schism.results.spi.verdict;
 
+import io.schism.base.spi.text.Texts;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
@@ -266,7 +267,7 @@ public record Failure(
             List<String> lines = new ArrayList<>();
             BiConsumer<String, String> row = (label, text) -> {
                 if (!text.isEmpty()) {
-                    lines.add("%-7s %s".formatted(label, text.replaceAll("[\\p{Cc}\\p{Cf}]", " ")));
+                    lines.add("%-7s %s".formatted(label, Texts.blankControls(text)));
                 }
             };
             row.accept("", violation);

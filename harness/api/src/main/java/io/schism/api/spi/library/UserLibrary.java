@@ -1,7 +1,7 @@
 package io.schism.api.spi.library;
 
+import io.schism.base.spi.text.VersionOrder;
 import io.schism.checkers.UsageException;
-import io.schism.results.spi.spec.AffectedVersions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -100,7 +100,7 @@ public record UserLibrary(
                     .formatted(name, use.label(), coordinates(), needed));
         }
         Optional<String> found = version(loader);
-        if (found.isPresent() && AffectedVersions.isOlder(found.get(), needed)) {
+        if (found.isPresent() && VersionOrder.isOlder(found.get(), needed)) {
             throw new UsageException(
                     "%s %s is too old for %s; use %s or newer".formatted(name, found.get(), use.label(), needed));
         }
@@ -108,7 +108,7 @@ public record UserLibrary(
 
     /** Returns whether {@code version} is older than the oldest that supports {@code use}, which must be declared. */
     public boolean isTooOld(String version, LibraryUse use) {
-        return AffectedVersions.isOlder(version, Objects.requireNonNull(oldest.get(use)));
+        return VersionOrder.isOlder(version, Objects.requireNonNull(oldest.get(use)));
     }
 
     /**

@@ -2,6 +2,7 @@ package io.schism.core.internal.logs;
 
 import io.schism.base.spi.file.DirectoryTree;
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.Texts;
 import io.schism.results.spi.logs.MergedLog;
 import io.schism.results.spi.logtext.LogFile;
 import java.io.IOException;
@@ -27,8 +28,6 @@ public final class NodeLogScan {
     private static final int MAX_QUOTE_LENGTH = 300;
     /** Matches numbers and memory addresses, which differ between occurrences of the same failure. */
     private static final Pattern NUMBER = Pattern.compile("\\d\\p{XDigit}*+");
-
-    private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Cf}]");
 
     private final Map<String, Failure> failures = new LinkedHashMap<>();
     private final List<String> unreadable = new ArrayList<>();
@@ -94,10 +93,7 @@ public final class NodeLogScan {
     }
 
     private void add(String node, String text, String location) {
-        String quote = CONTROL.matcher(text).replaceAll(" ");
-        if (quote.codePointCount(0, quote.length()) > MAX_QUOTE_LENGTH) {
-            quote = quote.substring(0, quote.offsetByCodePoints(0, MAX_QUOTE_LENGTH)) + "…";
-        }
+        String quote = Texts.blankControls(Texts.truncate(text, MAX_QUOTE_LENGTH));
         String key = NUMBER.matcher(quote).replaceAll("0");
         Failure failure = failures.get(key);
         if (failure == null) {

@@ -1,5 +1,6 @@
 package io.schism.core.internal.request;
 
+import io.schism.base.spi.text.Texts;
 import io.schism.core.spi.run.LiveCluster;
 import io.schism.results.spi.ApplicationEvents;
 import io.schism.results.spi.ApplicationEvents.Event;
@@ -96,7 +97,7 @@ public final class ApplicationLog {
 
     /** Like {@link #event(String, String)}, with the time on the timeline. */
     public void event(String instance, String text, long nanos) {
-        String label = text.length() > MAX_EVENT_LENGTH ? text.substring(0, MAX_EVENT_LENGTH) + "…" : text;
+        String label = Texts.truncate(text, MAX_EVENT_LENGTH);
         add(new Event(instance, label, nanos, Optional.empty()));
         output(instance, text);
     }

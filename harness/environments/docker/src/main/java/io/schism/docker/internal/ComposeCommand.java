@@ -7,6 +7,7 @@ import io.schism.base.InputException;
 import io.schism.base.spi.json.Json;
 import io.schism.base.spi.process.SearchPath;
 import io.schism.base.spi.process.Subprocess;
+import io.schism.base.spi.text.Texts;
 import io.schism.checkers.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -212,8 +213,7 @@ final class ComposeCommand {
 
     private static String lastLine(Subprocess.Result result) {
         String output = result.output().strip();
-        return output.substring(output.lastIndexOf('\n') + 1)
-                .replaceAll("\\p{Cntrl}", " ")
+        return Texts.blankControls(output.substring(output.lastIndexOf('\n') + 1))
                 .strip();
     }
 }

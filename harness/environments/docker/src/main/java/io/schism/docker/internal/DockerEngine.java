@@ -8,6 +8,7 @@ import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.Version;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.linkage.CauseChain;
+import io.schism.base.spi.text.Texts;
 import io.schism.base.spi.thread.DaemonThread;
 import io.schism.docker.internal.image.ImagePull;
 import io.schism.docker.internal.image.LocalImages;
@@ -122,9 +123,9 @@ public final class DockerEngine {
     }
 
     private static EnvironmentException unusable(EngineAddress address, String answer, Exception cause) {
-        String line = answer.replaceAll("[\\s\\p{Cntrl}]+", " ").strip();
+        String line = Texts.oneLine(answer).strip();
         return new EnvironmentException(
-                "cannot use the container engine at " + address + ": " + line.substring(0, Math.min(line.length(), 400))
+                "cannot use the container engine at " + address + ": " + Texts.truncate(line, 400)
                         + "; start or repair it, or name another",
                 cause);
     }

@@ -1,6 +1,7 @@
 package io.schism.docker.internal;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.base.spi.file.Sha256;
 import io.schism.base.spi.json.Json;
 import java.io.IOException;
 import java.net.URI;
@@ -8,9 +9,6 @@ import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,7 +67,7 @@ record EngineAddress(URI host, Optional<Path> certificates, String source) {
 
     private static EngineAddress ofContext(Path contexts, String name) {
         String source = "Docker context " + name;
-        String id = sha256(name);
+        String id = Sha256.ofBytes(name.getBytes(StandardCharsets.UTF_8));
         JsonNode endpoint = read(contexts.resolve(Path.of("meta", id, "meta.json")))
                 .orElseThrow(() -> new EnvironmentException(
                         source + " does not exist in " + contexts + "; choose one that docker context ls shows"))
@@ -85,15 +83,6 @@ record EngineAddress(URI host, Optional<Path> certificates, String source) {
         } catch (IOException e) {
             throw new EnvironmentException(
                     "cannot read " + file + ", which may name the container engine; repair it, or set " + HOST, e);
-        }
-    }
-
-    private static String sha256(String text) {
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
         }
     }
 

@@ -3,6 +3,7 @@ package io.schism.maven.spi;
 import eu.maveniverse.maven.mima.context.Context;
 import eu.maveniverse.maven.mima.context.ContextOverrides;
 import eu.maveniverse.maven.mima.runtime.standalonestatic.StandaloneStaticRuntime;
+import io.schism.base.spi.linkage.CauseChain;
 import io.schism.base.spi.process.SearchPath;
 import java.io.File;
 import java.io.IOException;
@@ -172,10 +173,10 @@ public final class MavenRepositories implements AutoCloseable {
 
     /** Prefers the message of a failed transfer, which names the artifact, the repository and the reason. */
     private static IOException failure(RepositoryException error) {
-        Throwable reason = error;
-        while (!(reason instanceof ArtifactTransferException) && reason.getCause() != null) {
-            reason = reason.getCause();
-        }
+        Throwable reason = CauseChain.of(error)
+                .filter(ArtifactTransferException.class::isInstance)
+                .findFirst()
+                .orElseGet(() -> CauseChain.root(error));
         return new IOException(String.valueOf(reason.getMessage()).replaceAll("\\s+", " "), error);
     }
 }

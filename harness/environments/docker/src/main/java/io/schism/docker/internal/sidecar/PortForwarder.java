@@ -2,6 +2,7 @@ package io.schism.docker.internal.sidecar;
 
 import com.github.dockerjava.api.DockerClient;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.base.spi.text.Texts;
 import io.schism.base.spi.thread.DaemonThread;
 import io.schism.docker.internal.tunnel.Tunnel;
 import io.schism.nemesis.Polling;
@@ -50,11 +51,7 @@ public final class PortForwarder implements AutoCloseable {
      */
     public PortForwarder(DockerClient client, String helper, String command, Set<Integer> offered, Runnable onExit) {
         String ports = offered.stream().map(port -> " " + port).collect(Collectors.joining());
-        streams = new ExecStreams(
-                client,
-                helper,
-                command + ports,
-                text -> lastError = text.strip().replaceAll("\\p{Cntrl}+", " "));
+        streams = new ExecStreams(client, helper, command + ports, text -> lastError = Texts.oneLine(text.strip()));
         tunnel = new Tunnel(streams.stdout(), streams.stdin());
         var unused = DaemonThread.start("schism-tunnel", () -> {
             try {

@@ -6,6 +6,7 @@ import io.schism.api.spi.file.ScratchFiles;
 import io.schism.api.system.Database;
 import io.schism.api.system.Packaged;
 import io.schism.api.system.Packaging;
+import io.schism.base.spi.file.Sha256;
 import io.schism.base.spi.process.JvmOptions;
 import io.schism.base.spi.process.Subprocess;
 import java.io.File;
@@ -16,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -286,7 +286,7 @@ public final class ImageSpec {
      */
     public static String digest(List<Path> paths, Map<String, byte[]> inlineFiles) {
         try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            MessageDigest digest = Sha256.newDigest();
             for (Path path : paths) {
                 try (Stream<Path> files = Files.walk(path)) {
                     for (Path file :
@@ -301,8 +301,6 @@ public final class ImageSpec {
                 digest.update(content.getValue());
             }
             return HexFormat.of().formatHex(digest.digest()).substring(0, 12);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
         } catch (IOException e) {
             throw new EnvironmentException("cannot read the input files of an image: " + e.getMessage(), e);
         }

@@ -1,5 +1,6 @@
 package io.schism.linux.spi.machine;
 
+import io.schism.base.spi.text.Texts;
 import io.schism.nemesis.FaultException;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -90,6 +91,6 @@ public abstract class ProgramSession implements AutoCloseable {
 
     private static String abbreviate(String command) {
         String first = command.lines().findFirst().orElse("");
-        return first.length() > MAX_COMMAND_CHARS ? first.substring(0, MAX_COMMAND_CHARS) + " …" : first;
+        return Texts.truncate(first, MAX_COMMAND_CHARS);
     }
 }

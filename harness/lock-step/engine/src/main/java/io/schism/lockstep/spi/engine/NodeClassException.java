@@ -1,5 +1,6 @@
 package io.schism.lockstep.spi.engine;
 
+import io.schism.base.spi.linkage.CauseChain;
 import java.io.IOException;
 import java.util.Arrays;
 
@@ -14,12 +15,11 @@ final class NodeClassException extends IOException {
 
     /** Describes the innermost cause of a failure in one line. */
     static String rootCause(Throwable failure) {
-        return failure.getCause() != null
-                ? rootCause(failure.getCause())
-                : failure.toString().lines().findFirst().orElse("")
-                        + Arrays.stream(failure.getStackTrace())
-                                .findFirst()
-                                .map(frame -> " at " + frame)
-                                .orElse("");
+        Throwable root = CauseChain.root(failure);
+        return root.toString().lines().findFirst().orElse("")
+                + Arrays.stream(root.getStackTrace())
+                        .findFirst()
+                        .map(frame -> " at " + frame)
+                        .orElse("");
     }
 }

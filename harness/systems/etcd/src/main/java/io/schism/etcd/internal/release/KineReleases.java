@@ -4,6 +4,7 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.system.ReleaseFetcher;
 import io.schism.base.spi.process.SearchPath;
 import io.schism.base.spi.process.Subprocess;
+import io.schism.base.spi.text.VersionOrder;
 import io.schism.checkers.UsageException;
 import io.schism.results.spi.report.CommandLine;
 import java.io.IOException;
@@ -12,8 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -135,10 +134,6 @@ public final class KineReleases implements ReleaseFetcher {
     private static Optional<String> newest(Stream<String> versions, String selector) {
         return versions.filter(version -> version.matches(FULL))
                 .filter(version -> selector.isEmpty() || (version + ".").startsWith(selector + "."))
-                .max(Comparator.comparing(
-                        version -> Stream.of(version.split("\\."))
-                                .mapToInt(Integer::parseInt)
-                                .toArray(),
-                        Arrays::compare));
+                .max(VersionOrder.OLDEST_FIRST);
     }
 }

@@ -2,6 +2,7 @@ package io.schism.etcd.spi.server;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.process.Subprocess;
+import io.schism.base.spi.text.VersionOrder;
 import io.schism.results.spi.report.CommandLine;
 import java.io.IOException;
 import java.time.Duration;
@@ -20,14 +21,10 @@ import java.util.regex.Pattern;
  */
 public record EtcdVersion(int major, int minor, String text) implements Comparable<EtcdVersion> {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final Pattern VERSION = Pattern.compile("(\\d+)\\.(\\d+)\\.(\\d+)(?:-([a-z]+)\\.?(\\d*))?\\S*");
+    private static final Pattern VERSION = Pattern.compile("(\\d+)\\.(\\d+)\\.\\d+\\S*");
     private static final Comparator<EtcdVersion> ORDER = Comparator.comparingInt(EtcdVersion::major)
             .thenComparingInt(EtcdVersion::minor)
-            .thenComparingInt(EtcdVersion::patch)
-            .thenComparing(EtcdVersion::released)
-            .thenComparing(EtcdVersion::stage)
-            .thenComparingInt(EtcdVersion::candidate)
-            .thenComparing(EtcdVersion::text);
+            .thenComparing(EtcdVersion::text, VersionOrder.OLDEST_FIRST);
     private static final Pattern COMMIT_OUTPUT = Pattern.compile("Git SHA: ([0-9a-f]{7,12})");
     private static final Pattern VERSION_OUTPUT = Pattern.compile("etcd Version: ((\\d+)\\.(\\d+)\\S*)");
 
@@ -93,34 +90,6 @@ public record EtcdVersion(int major, int minor, String text) implements Comparab
     /** Returns whether this version is exactly one minor version after {@code other}, as 3.6 is after 3.5. */
     public boolean follows(EtcdVersion other) {
         return major == other.major && minor == other.minor + 1;
-    }
-
-    private int patch() {
-        return number(3);
-    }
-
-    /** Returns whether this is a final release, which sorts after its pre-releases. */
-    private boolean released() {
-        return stage().isEmpty();
-    }
-
-    /** Returns {@code alpha}, {@code beta} or {@code rc}, or an empty string for a final release. */
-    private String stage() {
-        return part(4);
-    }
-
-    private int candidate() {
-        return number(5);
-    }
-
-    private int number(int group) {
-        String part = part(group);
-        return part.isEmpty() ? 0 : Integer.parseInt(part);
-    }
-
-    private String part(int group) {
-        Matcher matcher = VERSION.matcher(text);
-        return matcher.matches() && matcher.group(group) != null ? matcher.group(group) : "";
     }
 
     @Override

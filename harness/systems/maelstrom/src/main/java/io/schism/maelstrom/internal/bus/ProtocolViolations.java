@@ -1,5 +1,6 @@
 package io.schism.maelstrom.internal.bus;
 
+import io.schism.base.spi.text.Texts;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -70,7 +71,6 @@ public final class ProtocolViolations {
 
     /** Prepares node output for use in a message: replaces control characters with spaces and truncates long text. */
     public static String excerpt(String text) {
-        String line = text.replaceAll("\\p{Cntrl}", " ");
-        return line.length() <= MAX_EXCERPT_LENGTH ? line : line.substring(0, MAX_EXCERPT_LENGTH) + "…";
+        return Texts.blankControls(Texts.truncate(text, MAX_EXCERPT_LENGTH));
     }
 }

@@ -2,6 +2,7 @@ package io.schism.learn.internal.play;
 
 import io.schism.api.system.CompositeSession;
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.Texts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
@@ -54,11 +55,7 @@ final class OutsideWrites implements IncrementalChecker {
 
     /** Returns a stored value without what looks like a tag, and abbreviated. */
     static String display(String stored) {
-        return abbreviated(stored.replaceFirst("#\\p{XDigit}{4}$", ""));
-    }
-
-    private static String abbreviated(String value) {
-        return value.length() > MAX_QUOTED_LENGTH ? value.substring(0, MAX_QUOTED_LENGTH) + "…" : value;
+        return Texts.truncate(stored.replaceFirst("#\\p{XDigit}{4}$", ""), MAX_QUOTED_LENGTH);
     }
 
     /** Returns a client that tags what it writes to the session's {@link KeyValue}, and tests what it reads. */
@@ -114,7 +111,8 @@ final class OutsideWrites implements IncrementalChecker {
         private String untagged(String value) {
             String plain = value.substring(0, Math.max(0, value.lastIndexOf('#')));
             if (!value.equals(tagged(plain))) {
-                throw new OutsideWriteException("returned \"" + abbreviated(value) + "\", which Schism did not write");
+                throw new OutsideWriteException(
+                        "returned \"" + Texts.truncate(value, MAX_QUOTED_LENGTH) + "\", which Schism did not write");
             }
             return plain;
         }

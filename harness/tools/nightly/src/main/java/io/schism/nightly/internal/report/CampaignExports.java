@@ -2,6 +2,7 @@ package io.schism.nightly.internal.report;
 
 import io.schism.base.spi.json.Json;
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.Texts;
 import io.schism.nightly.internal.format.SummaryFile;
 import io.schism.results.spi.comparison.SideBySide;
 import io.schism.results.spi.format.StoredFormat;
@@ -188,9 +189,7 @@ final class CampaignExports {
         lines.add(campaign.status().toUpperCase(Locale.ROOT) + "  " + campaign.reason());
         campaign.results()
                 .forEach(row -> lines.add("        %-6s  %-7s  %s".formatted(row.name(), row.verdict(), row.reason())));
-        return lines.stream()
-                .map(line -> line.replaceAll("[\\p{Cc}\\p{Cf}]", " "))
-                .toList();
+        return lines.stream().map(Texts::blankControls).toList();
     }
 
     /** Returns {@code summary.json}. */
