@@ -1,6 +1,7 @@
 package io.schism.checkers.history;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -32,8 +33,7 @@ public final class PendingInvocations {
      * @throws MalformedHistoryException if the operation breaks the alternation of its process
      */
     public Operation pair(Operation operation) {
-        int slot = operation.process() & (SLOTS - 1);
-        Operation pending = remove(operation.process(), slot);
+        Operation pending = remove(operation.process());
         if ((pending == null) != (operation.type() == Operation.Type.INVOKE)) {
             throw new MalformedHistoryException("operation " + operation.index() + ": process " + operation.process()
                     + " must alternate between invocations and completions");
@@ -42,6 +42,34 @@ public final class PendingInvocations {
         if (pending != null) {
             return pending;
         }
+        insert(operation);
+        return operation;
+    }
+
+    /** Consumes an invocation of a history that may have gaps. It replaces the pending invocation of its process. */
+    public void add(Operation invocation) {
+        var unused = complete(invocation);
+        insert(invocation);
+    }
+
+    /**
+     * Consumes an operation that ends the pending invocation of its process, in a history that may have gaps.
+     *
+     * @return that invocation, or null if there is none
+     */
+    public @Nullable Operation complete(Operation operation) {
+        position++;
+        return remove(operation.process());
+    }
+
+    /** Forgets all pending invocations. */
+    public void clear() {
+        Arrays.fill(slots, null);
+        overflow.clear();
+    }
+
+    private void insert(Operation operation) {
+        int slot = operation.process() & (SLOTS - 1);
         pairedPosition = position;
         if (slots[slot] == null) {
             slots[slot] = operation;
@@ -49,10 +77,10 @@ public final class PendingInvocations {
         } else {
             overflow.put(operation.process(), new Pending(operation, position));
         }
-        return operation;
     }
 
-    private @Nullable Operation remove(int process, int slot) {
+    private @Nullable Operation remove(int process) {
+        int slot = process & (SLOTS - 1);
         Operation occupant = slots[slot];
         if (occupant != null && occupant.process() == process) {
             slots[slot] = null;

@@ -2,7 +2,7 @@ package io.schism.checkers.store;
 
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
-import java.util.HashMap;
+import io.schism.checkers.history.PendingInvocations;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
@@ -46,13 +46,13 @@ final class StoreCall {
 
     /** Passes each well-formed call that completed before an index to the consumer, with its full completion. */
     static void reread(HistoryArchive archive, long end, BiConsumer<StoreCall, Operation> consumer) {
-        Map<Integer, Operation> pending = new HashMap<>();
+        PendingInvocations pending = new PendingInvocations();
         archive.read(0, end, operation -> {
             if (operation.ofClient() && operation.type() == Operation.Type.INVOKE) {
-                pending.put(operation.process(), operation);
+                pending.add(operation);
                 return;
             }
-            Operation invocation = pending.remove(operation.process());
+            Operation invocation = pending.complete(operation);
             StoreCall call = invocation == null ? null : new StoreCall(invocation, 0, null);
             if (call != null && call.wellFormed()) {
                 call.complete(

@@ -3,13 +3,12 @@ package io.schism.checkers.txn;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.PendingInvocations;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.txn.AppendMonitor.Suspect;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +25,7 @@ final class AppendExcerpt {
 
     private final Suspect suspect;
     private final List<Operation> operations = new ArrayList<>();
-    private final Map<Integer, Operation> pending = new HashMap<>();
+    private final PendingInvocations pending = new PendingInvocations();
     private boolean anyDeleted;
 
     AppendExcerpt(Suspect suspect, HistoryArchive archive, BudgetMeter meter) {
@@ -35,16 +34,16 @@ final class AppendExcerpt {
             meter.work(8);
             if (operation.index() > 0 && archive.deleted(operation.index() - 1)) {
                 anyDeleted = true;
-                operations.removeAll(new HashSet<>(pending.values()));
+                operations.removeAll(new HashSet<>(pending.remaining()));
                 pending.clear();
             }
             if (operation.type() != Operation.Type.INVOKE) {
-                if (pending.remove(operation.process()) != null) {
+                if (pending.complete(operation) != null) {
                     operations.add(operation);
                 }
             } else if (operation.ofClient() && isRelevant(operation)) {
                 meter.allocate(BYTES_PER_TRANSACTION);
-                pending.put(operation.process(), operation);
+                pending.add(operation);
                 operations.add(operation);
             }
         });

@@ -22,6 +22,25 @@ class PendingInvocationsTest {
         assertThat(invocations.position()).isEqualTo(5);
     }
 
+    @Test
+    void pairsAcrossGaps() {
+        PendingInvocations invocations = new PendingInvocations();
+        Operation kept = operation(1, Type.INVOKE);
+        Operation later = operation(257, Type.INVOKE);
+        invocations.add(operation(257, Type.INVOKE));
+        invocations.add(kept);
+        invocations.add(later);
+
+        assertThat(invocations.complete(operation(513, Type.OK))).isNull();
+        assertThat(invocations.remaining()).containsExactly(kept, later);
+        assertThat(invocations.complete(operation(257, Type.OK))).isSameAs(later);
+        assertThat(invocations.complete(operation(257, Type.OK))).isNull();
+
+        invocations.add(later);
+        invocations.clear();
+        assertThat(invocations.remaining()).isEmpty();
+    }
+
     private static Operation operation(int process, Type type) {
         return new Operation(0, 0, process, type, "read", null, null, null);
     }

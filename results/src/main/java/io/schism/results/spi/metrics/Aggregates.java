@@ -2,6 +2,7 @@ package io.schism.results.spi.metrics;
 
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.PendingInvocations;
 import io.schism.checkers.spi.history.OperationKind;
 import io.schism.checkers.spi.stats.UnexpectedErrors;
 import io.schism.results.spi.run.Activity;
@@ -11,7 +12,6 @@ import io.schism.results.spi.run.RunRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -81,7 +81,7 @@ public record Aggregates(
     /** Consumes a well-formed history, one operation at a time. Thread-safe. */
     public static final class Builder implements Consumer<Operation> {
         private final RunInfo info;
-        private final Map<Integer, Operation> pending = new LinkedHashMap<>();
+        private final PendingInvocations pending = new PendingInvocations();
         private final RunMetrics.Builder metrics = new RunMetrics.Builder();
         private final ErrorMetrics.Builder errors;
         private final UnexpectedErrors.Collector unexpected = new UnexpectedErrors.Collector();
@@ -111,10 +111,10 @@ public record Aggregates(
             } else if (operation.type() == Operation.Type.INVOKE) {
                 invocations++;
                 metrics.invoked(operation);
-                pending.put(operation.process(), operation);
+                pending.add(operation);
             } else {
                 unexpected.accept(operation);
-                Operation invocation = pending.remove(operation.process());
+                Operation invocation = pending.complete(operation);
                 if (invocation != null && !operation.unsupported()) {
                     add(new RecordedCall(invocation, operation));
                 }
@@ -153,7 +153,7 @@ public record Aggregates(
 
         /** Ends the history. Calls that are still pending count as indeterminate. */
         public synchronized Aggregates build() {
-            pending.values().forEach(invocation -> add(new RecordedCall(invocation, null)));
+            pending.remaining().forEach(invocation -> add(new RecordedCall(invocation, null)));
             pending.clear();
             Map<String, List<Long>> responses = new HashMap<>();
             firstResponses.forEach((node, times) -> responses.put(node, List.copyOf(times)));

@@ -2,10 +2,9 @@ package io.schism.results.spi.run;
 
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.PendingInvocations;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /** Pairs selected operations of a history into calls; see {@link RecordedCall#of(List, History)}. */
 final class CallPairing {
@@ -13,22 +12,23 @@ final class CallPairing {
 
     static List<RecordedCall> pair(List<Operation> operations, History history) {
         List<RecordedCall> calls = new ArrayList<>();
-        Map<Integer, Operation> open = new HashMap<>();
+        PendingInvocations open = new PendingInvocations();
         for (Operation operation : operations) {
             if (!operation.ofClient()) {
                 continue;
             }
-            if (operation.type() == Operation.Type.INVOKE) {
-                Operation before = open.put(operation.process(), operation);
-                if (before != null) {
-                    calls.add(complete(before, history));
-                }
+            Operation invocation = open.complete(operation);
+            if (operation.type() != Operation.Type.INVOKE) {
+                calls.add(
+                        new RecordedCall(invocation == null ? counterpart(operation, history) : invocation, operation));
                 continue;
             }
-            Operation invocation = open.remove(operation.process());
-            calls.add(new RecordedCall(invocation == null ? counterpart(operation, history) : invocation, operation));
+            if (invocation != null) {
+                calls.add(complete(invocation, history));
+            }
+            open.add(operation);
         }
-        open.values().forEach(left -> calls.add(complete(left, history)));
+        open.remaining().forEach(left -> calls.add(complete(left, history)));
         calls.sort((a, b) -> Long.compare(a.invocation().index(), b.invocation().index()));
         return calls;
     }

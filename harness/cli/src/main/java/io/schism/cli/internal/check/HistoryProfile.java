@@ -1,6 +1,7 @@
 package io.schism.cli.internal.check;
 
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.PendingInvocations;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -35,7 +36,7 @@ final class HistoryProfile {
 
     private final Map<String, Usage> usages = new HashMap<>();
     private final Map<String, Operation> fields = new LinkedHashMap<>();
-    private final Map<Integer, Operation> pending = new HashMap<>();
+    private final PendingInvocations pending = new PendingInvocations();
     private final ModelGuess.Clues clues = new ModelGuess.Clues();
     private final boolean guessing;
     private long invocations;
@@ -53,10 +54,10 @@ final class HistoryProfile {
         if (operation.type() == Operation.Type.INVOKE) {
             invocations++;
             usage.unfailed++;
-            pending.put(operation.process(), operation);
+            pending.add(operation);
             collectFields(operation);
         } else {
-            Operation invocation = pending.remove(operation.process());
+            Operation invocation = pending.complete(operation);
             if (operation.type() == Operation.Type.FAIL) {
                 usage.unfailed--;
             } else if (operation.type() == Operation.Type.OK && invocation != null) {

@@ -9,6 +9,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationJson;
+import io.schism.checkers.history.PendingInvocations;
 import io.schism.checkers.history.RecordedHistory;
 import io.schism.checkers.model.NullRead;
 import java.util.ArrayList;
@@ -123,7 +124,7 @@ record InitialValues(Function<@Nullable Object, Checker> checkers, NullRead null
         private final NullRead nullRead;
         private final Set<@Nullable Object> updated = new HashSet<>();
         private final Map<@Nullable Object, Integer> unfailedUpdates = new HashMap<>();
-        private final Map<Integer, Operation> pending = new HashMap<>();
+        private final PendingInvocations pending = new PendingInvocations();
         private final Map<Object, Integer> counts = new LinkedHashMap<>();
         private final Set<Long> indexes = new HashSet<>();
 
@@ -145,12 +146,12 @@ record InitialValues(Function<@Nullable Object, Checker> checkers, NullRead null
             int updates = READS.contains(operation.f()) ? 0 : 1;
             if (operation.type() == Operation.Type.INVOKE) {
                 if (!updated.contains(operation.key())) {
-                    pending.put(operation.process(), operation);
+                    pending.add(operation);
                 }
                 unfailedUpdates.merge(operation.key(), updates, Integer::sum);
                 return;
             }
-            Operation invocation = pending.remove(operation.process());
+            Operation invocation = pending.complete(operation);
             if (operation.type() == Operation.Type.FAIL) {
                 unfailedUpdates.merge(operation.key(), -updates, Integer::sum);
             } else if (operation.type() == Operation.Type.OK && invocation != null) {

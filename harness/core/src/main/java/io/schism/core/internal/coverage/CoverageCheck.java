@@ -3,6 +3,7 @@ package io.schism.core.internal.coverage;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.PendingInvocations;
 import io.schism.core.internal.coverage.CoverageCounter.Tally;
 import io.schism.nemesis.spi.Coverage;
 import io.schism.results.spi.CoverageSummary;
@@ -12,7 +13,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,7 +40,7 @@ public final class CoverageCheck implements IncrementalCheck {
 
     private final RunInfo info;
     private final Supplier<ClusterEvents> cluster;
-    private final Map<Integer, Operation> pending = new LinkedHashMap<>();
+    private final PendingInvocations pending = new PendingInvocations();
     /** The calls that have not been counted, in order of completion. */
     private final Deque<CoveredCall> calls = new ArrayDeque<>();
 
@@ -76,12 +76,12 @@ public final class CoverageCheck implements IncrementalCheck {
             return;
         }
         if (operation.type() == Operation.Type.INVOKE) {
-            pending.put(operation.process(), operation);
+            pending.add(operation);
             races.invoked(operation);
             racingWrites.invoked(operation);
             return;
         }
-        Operation invocation = pending.remove(operation.process());
+        Operation invocation = pending.complete(operation);
         if (invocation != null) {
             RecordedCall call = new RecordedCall(invocation, operation);
             calls.add(CoveredCall.of(call));
@@ -151,7 +151,7 @@ public final class CoverageCheck implements IncrementalCheck {
 
     private synchronized Map<Coverage, @Nullable Long> counts() {
         List<CoveredCall> rest = new ArrayList<>(calls);
-        pending.values().forEach(invocation -> rest.add(CoveredCall.of(new RecordedCall(invocation, null))));
+        pending.remaining().forEach(invocation -> rest.add(CoveredCall.of(new RecordedCall(invocation, null))));
         ClusterEvents events = cluster.get();
         Tally total = tally.copy();
         count(rest, events, total);

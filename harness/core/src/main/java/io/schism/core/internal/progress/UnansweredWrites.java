@@ -12,6 +12,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.ExemptionRule;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.PendingInvocations;
 import io.schism.checkers.spi.check.ViolationCollector;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.history.FaultTimeline;
@@ -45,7 +46,7 @@ public final class UnansweredWrites {
 
     private final GuaranteeTally answered = new GuaranteeTally("writes-answered");
     private final FaultTimeline faults = new FaultTimeline();
-    private final Map<Integer, Operation> pending = new HashMap<>();
+    private final PendingInvocations pending = new PendingInvocations();
     private final Map<String, Operation> latestAnswered = new HashMap<>();
     private final Map<Long, Term> terms = new HashMap<>();
     private final List<Suspect> suspects = new ArrayList<>();
@@ -79,11 +80,11 @@ public final class UnansweredWrites {
     private void acceptWrite(Operation operation) {
         if (operation.type() == Operation.Type.INVOKE) {
             if (!GeneratedCall.isValueOf(operation)) {
-                pending.put(operation.process(), operation);
+                pending.add(operation);
             }
             return;
         }
-        Operation invocation = pending.remove(operation.process());
+        Operation invocation = pending.complete(operation);
         String node = operation.node();
         if (invocation == null || node == null) {
             return;

@@ -5,10 +5,10 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.PendingInvocations;
 import io.schism.results.spi.run.RunRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -133,7 +133,7 @@ public final class Excerpt {
     /** Adds the calls that lie within a range, and those that are still pending at the end of the history. */
     private static void addCalls(
             HistoryArchive archive, long from, long to, long size, List<Operation> into, Predicate<Operation> wanted) {
-        Map<Integer, Operation> pending = new HashMap<>();
+        PendingInvocations pending = new PendingInvocations();
         long[] next = {from};
         archive.read(from, to, operation -> {
             if (operation.index() != next[0]) {
@@ -141,9 +141,9 @@ public final class Excerpt {
             }
             next[0] = operation.index() + 1;
             if (operation.ofClient() && operation.type() == Operation.Type.INVOKE) {
-                pending.put(operation.process(), operation);
+                pending.add(operation);
             } else if (operation.ofClient()) {
-                Operation invocation = pending.remove(operation.process());
+                Operation invocation = pending.complete(operation);
                 if (invocation != null && wanted.test(invocation)) {
                     into.add(invocation);
                     into.add(operation);
@@ -151,7 +151,7 @@ public final class Excerpt {
             }
         });
         if (next[0] == size) {
-            into.addAll(pending.values());
+            into.addAll(pending.remaining());
         }
     }
 

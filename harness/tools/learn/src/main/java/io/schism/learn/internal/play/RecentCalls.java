@@ -2,6 +2,7 @@ package io.schism.learn.internal.play;
 
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.PendingInvocations;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.RoleChange;
 import io.schism.results.spi.cluster.Diagram;
@@ -31,7 +32,7 @@ final class RecentCalls {
     private static final int UNAVAILABLE = 1;
     private static final int INDETERMINATE = 2;
 
-    private final Map<Integer, Operation> pending = new HashMap<>();
+    private final PendingInvocations pending = new PendingInvocations();
     private final Deque<RecordedCall> calls = new ArrayDeque<>();
     /** The completed calls by interval, node and outcome. */
     private final NavigableMap<Long, Map<String, int[]>> counts = new TreeMap<>();
@@ -44,10 +45,10 @@ final class RecentCalls {
             return;
         }
         if (operation.type() == Operation.Type.INVOKE) {
-            pending.put(operation.process(), operation);
+            pending.add(operation);
             return;
         }
-        RecordedCall call = new RecordedCall(Objects.requireNonNull(pending.remove(operation.process())), operation);
+        RecordedCall call = new RecordedCall(Objects.requireNonNull(pending.complete(operation)), operation);
         if (!call.attempted()) {
             return;
         }
