@@ -1,7 +1,8 @@
 package io.schism.nemesis;
 
+import io.schism.base.spi.thread.Deadline;
+import io.schism.base.spi.thread.Sleep;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -16,26 +17,11 @@ public final class Polling {
      *     interrupt flag stays set
      */
     public static <T> T until(Predicate<T> condition, Supplier<T> poll, Duration period, Duration timeout) {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        while (true) {
-            T value = poll.get();
-            if (condition.test(value) || System.nanoTime() > deadline) {
-                return value;
-            }
-            if (!sleep(period)) {
-                return value;
-            }
-        }
+        return Deadline.after(timeout).poll(poll, condition, period);
     }
 
     /** Sleeps for the given time. Returns false if interrupted, leaving the interrupt flag set. */
     public static boolean sleep(Duration time) {
-        try {
-            TimeUnit.NANOSECONDS.sleep(time.toNanos());
-            return true;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
+        return Sleep.forTime(time);
     }
 }

@@ -1,5 +1,6 @@
 package io.schism.checkers.history;
 
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.checkers.history.HistoryReader.ValueSharing;
 import java.io.IOException;
 import java.io.InputStream;
@@ -140,11 +141,7 @@ final class JsonBlocks implements AutoCloseable {
 
     private ExecutorService parsers() {
         if (parsers == null) {
-            parsers = Executors.newFixedThreadPool(threads - 1, task -> {
-                Thread thread = new Thread(task, "history-parser");
-                thread.setDaemon(true);
-                return thread;
-            });
+            parsers = Executors.newFixedThreadPool(threads - 1, DaemonThread.named("history-parser"));
         }
         return parsers;
     }

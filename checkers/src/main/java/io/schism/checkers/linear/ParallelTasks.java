@@ -1,5 +1,6 @@
 package io.schism.checkers.linear;
 
+import io.schism.base.spi.thread.DaemonThread;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -23,10 +24,7 @@ final class ParallelTasks {
         };
         List<Thread> workers = new ArrayList<>();
         for (int i = 1; i < Math.min(threads, items.size()); i++) {
-            Thread worker = new Thread(work, "linearizable-" + i);
-            worker.setDaemon(true);
-            worker.start();
-            workers.add(worker);
+            workers.add(DaemonThread.start("linearizable-" + i, work));
         }
         work.run();
         workers.forEach(ParallelTasks::join);

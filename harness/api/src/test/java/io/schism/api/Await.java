@@ -1,5 +1,6 @@
 package io.schism.api;
 
+import io.schism.base.spi.thread.Deadline;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -19,21 +20,11 @@ public final class Await {
 
     /** Polls until the supplier returns a value, and returns that value. Fails the test on timeout. */
     public static <T> T until(String description, Duration timeout, Supplier<Optional<T>> poll) {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        while (true) {
-            Optional<T> result = poll.get();
-            if (result.isPresent()) {
-                return result.get();
-            }
-            if (System.nanoTime() > deadline) {
-                throw new AssertionError("timed out after " + timeout.toSeconds() + " s waiting until " + description);
-            }
-            try {
-                Thread.sleep(10);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new AssertionError("interrupted while waiting until " + description, e);
-            }
-        }
+        return Deadline.after(timeout)
+                .poll(poll, Optional::isPresent, Duration.ofMillis(10))
+                .orElseThrow(() -> new AssertionError((Thread.currentThread().isInterrupted()
+                                ? "interrupted while"
+                                : "timed out after " + timeout.toSeconds() + " s")
+                        + " waiting until " + description));
     }
 }

@@ -2,6 +2,7 @@ package io.schism.core;
 
 import io.schism.api.cluster.ApplicationProcess;
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.core.RunningCluster.InjectedFault;
 import io.schism.core.internal.request.ApplicationLog;
 import io.schism.core.internal.request.InstanceLinks;
@@ -111,9 +112,9 @@ public final class ApplicationInstance {
      */
     public String awaitEvent(String regex, Duration timeout) throws InterruptedException {
         Pattern pattern = Pattern.compile(regex);
-        long deadline = System.nanoTime() + timeout.toNanos();
+        Deadline deadline = Deadline.after(timeout);
         while (true) {
-            String event = unread.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+            String event = unread.poll(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
             if (event == null) {
                 throw new AssertionError(name + " had no event that matches \"" + regex + "\" within "
                         + Formats.duration(timeout.toNanos()));

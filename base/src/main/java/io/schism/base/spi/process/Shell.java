@@ -26,17 +26,17 @@ public final class Shell {
         return SearchPath.find("perl").isPresent() ? withPerl() : plain();
     }
 
-    public static Shell withSetsid() {
+    static Shell withSetsid() {
         return new Shell(List.of("setsid"));
     }
 
     /** Returns a shell that uses Perl to create sessions, for macOS, which has no {@code setsid} command. */
-    public static Shell withPerl() {
+    static Shell withPerl() {
         return new Shell(List.of("perl", "-e", "use POSIX; POSIX::setsid(); exec @ARGV or exit 127;"));
     }
 
     /** Returns a fallback shell that starts scripts in the harness's own session. */
-    public static Shell plain() {
+    static Shell plain() {
         return new Shell(List.of());
     }
 

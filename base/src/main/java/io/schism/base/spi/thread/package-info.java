@@ -1,4 +1,4 @@
-/** Background threads. */
+/** Background threads, deadlines and sleeping. */
 @NullMarked
 package io.schism.base.spi.thread;
 

@@ -2,6 +2,7 @@ package io.schism.api.application;
 
 import io.schism.api.application.CasePlayer.Depth;
 import io.schism.api.application.CasePlayer.Outcome;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.checkers.UsageException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -51,11 +52,7 @@ final class CasePipeline implements AutoCloseable {
         parallel = threads > 1;
         players = Stream.generate(factory).limit(Math.min(threads, CAPACITY)).toList();
         idle = new ConcurrentLinkedQueue<>(players);
-        executor = Executors.newFixedThreadPool(players.size(), task -> {
-            Thread thread = new Thread(task, "schism-cases");
-            thread.setDaemon(true);
-            return thread;
-        });
+        executor = Executors.newFixedThreadPool(players.size(), DaemonThread.named("schism-cases"));
     }
 
     int size() {

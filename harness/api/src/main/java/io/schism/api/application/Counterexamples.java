@@ -4,6 +4,7 @@ import io.schism.api.application.CasePlayer.Counterexample;
 import io.schism.api.application.CasePlayer.Depth;
 import io.schism.api.application.ReplicaFailure.Category;
 import io.schism.api.spi.shrink.DeltaDebugging;
+import io.schism.base.spi.thread.Deadline;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -80,7 +81,7 @@ final class Counterexamples {
     }
 
     void shrink(Duration timeLimit) {
-        long deadline = System.nanoTime() + timeLimit.toNanos();
+        Deadline deadline = Deadline.after(timeLimit);
         Set<String> shrunk = new HashSet<>();
         // Shrinking can reveal another failure, which changes the order.
         for (int rank = 0; rank < Math.min(SHRUNK_FAILURES, groups().size()); rank++) {
@@ -95,11 +96,11 @@ final class Counterexamples {
     /** The shrinking of one failure, by delta debugging. */
     private final class Shrinking {
         private final String id;
-        private final long deadline;
+        private final Deadline deadline;
         private final Depth depth;
         private Counterexample smallest;
 
-        Shrinking(Counterexample original, long deadline) {
+        Shrinking(Counterexample original, Deadline deadline) {
             this.id = original.failure().id();
             this.deadline = deadline;
             smallest = original;
@@ -125,7 +126,7 @@ final class Counterexamples {
 
         /** Returns whether other steps give the same failure, and if so, keeps them as its counterexample. */
         private boolean reproduces(List<CaseStep> steps, Depth used) {
-            if (System.nanoTime() - deadline >= 0) {
+            if (deadline.passed()) {
                 unfinished.add(id);
                 return false;
             }

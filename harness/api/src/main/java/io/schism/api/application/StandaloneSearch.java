@@ -5,6 +5,7 @@ import io.schism.api.application.CasePlayer.Depth;
 import io.schism.api.application.CasePlayer.Outcome;
 import io.schism.api.application.CaseStep.Kind;
 import io.schism.base.InputException;
+import io.schism.base.spi.thread.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -95,7 +96,7 @@ final class StandaloneSearch implements AutoCloseable {
     /** Runs cases until either limit is reached. The preparation mostly loads classes, so its time does not count. */
     void search(int cases, Duration timeLimit) {
         prepare();
-        long deadline = System.nanoTime() + timeLimit.toNanos();
+        Deadline deadline = Deadline.after(timeLimit);
         long last = cases;
         int known = 0;
         while (counts.cases < last && !outOfTime) {
@@ -107,7 +108,7 @@ final class StandaloneSearch implements AutoCloseable {
                 known = found.size();
                 last = known == 0 ? cases : Math.min(cases, counts.cases + CASES_AFTER_FAILURE);
             }
-            outOfTime = counts.cases < last && System.nanoTime() - deadline >= 0;
+            outOfTime = counts.cases < last && deadline.passed();
         }
         pipeline.discard();
     }

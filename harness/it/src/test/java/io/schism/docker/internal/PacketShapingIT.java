@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.schism.api.Await;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.local.SharedCluster;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Link;
@@ -131,12 +132,10 @@ class PacketShapingIT {
                     "for p in /proc/[0-9]*; do read -r -d '' program <$p/cmdline || continue;"
                             + " if [[ $program = */java ]]; then kill -9 ${p#/proc/}; fi; done");
 
-            long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-            while (roundTrip(link).isEmpty()) {
-                assertThat(System.nanoTime())
-                        .as("waited 20 s for packets to pass")
-                        .isLessThan(deadline);
-            }
+            assertThat(Deadline.after(Duration.ofSeconds(20))
+                            .await(() -> !roundTrip(link).isEmpty(), Duration.ZERO))
+                    .as("packets pass within 20 s")
+                    .isTrue();
         }
         duplicatesPackets(); // starts a new shaper
     }

@@ -2,8 +2,8 @@ package io.schism.roles;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.schism.base.spi.thread.Deadline;
 import io.schism.grpc.spi.PinnedChannel;
-import io.schism.nemesis.Polling;
 import io.schism.roles.RoleHistory.LeasedKey;
 import io.schism.workloads.client.StoreException;
 import java.net.InetSocketAddress;
@@ -257,12 +257,12 @@ final class EtcdObserver implements AutoCloseable {
                 .filter(member -> !faulty.equals(Optional.of(member.getKey())))
                 .map(Map.Entry::getValue)
                 .toList();
-        long deadline = System.nanoTime() + RETRY_TIMEOUT.toNanos();
+        Deadline deadline = Deadline.after(RETRY_TIMEOUT);
         for (int attempt = 0; ; attempt++) {
             try {
                 return request.apply(healthy.get(attempt % healthy.size()));
             } catch (StoreException e) {
-                if (System.nanoTime() - deadline > 0 || !Polling.sleep(RETRY_DELAY)) {
+                if (!deadline.sleepBeforeRetry(RETRY_DELAY)) {
                     throw e;
                 }
             }

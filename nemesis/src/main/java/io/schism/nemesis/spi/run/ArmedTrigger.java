@@ -1,5 +1,6 @@
 package io.schism.nemesis.spi.run;
 
+import io.schism.base.spi.thread.Deadline;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.EventSource;
@@ -82,10 +83,10 @@ final class ArmedTrigger implements AutoCloseable {
 
     /** Waits until the trigger has fired, the nanoseconds have passed, or the nemesis is stopping. */
     void await(long nanos, CountDownLatch stopping) {
-        long start = System.nanoTime();
+        Deadline deadline = Deadline.after(Duration.ofNanos(nanos));
         try {
-            for (long left = nanos; left > 0 && stopping.getCount() > 0; left = nanos - (System.nanoTime() - start)) {
-                if (fired.await(Math.min(left, STOP_POLL_NANOS), TimeUnit.NANOSECONDS)) {
+            while (!deadline.passed() && stopping.getCount() > 0) {
+                if (fired.await(Math.min(deadline.remainingNanos(), STOP_POLL_NANOS), TimeUnit.NANOSECONDS)) {
                     return;
                 }
             }

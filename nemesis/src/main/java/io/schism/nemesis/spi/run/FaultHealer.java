@@ -1,5 +1,6 @@
 package io.schism.nemesis.spi.run;
 
+import io.schism.base.spi.thread.Deadline;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Polling;
@@ -82,7 +83,7 @@ final class FaultHealer {
     /** Tries to heal a fault until the timeout, and returns the last error if that failed. */
     private Optional<String> attempt(Injected fault, Duration timeout) {
         long startNanos = events.now();
-        long deadline = System.nanoTime() + timeout.toNanos();
+        Deadline deadline = Deadline.after(timeout);
         for (int attempt = 1; ; attempt++) {
             // An interrupt asks this thread to stop, but it must heal the fault first.
             boolean interrupted = Thread.interrupted();
@@ -98,7 +99,7 @@ final class FaultHealer {
                 return Optional.empty();
             } catch (FaultException e) {
                 Optional<String> lost = controls.cluster().lost();
-                if (lost.isPresent() || System.nanoTime() > deadline) {
+                if (lost.isPresent() || deadline.passed()) {
                     return Optional.of(lost.orElse(String.valueOf(e.getMessage())));
                 }
                 Polling.sleep(RETRY_INTERVAL);

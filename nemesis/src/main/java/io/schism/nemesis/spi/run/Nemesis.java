@@ -1,6 +1,7 @@
 package io.schism.nemesis.spi.run;
 
 import io.schism.base.spi.thread.DaemonThread;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
@@ -229,7 +230,7 @@ public final class Nemesis implements AutoCloseable {
      * @return false on timeout
      */
     boolean await(Duration timeout) {
-        long deadline = System.nanoTime() + timeout.toNanos();
+        Deadline deadline = Deadline.after(timeout);
         boolean interrupted = false;
         for (int i = 0; i < threads.size(); i++) {
             // Each thread is added by an earlier one, so the list is complete once all of them have ended.
@@ -327,16 +328,14 @@ public final class Nemesis implements AutoCloseable {
      * Joins a thread uninterruptibly, so that an interrupt cannot cut healing short. Returns whether the calling thread
      * was interrupted.
      */
-    private static boolean joinUninterruptibly(Thread thread, long deadline) {
+    private static boolean joinUninterruptibly(Thread thread, Deadline deadline) {
         boolean interrupted = false;
-        long remaining = deadline - System.nanoTime();
-        while (remaining > 0 && thread.isAlive()) {
+        while (!deadline.passed() && thread.isAlive()) {
             try {
-                TimeUnit.NANOSECONDS.timedJoin(thread, remaining);
+                TimeUnit.NANOSECONDS.timedJoin(thread, deadline.remainingNanos());
             } catch (InterruptedException e) {
                 interrupted = true;
             }
-            remaining = deadline - System.nanoTime();
         }
         return interrupted;
     }

@@ -3,6 +3,7 @@ package io.schism.nemesis.spi.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.base.spi.thread.Deadline;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
@@ -141,14 +142,7 @@ class FaultContractTest {
                     .filter(peer -> !peer.equals(node))
                     .forEach(peer -> cluster.messages().send(new Message(new Link(node, peer), "vote", false, "vote")));
         }
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (!activeFault.verify().verified()) {
-            if (System.nanoTime() > deadline) {
-                return false;
-            }
-            Thread.sleep(1);
-        }
-        return true;
+        return Deadline.after(TIMEOUT).await(() -> activeFault.verify().verified(), Duration.ofMillis(1));
     }
 
     private static Fault create(String label, Controls controls) {

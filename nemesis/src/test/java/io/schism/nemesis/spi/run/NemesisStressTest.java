@@ -2,7 +2,7 @@ package io.schism.nemesis.spi.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.nemesis.Polling;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.plan.Intensity;
 import io.schism.nemesis.simulated.SimulatedCluster;
@@ -53,11 +53,9 @@ class NemesisStressTest {
     @ValueSource(longs = {11, 12})
     void endsHealthyWhenStoppedMidRun(long seed) {
         Nemesis nemesis = startStressRun(seed, true);
-        long deadline = System.nanoTime() + Duration.ofSeconds(100).toNanos();
-        while (nemesis.summary().injected() < 10) {
-            assertThat(System.nanoTime()).isLessThan(deadline);
-            Polling.sleep(Duration.ofMillis(1));
-        }
+        assertThat(Deadline.after(Duration.ofSeconds(100))
+                        .await(() -> nemesis.summary().injected() >= 10, Duration.ofMillis(1)))
+                .isTrue();
 
         nemesis.stop();
 

@@ -3,10 +3,10 @@ package io.schism.nemesis.spi.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.base.spi.thread.Deadline;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.FaultSkippedException;
 import io.schism.nemesis.Impact;
-import io.schism.nemesis.Polling;
 import io.schism.nemesis.Verification;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.simulated.SimulatedCluster;
@@ -741,11 +741,9 @@ class NemesisTest {
     }
 
     private static void awaitCondition(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + LONG.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("deadline").isLessThan(deadline);
-            Polling.sleep(Duration.ofMillis(1));
-        }
+        assertThat(Deadline.after(LONG).await(condition, Duration.ofMillis(1)))
+                .as("the condition held in time")
+                .isTrue();
     }
 
     private static void awaitUninterruptibly(CountDownLatch latch) {

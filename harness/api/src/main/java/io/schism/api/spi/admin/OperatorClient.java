@@ -5,6 +5,7 @@ import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.admin.AdminAttempts.AdminAttempted;
 import io.schism.api.spi.event.EventStream;
 import io.schism.base.spi.linkage.Linkage;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.IndeterminateException;
 import io.schism.nemesis.Polling;
@@ -162,7 +163,8 @@ public final class OperatorClient<C extends OperatorClient.Connection> {
 
     /** Retries for a further {@code extension} after the timeout, as long as some node can reach a quorum. */
     <T> T callWithQuorum(String action, Node avoided, Duration timeout, Duration extension, Function<C, T> request) {
-        long start = System.nanoTime();
+        Deadline deadline = Deadline.after(timeout);
+        Deadline extended = Deadline.after(timeout.plus(extension));
         while (true) {
             String lastError = quorum.noQuorumMessage();
             Optional<Node> target = quorum.find(this, avoided);
@@ -177,8 +179,8 @@ public final class OperatorClient<C extends OperatorClient.Connection> {
                     lastError = target.get() + " returned " + e.getMessage();
                 }
             }
-            Duration limit = target.isPresent() ? timeout.plus(extension) : timeout;
-            if (System.nanoTime() - start > limit.toNanos()) {
+            if ((target.isPresent() ? extended : deadline).passed()) {
+                Duration limit = target.isPresent() ? timeout.plus(extension) : timeout;
                 throw new FaultException(
                         "the cluster failed to " + action + " within " + limit.toSeconds() + " s: " + lastError);
             }
@@ -223,9 +225,9 @@ public final class OperatorClient<C extends OperatorClient.Connection> {
 
     /** Polls a starting node until {@code request} returns true. Returns false if the node dies or a minute passes. */
     public boolean awaitServing(Node node, Function<C, Boolean> request) {
-        long end = System.nanoTime() + START_TIMEOUT.toNanos();
+        Deadline end = Deadline.after(START_TIMEOUT);
         while (!query(node, request).orElse(false)) {
-            if (environment.processes().state(node) == State.DEAD || System.nanoTime() > end) {
+            if (environment.processes().state(node) == State.DEAD || end.passed()) {
                 return false;
             }
             sleepBeforeRetry("for " + node);

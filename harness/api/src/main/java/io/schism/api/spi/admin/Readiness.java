@@ -11,6 +11,7 @@ import io.schism.base.spi.linkage.CauseChain;
 import io.schism.base.spi.linkage.Linkage;
 import io.schism.base.spi.linkage.LinkageLog;
 import io.schism.base.spi.thread.DaemonThread;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
@@ -57,8 +58,8 @@ public final class Readiness {
     }
 
     private static Node poll(Environment environment, Database system, Duration deadline) {
-        long end = System.nanoTime() + deadline.toNanos();
-        long nextScan = System.nanoTime() + LOG_SCAN_INTERVAL.toNanos();
+        Deadline end = Deadline.after(deadline);
+        Deadline nextScan = Deadline.after(LOG_SCAN_INTERVAL);
         Map<Node, RuntimeException> lastErrors = new ConcurrentHashMap<>();
         DeadNodeDetector detector = new DeadNodeDetector(environment.processes(), PROBE_TIMEOUT);
         while (true) {
@@ -79,9 +80,9 @@ public final class Readiness {
                 failOnLinkageError(environment, system, dead.get());
                 // The operating system reports the exit before the JVM does, so the system may need a moment to know
                 // why.
-                long explainBy = System.nanoTime() + (system instanceof Lifecycle ? EXIT_GRACE.toNanos() : 0);
+                Deadline explainBy = Deadline.after(system instanceof Lifecycle ? EXIT_GRACE : Duration.ZERO);
                 failOnFatalError(environment, system, dead.get());
-                while (System.nanoTime() < explainBy) {
+                while (!explainBy.passed()) {
                     pause();
                     failOnFatalError(environment, system, dead.get());
                 }
@@ -89,12 +90,12 @@ public final class Readiness {
                         + possibleCause(environment, system, dead.get()) + "\nlast lines of its log:\n"
                         + environment.logTail(dead.get(), LOG_TAIL_LINES));
             }
-            long now = System.nanoTime();
-            if (now > nextScan || now > end) {
+            boolean late = end.passed();
+            if (late || nextScan.passed()) {
                 environment.nodes().forEach(node -> failOnLinkageError(environment, system, node));
-                nextScan = now + LOG_SCAN_INTERVAL.toNanos();
+                nextScan = Deadline.after(LOG_SCAN_INTERVAL);
             }
-            if (now > end) {
+            if (late) {
                 throw notReady(environment, system, deadline, missing, lastErrors);
             }
             pause();
@@ -223,10 +224,10 @@ public final class Readiness {
         /** Returns the first of these nodes that is known to be dead. */
         Optional<Node> first(List<Node> nodes) {
             nodes.forEach(node -> pendingQueries.computeIfAbsent(node, this::queryState));
-            long end = System.nanoTime() + limit.toNanos();
+            Deadline end = Deadline.after(limit);
             Optional<Node> dead = Optional.empty();
             for (Node node : nodes) {
-                Optional<State> state = awaitState(node, end - System.nanoTime());
+                Optional<State> state = awaitState(node, end.remainingNanos());
                 if (dead.isEmpty() && state.equals(Optional.of(State.DEAD))) {
                     dead = Optional.of(node);
                 }

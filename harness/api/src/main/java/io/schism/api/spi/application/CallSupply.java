@@ -2,6 +2,7 @@ package io.schism.api.spi.application;
 
 import io.schism.api.application.Application;
 import io.schism.base.InputException;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.checkers.UsageException;
 import io.schism.statemachine.Route;
 import io.schism.workloads.generate.Context;
@@ -29,7 +30,7 @@ final class CallSupply implements AutoCloseable {
 
     private final TrailingReplica follower;
     private final Map<Route, Queue<ApplicationCall>> ready = new EnumMap<>(Route.class);
-    private final Thread thread = new Thread(this::run, "application-generator");
+    private final Thread thread = DaemonThread.of("application-generator", this::run);
     private volatile long seed;
     private volatile boolean closed;
     private volatile @Nullable InputException mistake;
@@ -39,7 +40,6 @@ final class CallSupply implements AutoCloseable {
         for (Route route : Route.values()) {
             ready.put(route, new ConcurrentLinkedQueue<>());
         }
-        thread.setDaemon(true);
     }
 
     void seed(long value) {

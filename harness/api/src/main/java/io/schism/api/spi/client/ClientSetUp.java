@@ -4,6 +4,7 @@ import io.schism.api.cluster.Adapter;
 import io.schism.api.cluster.NotAppliedException;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.linkage.Linkage;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.StoreException;
@@ -54,14 +55,14 @@ public final class ClientSetUp {
     }
 
     private static Node untilAccepted(Step step, List<Node> nodes, Node leader, Duration timeout) throws Exception {
-        long deadline = System.nanoTime() + timeout.toNanos();
+        Deadline deadline = Deadline.after(timeout);
         for (int turn = Math.max(0, nodes.indexOf(leader)); ; turn++) {
             Node node = nodes.get(turn % nodes.size());
             try {
                 step.run(node.name());
                 return node;
             } catch (NotAppliedException e) {
-                if (System.nanoTime() - deadline > 0) {
+                if (deadline.passed()) {
                     throw e;
                 }
                 Thread.sleep(RETRY_DELAY.toMillis());

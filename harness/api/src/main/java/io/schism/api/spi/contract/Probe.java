@@ -7,6 +7,7 @@ import io.schism.api.system.Lifecycle;
 import io.schism.base.spi.input.Durations;
 import io.schism.base.spi.text.Formats;
 import io.schism.base.spi.thread.DaemonThread;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.Session;
@@ -134,13 +135,13 @@ final class Probe {
 
     /** Repeats an attempt until it throws no {@link StoreException}; elections and slow starts are not mistakes. */
     <T> T retry(String what, Supplier<T> attempt) {
-        long deadline = System.nanoTime() + contract.readyTimeout().toNanos();
+        Deadline deadline = Deadline.after(contract.readyTimeout());
         while (true) {
             try {
                 return attempt.get();
             } catch (StoreException e) {
                 requireWorkingClient();
-                if (System.nanoTime() > deadline) {
+                if (deadline.passed()) {
                     throw CheckEnded.failed(what + " did not succeed within "
                             + Durations.format(contract.readyTimeout()) + "; the last error was: " + e.getMessage());
                 }

@@ -8,12 +8,12 @@ import io.schism.api.spi.event.RunEvent.ReplicaObserved;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.Database;
 import io.schism.base.spi.thread.DaemonThread;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.checkers.spi.replica.Observation;
 import io.schism.checkers.spi.replica.Observation.NoResponse;
 import io.schism.checkers.spi.replica.Observation.Query;
 import io.schism.checkers.spi.replica.Observation.StateHash;
 import io.schism.checkers.spi.replica.Observation.Timing;
-import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.StoreException;
@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaWatch implements AutoCloseable {
     private static final Duration REQUEST_TIMEOUT = Duration.ofMillis(700);
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
-    private static final long PERIOD_MS = 1000;
+    private static final Duration PERIOD = Duration.ofSeconds(1);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final int ROUNDS_PER_HASH = 5;
     private static final int MAX_ATTEMPTS = 3;
@@ -105,14 +105,11 @@ public final class ReplicaWatch implements AutoCloseable {
         long highestRevision = highestRevision(round(true));
         Map<Node, NodeStatus> statuses = round(true);
         Map<Node, NodeStatus> before = statuses;
-        long end = System.nanoTime() + Math.max(timeout.toNanos(), CATCH_UP_TIMEOUT.toNanos());
-        while (!anyNodeSkippedEntry()
-                && !allAt(highestRevision, statuses)
-                && System.nanoTime() < end
-                && Polling.sleep(POLL_INTERVAL)) {
+        Deadline end = Deadline.after(timeout.compareTo(CATCH_UP_TIMEOUT) > 0 ? timeout : CATCH_UP_TIMEOUT);
+        while (!anyNodeSkippedEntry() && !allAt(highestRevision, statuses) && end.sleepBeforeRetry(POLL_INTERVAL)) {
             statuses = round(true);
         }
-        List<Node> stuck = System.nanoTime() < end ? List.of() : stuck(highestRevision, before, statuses);
+        List<Node> stuck = end.passed() ? stuck(highestRevision, before, statuses) : List.of();
         for (int i = 0; i < MAX_ATTEMPTS && !fetchComparableHashes(highestRevision, statuses); i++) {
             statuses = round(true);
         }
@@ -172,9 +169,9 @@ public final class ReplicaWatch implements AutoCloseable {
 
     /** Waits for a period, or until a restarted node responds. Returns false if polling has been stopped. */
     private boolean awaitNextRound() throws InterruptedException {
-        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PERIOD_MS);
+        Deadline end = Deadline.after(PERIOD);
         while (!stopSignal.await(POLL_INTERVAL.toNanos(), TimeUnit.NANOSECONDS)) {
-            if (System.nanoTime() >= end
+            if (end.passed()
                     || nodes.stream()
                             .filter(restarted::contains)
                             .anyMatch(node -> watch(node).responds())) {

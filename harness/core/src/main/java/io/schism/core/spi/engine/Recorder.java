@@ -3,12 +3,14 @@ package io.schism.core.spi.engine;
 import io.schism.base.spi.secret.Secrets;
 import io.schism.base.spi.text.Formats;
 import io.schism.base.spi.thread.DaemonThread;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -267,10 +269,10 @@ public final class Recorder implements HistoryArchive, AutoCloseable {
                 lock.wait();
             }
             long remainingMillis = LINGER_MILLIS;
-            long end = System.nanoTime() / 1_000_000 + LINGER_MILLIS;
+            Deadline end = Deadline.after(Duration.ofMillis(LINGER_MILLIS));
             while (unwritten() < BATCH && !closed && remainingMillis > 0) {
                 lock.wait(remainingMillis);
-                remainingMillis = end - System.nanoTime() / 1_000_000;
+                remainingMillis = end.remaining().toMillis();
             }
             return new ArrayList<>(operations.subList((int) (written - forgotten), operations.size()));
         }

@@ -10,6 +10,7 @@ import io.schism.api.spi.system.CapabilityProbe;
 import io.schism.api.system.ClientContext;
 import io.schism.base.InputException;
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.checkers.Budget;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.core.internal.load.FinalPhaseFeed;
@@ -178,9 +179,9 @@ final class ClientLoad {
         FinalPhase phase = finalPhase.end();
         Generator finalReads = failedFast ? phase.finalReads() : phase.generator();
         Duration timeout = workload.finalPhaseTimeout();
-        long startNanos = System.nanoTime();
+        Deadline deadline = Deadline.after(timeout);
         ended(clients.run(Generators.timeLimit(timeout, finalReads)));
-        if (System.nanoTime() - startNanos > timeout.toNanos()) {
+        if (deadline.passed()) {
             run.events().note("the final reads did not finish within " + timeout.toSeconds() + " s");
         }
     }

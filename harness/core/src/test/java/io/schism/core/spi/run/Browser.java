@@ -1,6 +1,7 @@
 package io.schism.core.spi.run;
 
 import io.schism.api.spi.file.ScratchFiles;
+import io.schism.base.spi.thread.Deadline;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -65,8 +66,8 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
     /** Finds the first tab through the debugging port that Chromium writes to its profile directory. */
     private URI tab(HttpClient http) throws IOException, InterruptedException {
         Path port = profile.resolve("DevToolsActivePort");
-        long end = System.nanoTime() + TIMEOUT.toNanos();
-        while (System.nanoTime() < end && process.isAlive()) {
+        Deadline end = Deadline.after(TIMEOUT);
+        while (!end.passed() && process.isAlive()) {
             if (Files.exists(port) && Files.readAllLines(port).size() > 1) {
                 URI list = URI.create(
                         "http://127.0.0.1:" + Files.readAllLines(port).get(0) + "/json/list");
@@ -170,9 +171,9 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
 
     /** Waits until an expression is true. */
     void until(String expression) {
-        long end = System.nanoTime() + TIMEOUT.toNanos();
+        Deadline end = Deadline.after(TIMEOUT);
         while (!evaluate(expression).asBoolean()) {
-            if (System.nanoTime() > end) {
+            if (end.passed()) {
                 throw new IllegalStateException("never true: " + expression);
             }
         }

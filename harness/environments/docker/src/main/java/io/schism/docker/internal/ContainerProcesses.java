@@ -9,6 +9,7 @@ import com.github.dockerjava.api.exception.NotModifiedException;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.NodeUsage;
 import io.schism.api.spi.process.ExitWatch;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.docker.internal.sidecar.Sidecar;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.FreezeControl;
@@ -16,6 +17,7 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
 import io.schism.nemesis.control.ProcessExit;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -213,9 +215,9 @@ final class ContainerProcesses implements ProcessControl {
         if (Boolean.TRUE.equals(state.getPaused())) {
             return; // the signal is delivered when the container thaws
         }
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(GRACE_SECONDS);
+        Deadline deadline = Deadline.after(Duration.ofSeconds(GRACE_SECONDS));
         while (!isStopped(node, state)) {
-            if (System.nanoTime() > deadline) {
+            if (deadline.passed()) {
                 throw new FaultException(node + " did not stop within " + GRACE_SECONDS + " s of SIGSTOP");
             }
         }

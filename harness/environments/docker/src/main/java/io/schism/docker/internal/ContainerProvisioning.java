@@ -7,6 +7,7 @@ import io.schism.api.environment.NodeConfig;
 import io.schism.api.environment.Provisioning;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.api.system.NodeRequirements;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.docker.internal.sidecar.Sidecar;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Node;
@@ -38,8 +39,8 @@ final class ContainerProvisioning implements Provisioning {
     private final Map<Node, ContainerSpec> specs = new ConcurrentHashMap<>();
     private final Deque<Node> removed = new ArrayDeque<>();
     private final ReentrantLock startLock = new ReentrantLock();
-    /** The earliest {@link System#nanoTime} at which the next container may start. Guarded by {@link #startLock}. */
-    private long nextStartNanos = System.nanoTime();
+    /** The earliest time at which the next container may start. Guarded by {@link #startLock}. */
+    private Deadline nextStart = Deadline.after(Duration.ZERO);
 
     private volatile @Nullable Launcher launcher;
 
@@ -122,8 +123,8 @@ final class ContainerProvisioning implements Provisioning {
     private void awaitStartSlot(Duration interval) {
         try {
             startLock.lockInterruptibly();
-            Thread.sleep(Math.max(0, nextStartNanos - System.nanoTime()) / 1_000_000);
-            nextStartNanos = System.nanoTime() + interval.toNanos();
+            Thread.sleep(nextStart.remaining().toMillis());
+            nextStart = Deadline.after(interval);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new EnvironmentException("interrupted while starting the nodes", e);

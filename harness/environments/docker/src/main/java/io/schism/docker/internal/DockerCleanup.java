@@ -5,9 +5,9 @@ import com.github.dockerjava.api.exception.NotFoundException;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.file.Owner;
 import io.schism.base.spi.thread.DaemonThread;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.docker.internal.owned.OwnedResources;
 import io.schism.docker.internal.owned.OwnedResources.Resource;
-import io.schism.nemesis.Polling;
 import io.schism.results.spi.report.CommandLine;
 import java.time.Duration;
 import java.util.Comparator;
@@ -107,14 +107,14 @@ public final class DockerCleanup {
     private void removeWithRetries(
             Optional<String> run, Predicate<Resource> wanted, CompletableFuture<List<String>> result) {
         Set<String> lines = new LinkedHashSet<>();
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        Deadline deadline = Deadline.after(TIMEOUT);
         while (!result.isDone()) {
             try {
                 removeOnce(run, wanted, lines);
                 result.complete(List.copyOf(lines));
             } catch (RuntimeException e) {
                 // The engine may be restarting. docker-java wraps a refused connection in a plain RuntimeException.
-                if (System.nanoTime() > deadline || !Polling.sleep(RETRY_INTERVAL)) {
+                if (!deadline.sleepBeforeRetry(RETRY_INTERVAL)) {
                     result.completeExceptionally(e);
                 }
             }

@@ -3,6 +3,7 @@ package io.schism.docker.internal;
 import com.github.dockerjava.api.DockerClient;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.file.ResourceText;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.docker.internal.owned.OwnedResources;
 import io.schism.docker.internal.sidecar.Sidecar;
 import io.schism.linux.spi.clock.TargetProcess;
@@ -12,10 +13,10 @@ import io.schism.linux.spi.machine.ShellProcess;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -137,7 +138,7 @@ final class Tracers {
      * visible on this host (1 to 2 ms), otherwise with {@code docker pause} (about 30 ms).
      */
     private static final class TracedProcess extends ShellProcess {
-        private static final long STOP_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+        private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
         private final Sidecar sidecar;
         private final long pid;
@@ -198,10 +199,10 @@ final class Tracers {
         }
 
         private void awaitStopped(Stopped stopped) throws IOException {
-            long deadline = System.nanoTime() + STOP_TIMEOUT_NANOS;
+            Deadline deadline = Deadline.after(STOP_TIMEOUT);
             while (!host.isStopped(pid, sidecar)
                     .orElse(true)) { // if the process has exited, the next memory read fails
-                if (System.nanoTime() > deadline) {
+                if (deadline.passed()) {
                     stopped.close();
                     throw new IOException(this + " did not stop within 5 s of SIGSTOP");
                 }

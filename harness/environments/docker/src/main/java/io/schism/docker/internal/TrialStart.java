@@ -8,6 +8,7 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.system.ClusterIdentity;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.TestDefaults;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.docker.internal.ComposeCommand.Action;
 import io.schism.docker.internal.TrialStartResult.Replica;
 import io.schism.docker.internal.owned.OwnedResources;
@@ -218,13 +219,11 @@ final class TrialStart {
     }
 
     private List<TrialStartResult> awaitServers(ContainerObserver observer) {
-        long deadline = System.nanoTime() + SERVE_TIMEOUT.toNanos();
-        long changed = System.nanoTime();
+        Deadline deadline = Deadline.after(SERVE_TIMEOUT);
+        Deadline quiet = Deadline.after(QUIET_TIME);
         List<TrialStartResult> seen = observer.observe();
-        while (!selection.isSettled(seen) && System.nanoTime() - deadline < 0) {
-            if (selection.hasCandidates(seen)
-                    && selection.starting(seen).isEmpty()
-                    && System.nanoTime() - changed > QUIET_TIME.toNanos()) {
+        while (!selection.isSettled(seen) && !deadline.passed()) {
+            if (selection.hasCandidates(seen) && selection.starting(seen).isEmpty() && quiet.passed()) {
                 break;
             }
             if (!Polling.sleep(POLL_INTERVAL)) {
@@ -232,7 +231,7 @@ final class TrialStart {
             }
             List<TrialStartResult> next = observer.observe();
             if (!next.equals(seen)) {
-                changed = System.nanoTime();
+                quiet = Deadline.after(QUIET_TIME);
             }
             seen = next;
         }

@@ -9,6 +9,7 @@ import io.schism.base.spi.process.ProcessTable;
 import io.schism.base.spi.process.SearchPath;
 import io.schism.base.spi.process.Shell;
 import io.schism.base.spi.process.Subprocess;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Node;
@@ -370,16 +371,12 @@ final class NodeProcess {
      * when a process stops.
      */
     private boolean await(long nanos, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + nanos;
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0) {
-                return false;
-            }
-            if (!Polling.sleep(Duration.ofMillis(1))) {
-                throw new FaultException("interrupted while waiting for " + node);
-            }
+        Deadline deadline = Deadline.after(Duration.ofNanos(nanos));
+        boolean held = deadline.await(condition, Duration.ofMillis(1));
+        if (!held && !deadline.passed()) {
+            throw new FaultException("interrupted while waiting for " + node);
         }
-        return true;
+        return held;
     }
 
     @Override

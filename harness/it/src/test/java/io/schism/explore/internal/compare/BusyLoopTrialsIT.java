@@ -8,7 +8,7 @@ import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.linux.Requires;
 import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.engine.BusyLoops;
-import io.schism.lockstep.spi.engine.Deadline;
+import io.schism.lockstep.spi.engine.Cutoff;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Stepper;
@@ -86,8 +86,8 @@ class BusyLoopTrialsIT {
 
             Files.writeString(restart, commands);
             Catalog catalog = new Catalog(etcd, tested, reference, false);
-            return (Sampled) new ScheduleTrials(tested, reference, catalog, new Deadline(() -> true))
-                    .play(hit, 1, new Deadline(() -> false));
+            return (Sampled) new ScheduleTrials(tested, reference, catalog, new Cutoff(() -> true))
+                    .play(hit, 1, new Cutoff(() -> false));
         }
     }
 }

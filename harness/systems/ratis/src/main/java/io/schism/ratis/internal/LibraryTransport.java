@@ -2,6 +2,7 @@ package io.schism.ratis.internal;
 
 import io.schism.api.system.ClientContext;
 import io.schism.base.spi.thread.DaemonThread;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.control.Node;
 import io.schism.ratis.spi.node.RatisConfiguration;
@@ -73,7 +74,7 @@ final class LibraryTransport implements PipelinedTransport {
 
     @Override
     public Supplier<byte[]> submit(byte[] request) {
-        long deadline = System.nanoTime() + context.timeout().toNanos();
+        Deadline deadline = Deadline.after(context.timeout());
         Future<RaftClientReply> reply = client().async().send(Message.valueOf(ByteString.copyFrom(request)));
         return () -> {
             try {
@@ -86,10 +87,10 @@ final class LibraryTransport implements PipelinedTransport {
         };
     }
 
-    /** Waits for a response until a deadline of {@link System#nanoTime}. No exception that it throws is definite. */
-    static byte[] await(Future<RaftClientReply> pending, long deadline) {
+    /** Waits for a response until a deadline. No exception that it throws is definite. */
+    static byte[] await(Future<RaftClientReply> pending, Deadline deadline) {
         try {
-            RaftClientReply reply = pending.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+            RaftClientReply reply = pending.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
             if (!reply.isSuccess()) {
                 throw new StoreException(Kind.UNAVAILABLE, "RaftClient returned " + reply, null);
             }

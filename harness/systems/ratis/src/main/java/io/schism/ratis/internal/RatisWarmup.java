@@ -2,6 +2,7 @@ package io.schism.ratis.internal;
 
 import io.schism.api.spi.system.Warmup;
 import io.schism.base.spi.thread.DaemonThread;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.ratis.spi.node.NodeOptions;
 import io.schism.ratis.spi.node.RatisNode;
@@ -33,10 +34,10 @@ public final class RatisWarmup implements Warmup {
             String[] arguments = member.options(peers, directory).arguments().toArray(String[]::new);
             var unused = DaemonThread.start(member.name(), () -> serve(arguments));
         }
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        Deadline deadline = Deadline.after(TIMEOUT);
         for (Member member : members) {
             while (!serves(member)) {
-                if (System.nanoTime() - deadline > 0) {
+                if (deadline.passed()) {
                     throw new TimeoutException(member.name() + " served no request");
                 }
                 Thread.sleep(200);

@@ -3,9 +3,11 @@ package io.schism.ratis.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.schism.base.spi.thread.Deadline;
 import io.schism.ratis.spi.node.RatisConfiguration;
 import io.schism.workloads.client.StoreException;
 import java.net.ConnectException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -31,8 +33,8 @@ class LibraryTransportTest {
     @ParameterizedTest
     @MethodSource("failures")
     void leavesEveryFailureIndeterminateBecauseAnEarlierAttemptMayBeCommitted(Future<RaftClientReply> reply) {
-        StoreException failure =
-                catchThrowableOfType(StoreException.class, () -> LibraryTransport.await(reply, System.nanoTime()));
+        StoreException failure = catchThrowableOfType(
+                StoreException.class, () -> LibraryTransport.await(reply, Deadline.after(Duration.ZERO)));
 
         assertThat(failure.definite()).isFalse();
     }

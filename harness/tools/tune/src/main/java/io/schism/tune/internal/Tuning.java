@@ -4,6 +4,7 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.base.InputException;
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.tune.internal.Advice.Decision;
 import java.io.IOException;
@@ -40,7 +41,7 @@ public final class Tuning {
     private final Path outputDirectory;
     private final long seed;
     private final Consumer<String> progress;
-    private long end;
+    private Deadline end = Deadline.after(Duration.ZERO);
     private boolean virtualClock = true;
     private final Duration budget;
     private final Map<Timeouts, Measurement> measured = new LinkedHashMap<>();
@@ -59,7 +60,7 @@ public final class Tuning {
         this.seed = evaluator.seed();
         this.progress = progress;
         this.budget = budget;
-        this.end = System.nanoTime() + budget.toNanos();
+        this.end = Deadline.after(budget);
     }
 
     /**
@@ -76,7 +77,7 @@ public final class Tuning {
         Optional<KeepAliveClients.Result> leases = session.map(check -> {
             progress.accept("renewing leases" + timeLeftSuffix());
             return new KeepAliveClients(conditions, setting, outputDirectory.resolve("leases"), seed)
-                    .measure(way, check.session(), check.pause(), remaining());
+                    .measure(way, check.session(), check.pause(), end.remaining());
         });
         return new Recommendation(
                 evaluator.evaluate(setting, Optional.ofNullable(measured.get(setting)), leases),
@@ -128,7 +129,7 @@ public final class Tuning {
                 || !measured.containsKey(from)
                 || !conditions.timeouts().supportsRollout()
                 || conditions.nodes() < 3
-                || remaining().compareTo(MIN_ROLLOUT_TIME) < 0) {
+                || end.remaining().compareTo(MIN_ROLLOUT_TIME) < 0) {
             return Optional.empty();
         }
         progress.accept("rolling out " + conditions.describe(to) + timeLeftSuffix());
@@ -149,7 +150,7 @@ public final class Tuning {
      * check.
      */
     private void measure(String activity, Timeouts timeouts, double fraction) {
-        Duration time = Duration.ofNanos((long) (remaining().toNanos() * fraction));
+        Duration time = Duration.ofNanos((long) (end.remaining().toNanos() * fraction));
         long began = System.nanoTime();
         FailoverTrials trials = evaluator.trials(timeouts);
         UnaryOperator<Measurement> withVirtual = UnaryOperator.identity();
@@ -196,7 +197,7 @@ public final class Tuning {
                 Duration spent = Duration.ofNanos(
                         log.events().get(log.events().size() - 1).until());
                 time = time.minus(spent);
-                end -= spent.toNanos();
+                end = Deadline.after(end.remaining().minus(spent));
             }
         }
         if (!measurement.isEmpty()) {
@@ -206,7 +207,7 @@ public final class Tuning {
         if (finished || (!measurement.isEmpty() && time.compareTo(budget.dividedBy(20)) < 0)) {
             return measurement;
         }
-        if (remaining().compareTo(budget.dividedBy(20)) < 0) {
+        if (end.remaining().compareTo(budget.dividedBy(20)) < 0) {
             progress.accept("no time left for " + activity + " " + conditions.describe(timeouts));
             return Measurement.none(timeouts, Optional.of("no time was left; increase --budget"));
         }
@@ -240,11 +241,7 @@ public final class Tuning {
                         + timeouts.election().toMillis() + (part == 1 ? "" : "-" + part));
     }
 
-    private Duration remaining() {
-        return Duration.ofNanos(Math.max(0, end - System.nanoTime()));
-    }
-
     private String timeLeftSuffix() {
-        return "; " + Timeouts.format(Duration.ofSeconds(remaining().toSeconds())) + " left";
+        return "; " + Timeouts.format(Duration.ofSeconds(end.remaining().toSeconds())) + " left";
     }
 }

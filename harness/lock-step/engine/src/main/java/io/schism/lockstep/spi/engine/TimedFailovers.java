@@ -1,5 +1,6 @@
 package io.schism.lockstep.spi.engine;
 
+import io.schism.base.spi.thread.Deadline;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.raft.RaftMessage;
@@ -63,9 +64,9 @@ public final class TimedFailovers implements Stepper.Script {
 
     @Override
     public void play(Stepper stepper) throws IOException {
-        long end = System.nanoTime() + plan.budget().toNanos();
+        Deadline end = Deadline.after(plan.budget());
         Timeline timeline = new Timeline(stepper);
-        while (outages.size() < plan.failovers() && System.nanoTime() - end < 0 && !stuck) {
+        while (outages.size() < plan.failovers() && !end.passed() && !stuck) {
             if (!plan.pause().isZero() && outages.size() % FAILOVERS_PER_PAUSE == 0) {
                 timeline.pauseLeader();
             }

@@ -3,6 +3,7 @@ package io.schism.lockstep.spi.step;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.base.spi.process.JvmOptions;
 import io.schism.base.spi.process.Shell;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.linux.spi.clock.FrozenClock;
 import io.schism.lockstep.spi.step.Tracer.Event;
 import java.io.BufferedReader;
@@ -175,7 +176,7 @@ public final class SteppedProcess implements AutoCloseable {
      *     be frozen
      */
     public void awaitIdle(IntSupplier heldSyncs) throws IOException {
-        long deadline = System.nanoTime() + IDLE_TIMEOUT.toNanos();
+        Deadline deadline = Deadline.after(IDLE_TIMEOUT);
         if (awaitIdle(heldSyncs, cpuLimitNanos, deadline)) {
             return;
         } else if (heldSyncs.getAsInt() > 0) {
@@ -196,7 +197,7 @@ public final class SteppedProcess implements AutoCloseable {
     }
 
     /** Returns true once the process is idle or has ended, and false once it has used more CPU time than this. */
-    private boolean awaitIdle(IntSupplier heldSyncs, long cpuNanos, long deadline) throws IOException {
+    private boolean awaitIdle(IntSupplier heldSyncs, long cpuNanos, Deadline deadline) throws IOException {
         long pause = FIRST_POLL_NANOS;
         long cpuStart = tracer.cpuNanos();
         long sliceEnd = cpuStart + BUSY_TIME.toNanos();
@@ -220,7 +221,7 @@ public final class SteppedProcess implements AutoCloseable {
                     endTimeSlice();
                     sliceEnd = tracer.cpuNanos() + TIME_SLICE.toNanos();
                 }
-                if (System.nanoTime() - deadline > 0) {
+                if (deadline.passed()) {
                     throw new IOException("it was not idle after " + IDLE_TIMEOUT.toSeconds() + " s"
                             + threads.describeBusy()
                                     .map(thread -> ": " + thread)
@@ -273,7 +274,7 @@ public final class SteppedProcess implements AutoCloseable {
     public void quit() throws IOException {
         if (exitStatus.isEmpty()) {
             tracer.quit();
-            var unused = awaitIdle(() -> 0, BUSY_TIME.toNanos(), System.nanoTime() + IDLE_TIMEOUT.toNanos());
+            var unused = awaitIdle(() -> 0, BUSY_TIME.toNanos(), Deadline.after(IDLE_TIMEOUT));
         }
     }
 

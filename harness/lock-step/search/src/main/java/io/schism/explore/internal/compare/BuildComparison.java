@@ -4,7 +4,7 @@ import io.schism.core.spi.verdict.StatusRule;
 import io.schism.explore.internal.compare.Reference.ReferenceReplay;
 import io.schism.explore.internal.search.EpisodeSource;
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.lockstep.spi.engine.Deadline;
+import io.schism.lockstep.spi.engine.Cutoff;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.schedule.Occurrence;
@@ -79,7 +79,7 @@ public final class BuildComparison {
      * @param shrinking the end of the shrinking that precedes trials, which leaves some of the budget for them
      * @param perShrink the time for shrinking one schedule
      */
-    public record Limits(Deadline running, Deadline budget, Deadline shrinking, Duration perShrink) {}
+    public record Limits(Cutoff running, Cutoff budget, Cutoff shrinking, Duration perShrink) {}
 
     /**
      * Creates a comparison of two open builds.
@@ -228,8 +228,7 @@ public final class BuildComparison {
         Hit original = suspect.takeSchedule();
         shrinkListener.accept(original);
         // A failure that is probably old gets less time.
-        Deadline deadline =
-                limits.shrinking().within(limits.perShrink().dividedBy(followed && !wasOnReference ? 1 : 3));
+        Cutoff deadline = limits.shrinking().within(limits.perShrink().dividedBy(followed && !wasOnReference ? 1 : 3));
 
         Hit shrunk = shrinker.shrink(original, deadline);
         ReferenceEvidence evidence = scheduleTrials.play(shrunk, suspect.ordinal(), deadline);
@@ -267,7 +266,7 @@ public final class BuildComparison {
     private void playRandomEpisodes(Suspect suspect) throws IOException {
         for (int i = 0; i < TRIALS_PER_ROUND && isUndecided(suspect) && (i == 0 || suspect.needsEpisodes()); i++) {
             boolean guaranteed = suspect.needsEpisodes() && suspect.episodeTrials() < TRIALS_PER_ROUND;
-            Deadline deadline = guaranteed ? limits.running() : limits.budget();
+            Cutoff deadline = guaranteed ? limits.running() : limits.budget();
             long index = trialEpisode++;
             Optional<Episode> ofBuild = source.play(tested, index, deadline);
             Optional<Episode> ofReference = reference.run(source, index, deadline);

@@ -3,7 +3,7 @@ package io.schism.explore.internal.compare;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.spi.check.Harm;
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.lockstep.spi.engine.Deadline;
+import io.schism.lockstep.spi.engine.Cutoff;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.verdict.Diagnosis;
@@ -98,11 +98,7 @@ public final class Diagnoser {
      * @param progress receives each anomaly before it is shrunk
      */
     public List<Cause> diagnose(
-            List<FailureGroup> groups,
-            long episodes,
-            Deadline deadline,
-            Duration perFailure,
-            Consumer<Anomaly> progress)
+            List<FailureGroup> groups, long episodes, Cutoff deadline, Duration perFailure, Consumer<Anomaly> progress)
             throws IOException {
         // Unexplained failures precede equally harmful ones that already have a name.
         Comparator<FailureGroup> order = Comparator.comparing(this::harmOf).thenComparing(FailureGroup::explained);
@@ -138,7 +134,7 @@ public final class Diagnoser {
      * Two bugs can have the same anomaly, so an unexplained example whose episode lacks what the first one needs is
      * a cause of its own. Otherwise, a known bug could absorb it.
      */
-    private List<Cause> shrink(FailureGroup group, Set<String> common, Deadline deadline, Duration perFailure)
+    private List<Cause> shrink(FailureGroup group, Set<String> common, Cutoff deadline, Duration perFailure)
             throws IOException {
         List<MinimalSchedules.Minimal> found = new ArrayList<>();
         List<Cause> further = new ArrayList<>();

@@ -4,7 +4,7 @@ import io.schism.checkers.Anomaly;
 import io.schism.explore.internal.compare.Reference.ReferenceReplay;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.ScheduleShrinker;
-import io.schism.lockstep.spi.engine.Deadline;
+import io.schism.lockstep.spi.engine.Cutoff;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Stepper;
@@ -21,10 +21,10 @@ final class FailureShrinker {
     private final Reference reference;
     private final Catalog catalog;
     private final ReferenceFailures onReference;
-    private final Deadline running;
+    private final Cutoff running;
 
     FailureShrinker(
-            EpisodePool tested, Reference reference, Catalog catalog, ReferenceFailures onReference, Deadline running) {
+            EpisodePool tested, Reference reference, Catalog catalog, ReferenceFailures onReference, Cutoff running) {
         this.tested = tested;
         this.reference = reference;
         this.catalog = catalog;
@@ -36,7 +36,7 @@ final class FailureShrinker {
      * Returns the shortest schedule found that has the same symptom. If the reference has that symptom in other steps,
      * shrinking could slip from a new bug to the old one, so a shorter schedule must then also pass on the reference.
      */
-    Hit shrink(Hit hit, Deadline deadline) throws IOException {
+    Hit shrink(Hit hit, Cutoff deadline) throws IOException {
         boolean couldSlip = onReference.contains(catalog.symptomOf(hit))
                 && reference.replay(hit.episode()).followed(hit);
         ScheduleShrinker.Goal goal =

@@ -3,7 +3,7 @@ package io.schism.explore.internal.compare;
 import io.schism.explore.internal.search.EpisodeSource;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.ScheduleShrinker;
-import io.schism.lockstep.spi.engine.Deadline;
+import io.schism.lockstep.spi.engine.Cutoff;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.schedule.ScheduleFile;
 import io.schism.results.spi.verdict.Trials;
@@ -107,7 +107,7 @@ public final class Fixes {
      *
      * @param perShrink the time for shrinking a candidate that no known bug explains
      */
-    public void verify(Deadline deadline, Duration perShrink) throws IOException {
+    public void verify(Cutoff deadline, Duration perShrink) throws IOException {
         List<Hit> candidates = ofReference.values().stream()
                 .sorted(Comparator.comparingInt(Hit::step))
                 .toList();
@@ -123,7 +123,7 @@ public final class Fixes {
         }
     }
 
-    private void verify(Symptom symptom, Hit hit, Deadline deadline) throws IOException {
+    private void verify(Symptom symptom, Hit hit, Cutoff deadline) throws IOException {
         Episode failing = hit.episode();
         Reference.ReferenceReplay replay = tested.replay(failing);
         if (Reference.hasCounterpart(replay.episode(), hit)) {
@@ -165,7 +165,7 @@ public final class Fixes {
     }
 
     /** Returns whether the tested build has played a script to the end without the symptom. */
-    private boolean passes(Symptom symptom, Hit hit, ReplayScript script, Deadline deadline) throws IOException {
+    private boolean passes(Symptom symptom, Hit hit, ReplayScript script, Cutoff deadline) throws IOException {
         return tested.run(hit.episode(), script, deadline)
                         .filter(Episode::conclusive)
                         .isPresent()

@@ -2,7 +2,7 @@ package io.schism.explore.internal.compare;
 
 import io.schism.api.spi.process.CrashReport;
 import io.schism.core.spi.verdict.StatusRule;
-import io.schism.lockstep.spi.engine.Deadline;
+import io.schism.lockstep.spi.engine.Cutoff;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Stepper;
@@ -27,7 +27,7 @@ public final class InconclusiveTrials {
 
     private final EpisodePool tested;
     private final Optional<Reference> reference;
-    private final Deadline running;
+    private final Cutoff running;
 
     /** The {@linkplain #causeOf causes} of the reference's inconclusive replays. */
     private final Set<String> onReference = new HashSet<>();
@@ -39,7 +39,7 @@ public final class InconclusiveTrials {
      *
      * @param running passes only if the run is stopped
      */
-    public InconclusiveTrials(EpisodePool tested, Optional<Reference> reference, Deadline running) {
+    public InconclusiveTrials(EpisodePool tested, Optional<Reference> reference, Cutoff running) {
         this.tested = tested;
         this.reference = reference;
         this.running = running;
@@ -52,7 +52,7 @@ public final class InconclusiveTrials {
      * @return empty if the tested build completes those steps when it replays them or, if the reference cannot follow
      *     them, with all other random numbers that were tried
      */
-    public Optional<ReferenceEvidence> compare(Episode episode, Deadline budget) throws IOException {
+    public Optional<ReferenceEvidence> compare(Episode episode, Cutoff budget) throws IOException {
         if (reference.isEmpty()) {
             return recurs(episode) ? Optional.of(new ReferenceEvidence.NoReference()) : Optional.empty();
         } else if (reference.get().build().unchanged()) {
@@ -92,10 +92,10 @@ public final class InconclusiveTrials {
         return false;
     }
 
-    private Sampled sample(Episode episode, Sampled first, Deadline budget) throws IOException {
+    private Sampled sample(Episode episode, Sampled first, Cutoff budget) throws IOException {
         Sampled sample = first;
         for (int seed = 1; seed <= MAX_SEEDS && StatusRule.of(sample) == Status.UNDECIDED; seed++) {
-            Deadline deadline = seed <= MIN_SEEDS && sample.build().failed() == 0 ? running : budget;
+            Cutoff deadline = seed <= MIN_SEEDS && sample.build().failed() == 0 ? running : budget;
             Optional<Episode> control =
                     reference.orElseThrow().run(episode, ReplayScript.lenient(episode.steps(), seed), deadline);
             Optional<Episode> trial =

@@ -7,7 +7,7 @@ import io.schism.checkers.raft.RaftMessage.MessageType;
 import io.schism.core.spi.verdict.UserSettings;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.ScheduleShrinker;
-import io.schism.lockstep.spi.engine.Deadline;
+import io.schism.lockstep.spi.engine.Cutoff;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Stepper;
@@ -81,7 +81,7 @@ public final class MinimalSchedules {
      * Shrinks a failure. If the schedule of a known bug or of an earlier search needs nothing that the example lacks,
      * it takes the place of the example.
      */
-    Minimal shrink(Hit example, Deadline deadline) throws IOException {
+    Minimal shrink(Hit example, Cutoff deadline) throws IOException {
         Goal goal = new Goal(example);
         String prefix = Sha256.ofText(catalog.system() + " " + goal.symptom, NAME_DIGITS);
         Hit start = example;
@@ -113,7 +113,7 @@ public final class MinimalSchedules {
     }
 
     /** Tries the schedule with all messages delivered after each step, and on a cluster of an ordinary size. */
-    private Hit inOrder(Hit hit, Goal goal, Deadline deadline) throws IOException {
+    private Hit inOrder(Hit hit, Goal goal, Cutoff deadline) throws IOException {
         List<ScheduleStep> steps = hit.steps().stream()
                 .filter(step -> !step.kind().namesMessage())
                 .flatMap(step -> Stream.of(step, ScheduleStep.of(StepKind.SETTLE)))
@@ -128,7 +128,7 @@ public final class MinimalSchedules {
     }
 
     /** Tries to do without each setting that differs from the user's. */
-    private Hit withUserSettings(Hit start, Goal goal, Deadline deadline) throws IOException {
+    private Hit withUserSettings(Hit start, Goal goal, Cutoff deadline) throws IOException {
         Hit hit = start;
         for (String name : catalog.needs().differingSettings(start).keySet()) {
             Map<String, String> others = new HashMap<>(hit.episode().shape().settings());
@@ -165,7 +165,7 @@ public final class MinimalSchedules {
         return new ScheduleStep(StepKind.DELIVER, List.of(from, to), type.id(), 0);
     }
 
-    private Optional<Hit> play(ClusterShape shape, List<ScheduleStep> steps, Goal goal, Deadline deadline)
+    private Optional<Hit> play(ClusterShape shape, List<ScheduleStep> steps, Goal goal, Cutoff deadline)
             throws IOException {
         try {
             return pool.run(shape, Stepper.Script.of(steps), deadline).flatMap(goal::in);

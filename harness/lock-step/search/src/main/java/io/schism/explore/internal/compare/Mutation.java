@@ -2,7 +2,7 @@ package io.schism.explore.internal.compare;
 
 import io.schism.explore.internal.search.EpisodeSource;
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.lockstep.spi.engine.Deadline;
+import io.schism.lockstep.spi.engine.Cutoff;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.results.spi.verdict.Failure;
@@ -48,7 +48,7 @@ record Mutation(List<ScheduleStep> prefix, int nodeSeed, long continuationSeed) 
      *
      * @param original the failing episode
      */
-    boolean isFollowedBy(Reference reference, Episode original, EpisodeSource source, Deadline deadline)
+    boolean isFollowedBy(Reference reference, Episode original, EpisodeSource source, Cutoff deadline)
             throws IOException {
         ReplayScript script = script(source);
         return reference

@@ -2,7 +2,7 @@ package io.schism.explore.internal.compare;
 
 import io.schism.explore.internal.compare.Reference.ReferenceReplay;
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.lockstep.spi.engine.Deadline;
+import io.schism.lockstep.spi.engine.Cutoff;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.NodeActivity;
@@ -40,9 +40,9 @@ final class ScheduleTrials {
     private final EpisodePool tested;
     private final Reference reference;
     private final Catalog catalog;
-    private final Deadline running;
+    private final Cutoff running;
 
-    ScheduleTrials(EpisodePool tested, Reference reference, Catalog catalog, Deadline running) {
+    ScheduleTrials(EpisodePool tested, Reference reference, Catalog catalog, Cutoff running) {
         this.tested = tested;
         this.reference = reference;
         this.catalog = catalog;
@@ -56,7 +56,7 @@ final class ScheduleTrials {
      * @param ordinal see {@link Sampled#ordinal}
      * @param deadline ends only trials that are unlikely to show a new bug
      */
-    ReferenceEvidence play(Hit hit, int ordinal, Deadline deadline) throws IOException {
+    ReferenceEvidence play(Hit hit, int ordinal, Cutoff deadline) throws IOException {
         Sampled none = Sampled.pending(ordinal);
         if (!running.getAsBoolean()) {
             return none;
@@ -87,7 +87,7 @@ final class ScheduleTrials {
         return running.getAsBoolean() ? trials : none;
     }
 
-    private ReferenceEvidence playSeeds(Hit hit, ReferenceReplay first, int ordinal, Deadline deadline)
+    private ReferenceEvidence playSeeds(Hit hit, ReferenceReplay first, int ordinal, Cutoff deadline)
             throws IOException {
         // A change of synchronization may have added the place at which a thread of the tested build is parked.
         boolean parksDiffer = first.tookSteps(hit) && !first.followed(hit) && reference.synchronizesDifferently();

@@ -11,7 +11,7 @@ import io.schism.explore.internal.search.RandomSearch;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.SearchGuide;
 import io.schism.lockstep.spi.change.CodeChange;
-import io.schism.lockstep.spi.engine.Deadline;
+import io.schism.lockstep.spi.engine.Cutoff;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.results.spi.comparison.ChangeReport;
@@ -47,7 +47,7 @@ final class ChangeAnalysis {
     private final LockStepRun run;
     private final SearchProgress progress;
     private final boolean expectsSame;
-    private final Deadline running;
+    private final Cutoff running;
     private final Differences differences;
     private final Fixes fixes;
     private final CodeChange code;
@@ -74,7 +74,7 @@ final class ChangeAnalysis {
         Map<String, String> usual = pool.settingSpace().usual();
         code = CodeChange.between(reference.pool().servers(usual), pool.servers(usual), options.diff());
         guide = new ChangeGuide(code.size());
-        running = new Deadline(() -> !progress.stopped());
+        running = new Cutoff(() -> !progress.stopped());
         differences = new Differences(pool, reference);
         if (!expectsSame) {
             differences.deferConfirmation();
@@ -130,15 +130,15 @@ final class ChangeAnalysis {
     }
 
     /** Looks for fixes. This takes its time limit only if the reference has shown a symptom that the build has not. */
-    void findFixes(Deadline budget, Duration limit) throws IOException {
+    void findFixes(Cutoff budget, Duration limit) throws IOException {
         progress.enter("looking for fixes");
         fixes.playKnownSchedules(budget);
         fixes.verify(budget.within(limit), limit.dividedBy(3));
     }
 
-    void shrinkDifferences(Deadline budget, Duration limit) throws IOException {
+    void shrinkDifferences(Cutoff budget, Duration limit) throws IOException {
         progress.enter("shrinking differences");
-        Deadline deadline = budget.within(limit);
+        Cutoff deadline = budget.within(limit);
         List<Differences.Group> groups = differences.candidates();
         for (Differences.Group group : groups) {
             if (deadline.getAsBoolean()) {
@@ -168,7 +168,7 @@ final class ChangeAnalysis {
     }
 
     /** Makes the {@link #unexpectedDifference} the failure of the run, and shrinks it. */
-    void rejectDifference(Deadline deadline) throws IOException {
+    void rejectDifference(Cutoff deadline) throws IOException {
         Differences.Group group = differences.groups().get(0);
         // Saved first, so that the schedule survives whatever happens while it is shrunk.
         reject(group.example());

@@ -1,7 +1,7 @@
 package io.schism.explore.internal.run;
 
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.lockstep.spi.engine.Deadline;
+import io.schism.lockstep.spi.engine.Cutoff;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.SetupOptions;
@@ -21,10 +21,10 @@ final class Confirmation {
 
     private final EpisodePool pool;
     private final LockStepRun run;
-    private final Deadline running;
+    private final Cutoff running;
     private final List<String> unconfirmed = new ArrayList<>();
 
-    Confirmation(EpisodePool pool, LockStepRun run, Deadline running) {
+    Confirmation(EpisodePool pool, LockStepRun run, Cutoff running) {
         this.pool = pool;
         this.run = run;
         this.running = running;

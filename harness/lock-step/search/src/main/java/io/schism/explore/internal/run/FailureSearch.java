@@ -18,7 +18,7 @@ import io.schism.explore.internal.search.EpisodeSource;
 import io.schism.explore.internal.search.RandomSearch;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.ScheduleShrinker;
-import io.schism.lockstep.spi.engine.Deadline;
+import io.schism.lockstep.spi.engine.Cutoff;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Stepper;
@@ -56,7 +56,7 @@ final class FailureSearch {
     private final LockStepRun run;
     private final SearchProgress progress;
     private final Optional<String> sought;
-    private final Deadline running;
+    private final Cutoff running;
     private final Confirmation confirmation;
     private final InconclusiveEpisodes inconclusive;
     private final Map<String, Long> accepted = new TreeMap<>();
@@ -91,7 +91,7 @@ final class FailureSearch {
         this.progress = progress;
         this.inconclusive = inconclusive;
         this.sought = sought;
-        running = new Deadline(() -> !progress.stopped());
+        running = new Cutoff(() -> !progress.stopped());
         confirmation = new Confirmation(pool, run, running);
     }
 
@@ -119,7 +119,7 @@ final class FailureSearch {
     /** Searches for a new failure. An old one must not hide it, so it ends no search. */
     void searchAgainst(Reference reference, RandomSearch search, SettingSpace variants) throws IOException {
         reference.open(options.voters().orElse(3));
-        Deadline budget = running.within(options.timeLimit().plus(options.shrinkLimit()));
+        Cutoff budget = running.within(options.timeLimit().plus(options.shrinkLimit()));
         Catalog catalog =
                 new Catalog(target.system(), pool, reference, options.voters().isPresent());
         Diagnoser diagnoser = new Diagnoser(
@@ -208,7 +208,7 @@ final class FailureSearch {
         progress.enter("searching");
         long start = System.nanoTime();
         Duration serialBefore = SerialTime.of(pool);
-        Deadline extended = extendedLimit();
+        Cutoff extended = extendedLimit();
         BooleanSupplier needsEpisodes =
                 () -> progress.totals().episodes() == 0 || (needsEpisodesToPass() && extended.getAsBoolean());
         try {
@@ -329,7 +329,7 @@ final class FailureSearch {
 
     /** Old failures are all that a survey finds, so there they get the shrink limit. Otherwise, they get little time. */
     private List<Diagnoser.Cause> diagnose(
-            List<FailureGroup> old, Diagnoser diagnoser, Reference reference, Deadline budget) throws IOException {
+            List<FailureGroup> old, Diagnoser diagnoser, Reference reference, Cutoff budget) throws IOException {
         Duration limit = reference.build().unchanged()
                 ? Collections.min(List.of(options.shrinkLimit(), options.timeLimit()))
                 : followUpLimit().dividedBy(2);
@@ -368,7 +368,7 @@ final class FailureSearch {
     }
 
     /** Shrinks the failure of the run, unless that ends at one that the baseline accepts or that needs shared classes. */
-    private void shrink(ScheduleShrinker.Goal goal, Deadline deadline) throws IOException {
+    private void shrink(ScheduleShrinker.Goal goal, Cutoff deadline) throws IOException {
         Suspect failure = found.orElseThrow();
         progress.enter("shrinking");
         Hit shrunk = ScheduleShrinker.shrink(pool, failure.example(), goal, deadline);
@@ -384,7 +384,7 @@ final class FailureSearch {
     private void investigate(RandomSearch search) throws IOException {
         Hit hit = found.orElseThrow().example();
         Episode recorded = hit.episode();
-        Deadline deadline = running.within(shrinkShare(1));
+        Cutoff deadline = running.within(shrinkShare(1));
         if (change.isPresent()) {
             change.get().show(hit);
         }
@@ -408,7 +408,7 @@ final class FailureSearch {
     }
 
     /** Returns the time limit from now, extended by all of the shrink limit that the final replays can spare. */
-    private Deadline extendedLimit() {
+    private Cutoff extendedLimit() {
         return running.within(options.timeLimit().plus(shrinkShare(3)));
     }
 

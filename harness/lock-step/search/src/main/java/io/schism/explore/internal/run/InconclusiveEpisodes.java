@@ -4,7 +4,7 @@ import io.schism.base.spi.text.Formats;
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.explore.internal.compare.InconclusiveTrials;
 import io.schism.explore.internal.compare.Reference;
-import io.schism.lockstep.spi.engine.Deadline;
+import io.schism.lockstep.spi.engine.Cutoff;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
@@ -42,7 +42,7 @@ public final class InconclusiveEpisodes {
     private final LockStepRun run;
     private final SearchProgress progress;
     private final InconclusiveTrials trials;
-    private final Deadline budget;
+    private final Cutoff budget;
     private final StuckReplays ofTested = new StuckReplays();
     private final StuckReplays ofReference = new StuckReplays();
     private final List<Saved> saved = new ArrayList<>();
@@ -119,7 +119,7 @@ public final class InconclusiveEpisodes {
             Duration timeLimit) {
         this.run = run;
         this.progress = progress;
-        Deadline running = new Deadline(() -> !progress.stopped());
+        Cutoff running = new Cutoff(() -> !progress.stopped());
         budget = running.within(timeLimit);
         trials = new InconclusiveTrials(pool, reference, running);
         pool.onStuck(ofTested::add);

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.schism.checkers.spi.check.Harm;
 import io.schism.explore.internal.search.EpisodeSource;
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.lockstep.spi.engine.Deadline;
+import io.schism.lockstep.spi.engine.Cutoff;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.SetupOptions;
@@ -94,13 +94,13 @@ class BuildComparisonTest {
             revealing.open(Optional.empty());
             reference.open(1);
             ScriptedSource source = new ScriptedSource();
-            Deadline budget = new Deadline(() -> !stopped && source.played.get() < budgetEpisodes);
+            Cutoff budget = new Cutoff(() -> !stopped && source.played.get() < budgetEpisodes);
             BuildComparison comparison = new BuildComparison(
                     tested,
                     reference,
                     new Catalog(store(testedFlaw), tested, reference, false),
                     source,
-                    new BuildComparison.Limits(new Deadline(() -> !stopped), budget, budget, Duration.ofHours(1)),
+                    new BuildComparison.Limits(new Cutoff(() -> !stopped), budget, budget, Duration.ofHours(1)),
                     Episode::violations);
             found = Optional.empty();
             for (searched = 0; searched < episodes.length && found.isEmpty(); searched++) {

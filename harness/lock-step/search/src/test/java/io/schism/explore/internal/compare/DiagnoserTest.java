@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.schism.checkers.Anomaly;
 import io.schism.explore.internal.compare.Diagnoser.Cause;
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.lockstep.spi.engine.Deadline;
+import io.schism.lockstep.spi.engine.Cutoff;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.results.spi.spec.Need;
@@ -163,7 +163,7 @@ class DiagnoserTest {
                     .diagnose(
                             FailureGroup.byCause(new ArrayList<>(old.values())),
                             100,
-                            new Deadline(() -> deadlineChecks.incrementAndGet() > 0 && hasTime),
+                            new Cutoff(() -> deadlineChecks.incrementAndGet() > 0 && hasTime),
                             Duration.ofHours(1),
                             anomaly -> {});
         }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.schism.explore.internal.search.EpisodeSource;
-import io.schism.lockstep.spi.engine.Deadline;
+import io.schism.lockstep.spi.engine.Cutoff;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Stepper;
@@ -44,7 +44,7 @@ class FixesTest {
                 var unused = builds.reference.replay(episode);
             }
             fixes.playKnownSchedules(() -> inTime);
-            fixes.verify(new Deadline(() -> inTime), Duration.ofHours(1));
+            fixes.verify(new Cutoff(() -> inTime), Duration.ofHours(1));
             return fixes;
         }
     }

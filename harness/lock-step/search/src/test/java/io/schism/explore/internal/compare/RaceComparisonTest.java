@@ -8,7 +8,7 @@ import io.schism.base.spi.json.Json;
 import io.schism.explore.RacyStore;
 import io.schism.explore.internal.search.EpisodeSource;
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.lockstep.spi.engine.Deadline;
+import io.schism.lockstep.spi.engine.Cutoff;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Stepper;
@@ -152,8 +152,8 @@ class RaceComparisonTest {
             if (altersSynchronization) {
                 reference.expectOtherSynchronization();
             }
-            Deadline budget = new Deadline(() -> played.get() < EPISODES);
-            Deadline running = stops ? budget : new Deadline(() -> true);
+            Cutoff budget = new Cutoff(() -> played.get() < EPISODES);
+            Cutoff running = stops ? budget : new Cutoff(() -> true);
             BuildComparison comparison = new BuildComparison(
                     tested,
                     reference,

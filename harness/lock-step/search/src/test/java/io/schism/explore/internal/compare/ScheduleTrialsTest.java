@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.explore.internal.search.RandomSearch.Hit;
-import io.schism.lockstep.spi.engine.Deadline;
+import io.schism.lockstep.spi.engine.Cutoff;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Stepper;
@@ -101,7 +101,7 @@ class ScheduleTrialsTest {
     private Result shrinkAndPlay(ToyStore system, EpisodePool tested, Reference reference, Hit hit) throws IOException {
         reference.observe(ofReference::add);
         Catalog catalog = new Catalog(system, tested, reference, false);
-        Deadline never = new Deadline(() -> true);
+        Cutoff never = new Cutoff(() -> true);
         Hit shrunk = new FailureShrinker(tested, reference, catalog, new ReferenceFailures(reference, catalog), never)
                 .shrink(hit, never);
         ReferenceEvidence trials = new ScheduleTrials(tested, reference, catalog, never).play(shrunk, 1, never);

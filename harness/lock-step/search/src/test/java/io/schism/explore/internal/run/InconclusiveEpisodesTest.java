@@ -6,7 +6,7 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.explore.internal.compare.InconclusiveTrials;
 import io.schism.explore.internal.compare.Reference;
-import io.schism.lockstep.spi.engine.Deadline;
+import io.schism.lockstep.spi.engine.Cutoff;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Stepper;
@@ -130,7 +130,7 @@ class InconclusiveEpisodesTest {
     void anEpisodeThatIsStuckWithOneSeedCountsOnlyIfTheReferenceCompletesIt(String referenceFlaw, Status status)
             throws IOException {
         Stepper.Script script = Stepper.Script.of(List.of(ScheduleStep.parse("crash n1"), WRITE));
-        Deadline open = new Deadline(() -> true);
+        Cutoff open = new Cutoff(() -> true);
         try (EpisodePool pool = new EpisodePool(store(unluckyFlaw(script)), Optional.empty(), 1);
                 Reference reference = new Reference(store(referenceFlaw), Optional.empty(), Map.of(), Map.of())) {
             pool.open(Optional.empty());

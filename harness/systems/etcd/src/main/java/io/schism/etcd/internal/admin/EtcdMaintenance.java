@@ -2,6 +2,7 @@ package io.schism.etcd.internal.admin;
 
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.admin.OperatorClient;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.etcd.spi.client.Bytes;
 import io.schism.etcd.spi.client.EtcdMembers;
 import io.schism.grpc.spi.PinnedChannel;
@@ -130,9 +131,9 @@ public final class EtcdMaintenance implements AdminControl {
         TxnRequest filler = TxnRequest.newBuilder()
                 .addFailure(RequestOp.newBuilder().setRequestPut(put))
                 .build();
-        long deadline = System.nanoTime() + FILL_TIMEOUT.toNanos();
+        Deadline deadline = Deadline.after(FILL_TIMEOUT);
         for (int bytes = 0; bytes < SEGMENT_BYTES; bytes += FILLER_BYTES * FILLERS_IN_FLIGHT) {
-            if (System.nanoTime() > deadline) {
+            if (deadline.passed()) {
                 throw new FaultException(
                         "the WAL segment was not full after " + FILL_TIMEOUT.toSeconds() + " s; lower --rate");
             }

@@ -17,6 +17,7 @@ import io.schism.api.system.Leadership;
 import io.schism.api.system.Lifecycle;
 import io.schism.api.system.LogPatterns.RoleChange;
 import io.schism.api.system.SystemOptions;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -312,7 +313,7 @@ public final class ExternalEtcd implements Database, Leadership, RoleQuery, Life
 
     /** Tries the members in turn, and returns the last error if none succeeds in time. */
     private Optional<String> remove(List<Long> leases) {
-        long deadline = System.nanoTime() + CLEANUP_TIMEOUT.toNanos();
+        Deadline deadline = Deadline.after(CLEANUP_TIMEOUT);
         for (int attempt = 0; ; attempt++) {
             try {
                 cluster.remove(endpoints.get(attempt % endpoints.size()), leases);
@@ -320,7 +321,7 @@ public final class ExternalEtcd implements Database, Leadership, RoleQuery, Life
             } catch (StoreException e) {
                 boolean denied = String.valueOf(e.getMessage()).startsWith("PERMISSION_DENIED");
                 boolean triedAll = attempt + 1 >= endpoints.size();
-                if (denied || (triedAll && System.nanoTime() - deadline > 0) || !Polling.sleep(CLEANUP_INTERVAL)) {
+                if (denied || (triedAll && deadline.passed()) || !Polling.sleep(CLEANUP_INTERVAL)) {
                     return Optional.of(String.valueOf(e.getMessage()));
                 }
             }

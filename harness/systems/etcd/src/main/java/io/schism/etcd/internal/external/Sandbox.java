@@ -1,6 +1,7 @@
 package io.schism.etcd.internal.external;
 
 import io.schism.etcd.spi.client.Bytes;
+import io.schism.nemesis.Polling;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
 import java.security.SecureRandom;
@@ -134,11 +135,8 @@ public final class Sandbox implements ClientInterceptor {
             delay = Math.max(nextRequestNanos - now, -BURST_NANOS);
             nextRequestNanos = now + delay + intervalNanos;
         }
-        try {
-            TimeUnit.NANOSECONDS.sleep(delay);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new StoreException(Kind.NOT_SENT, "interrupted while waiting for the rate limit", e);
+        if (!Polling.sleep(Duration.ofNanos(delay))) {
+            throw new StoreException(Kind.NOT_SENT, "interrupted while waiting for the rate limit", null);
         }
     }
 

@@ -3,6 +3,7 @@ package io.schism.etcd.internal.security;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.admin.OperatorClient;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.etcd.spi.client.EtcdMembers;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.FaultException;
@@ -160,7 +161,7 @@ public final class EtcdAuth implements ClientInterceptor {
 
     /** Repeats a call until it succeeds. Returns null if an earlier attempt turns out to have been applied. */
     private static <Q, A> @Nullable A call(PinnedChannel channel, MethodDescriptor<Q, A> method, Q request) {
-        long deadline = System.nanoTime() + SETUP_TIMEOUT.toNanos();
+        Deadline deadline = Deadline.after(SETUP_TIMEOUT);
         while (true) {
             try {
                 return channel.call(method, request);
@@ -169,7 +170,7 @@ public final class EtcdAuth implements ClientInterceptor {
                 if (message.endsWith("already exists") || message.endsWith("user name is empty")) {
                     return null;
                 }
-                if (System.nanoTime() > deadline || Thread.currentThread().isInterrupted()) {
+                if (deadline.passed() || Thread.currentThread().isInterrupted()) {
                     throw new EnvironmentException(
                             "cannot enable authentication: " + method.getBareMethodName() + " failed (" + message
                                     + "); use --set auth=off",

@@ -1,5 +1,6 @@
 package io.schism.etcd.spi.client;
 
+import io.schism.base.spi.thread.Deadline;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
@@ -134,9 +135,9 @@ final class GrpcWatchStream implements WatchSource {
 
     /** Blocks until the member has confirmed the reported watch. */
     void awaitConfirmation(Duration timeout) {
-        long end = System.nanoTime() + timeout.toNanos();
+        Deadline end = Deadline.after(timeout);
         while (!confirmed) {
-            if (System.nanoTime() > end || Thread.currentThread().isInterrupted()) {
+            if (end.passed() || Thread.currentThread().isInterrupted()) {
                 throw notCreated(timeout);
             }
             receive(Duration.ofMillis(5)).ifPresent(buffered::add);
@@ -225,10 +226,9 @@ final class GrpcWatchStream implements WatchSource {
     }
 
     private void awaitCreated(int watches, Duration timeout) {
-        long end = System.nanoTime() + timeout.toNanos();
+        Deadline end = Deadline.after(timeout);
         for (int created = 0; created < watches; ) {
-            WatchResponse message =
-                    receive(Duration.ofNanos(end - System.nanoTime())).orElseThrow(() -> notCreated(timeout));
+            WatchResponse message = receive(end.remaining()).orElseThrow(() -> notCreated(timeout));
             if (message.getCreated()) {
                 created++;
                 createdAt.add(message.getHeader().getRevision());

@@ -13,6 +13,7 @@ import io.schism.api.system.CompositeSession;
 import io.schism.api.system.Database;
 import io.schism.api.system.Leadership;
 import io.schism.api.system.Lifecycle;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.checkers.Checker;
 import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.Session;
@@ -69,7 +70,7 @@ final class CustomSystem implements Database, Leadership, Lifecycle {
 
     @Override
     public boolean ready(ClientContext context) {
-        long deadline = System.nanoTime() + context.timeout().toNanos();
+        Deadline deadline = Deadline.after(context.timeout());
         // Until the store has been set up, it may lack what a read needs.
         return pool(context).awaitInitialized(deadline)
                 && (awaitsSetUp()
@@ -100,7 +101,7 @@ final class CustomSystem implements Database, Leadership, Lifecycle {
      */
     private void requestSetUp(ClientContext context) throws Exception {
         long start = System.nanoTime();
-        long deadline = start + context.timeout().toNanos();
+        Deadline deadline = Deadline.after(context.timeout());
         ProgramResponse response;
         try {
             response = pool(context)
@@ -125,11 +126,11 @@ final class CustomSystem implements Database, Leadership, Lifecycle {
     }
 
     /** Tries twice, because the first process may hold a connection from before a restart of the node. */
-    private Optional<ProgramResponse> ask(ClientContext context, ProgramRequest request, long deadline) {
+    private Optional<ProgramResponse> ask(ClientContext context, ProgramRequest request, Deadline deadline) {
         for (int attempt = 0; attempt < 2; attempt++) {
             try {
                 ProgramResponse response =
-                        pool(context).submit(request, deadline).get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+                        pool(context).submit(request, deadline).get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
                 if (response.served()) {
                     return Optional.of(response);
                 }
@@ -149,13 +150,13 @@ final class CustomSystem implements Database, Leadership, Lifecycle {
         if (!knowsLeader()) {
             return Leadership.firstReadyNode(this).leader(environment, timeout);
         }
-        long deadline = System.nanoTime() + timeout.toNanos();
+        Deadline deadline = Deadline.after(timeout);
         Map<Node, Long> terms = NodePoll.query(
                 environment.nodes(), node -> termAsLeader(ClientContext.of(environment, node, timeout), deadline));
         return terms.entrySet().stream().max(Map.Entry.comparingByValue()).map(Map.Entry::getKey);
     }
 
-    private Optional<Long> termAsLeader(ClientContext context, long deadline) {
+    private Optional<Long> termAsLeader(ClientContext context, Deadline deadline) {
         return ask(context, ProgramRequest.optional(ProgramRequest.LEADER), deadline)
                 .filter(ProgramResponse.Completed.class::isInstance)
                 .map(response -> (Long) ((ProgramResponse.Completed) response).result());
@@ -181,7 +182,7 @@ final class CustomSystem implements Database, Leadership, Lifecycle {
     public Session connect(ClientContext context) {
         ClusterClient client = (operation, arguments) -> {
             ProgramRequest request = ProgramRequest.of(program.workload(), operation, arguments);
-            long deadline = System.nanoTime() + context.timeout().toNanos();
+            Deadline deadline = Deadline.after(context.timeout());
             return pool(context).submit(request, deadline).get().result();
         };
         return new CompositeSession(() -> {}, client);

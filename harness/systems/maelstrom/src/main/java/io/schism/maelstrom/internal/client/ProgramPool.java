@@ -2,6 +2,7 @@ package io.schism.maelstrom.internal.client;
 
 import io.schism.api.cluster.NotAppliedException;
 import io.schism.base.spi.thread.DaemonThread;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.StoreException;
 import java.net.InetSocketAddress;
@@ -50,14 +51,14 @@ final class ProgramPool {
     /**
      * Hands a request to an idle process. The future completes even if the program hangs.
      *
-     * @param deadline the {@link System#nanoTime} at which to stop waiting for a process
+     * @param deadline when to stop waiting for a process
      */
-    Future<ProgramResponse> submit(ProgramRequest request, long deadline)
+    Future<ProgramResponse> submit(ProgramRequest request, Deadline deadline)
             throws NotAppliedException, InterruptedException {
         Call call = new Call(request, new CompletableFuture<>());
         boolean taken = calls.offer(call);
         while (!taken) {
-            if (closed || System.nanoTime() > deadline) {
+            if (closed || deadline.passed()) {
                 throw new NotAppliedException("no client process is connected to " + destination.node());
             }
             startProcess();
@@ -67,9 +68,9 @@ final class ProgramPool {
     }
 
     /** Waits until any process, at any time, has been initialized. Returns false if the deadline passes first. */
-    boolean awaitInitialized(long deadline) {
+    boolean awaitInitialized(Deadline deadline) {
         try {
-            while (everInitialized.getCount() > 0 && !closed && System.nanoTime() < deadline) {
+            while (everInitialized.getCount() > 0 && !closed && !deadline.passed()) {
                 startProcess();
                 var unused = everInitialized.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
             }

@@ -3,6 +3,7 @@ package io.schism.maelstrom.internal.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.system.SystemOptions;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -81,7 +81,7 @@ class ProgramPoolIT {
     private static ProgramResponse call(ProgramPool pool, String operation, Object... arguments) throws Exception {
         return pool.submit(
                         ProgramRequest.of("register", operation, List.of(arguments)),
-                        System.nanoTime() + TimeUnit.SECONDS.toNanos(30))
+                        Deadline.after(Duration.ofSeconds(30)))
                 .get();
     }
 }

@@ -2,6 +2,7 @@ package io.schism.maelstromcli.internal.lab;
 
 import io.schism.api.spi.shrink.DeltaDebugging;
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.checkers.Verdict;
 import java.time.Duration;
 import java.time.Instant;
@@ -108,8 +109,8 @@ public final class LabSearch {
         }
         progress.accept("%s Shrinking %s for up to %s s; Ctrl-C keeps the shortest so far."
                 .formatted(failure.outcome().reason(), Formats.count(steps, "step"), time.toSeconds()));
-        long end = System.nanoTime() + time.toNanos();
-        BooleanSupplier over = () -> lab.stopped() || System.nanoTime() - end > 0;
+        Deadline end = Deadline.after(time);
+        BooleanSupplier over = () -> lab.stopped() || end.passed();
         // Most failures need only their last steps. The trials mostly wait, so these run at once.
         List<CompletableFuture<Played>> endings = ENDINGS.stream()
                 .filter(length -> length < steps)

@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.command;
 
 import io.schism.base.InputException;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.checkers.UsageException;
 import io.schism.cli.Main;
 import io.schism.cli.spi.console.ExitCode;
@@ -73,7 +74,7 @@ public final class ShrinkCommand extends Subcommand {
         Path directory = Files.exists(run) ? run.toRealPath() : run;
         RunShrinker shrink = shrink(directory, budget);
         if (!realTime) {
-            long start = System.nanoTime();
+            Deadline deadline = Deadline.after(budget);
             LockStepShrinker lockStep = shrink.inLockStep();
             try (Interrupts interrupts = Interrupts.handledBy(lockStep::stop)) {
                 Optional<RunShrinker.Result> found = lockStep.run(budget, allowed);
@@ -83,9 +84,7 @@ public final class ShrinkCommand extends Subcommand {
                             lockStep.stopped());
                 }
             }
-            shrink = shrink(
-                    directory,
-                    Collections.max(List.of(budget.dividedBy(2), budget.minusNanos(System.nanoTime() - start))));
+            shrink = shrink(directory, Collections.max(List.of(budget.dividedBy(2), deadline.remaining())));
         }
         shrink.useMachine(MachineCapacity.of(allowed));
         try (Interrupts interrupts = Interrupts.handledBy(shrink::stop)) {

@@ -3,6 +3,7 @@ package io.schism.nightly.internal.kubernetes;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.secret.Secrets;
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.Polling;
 import io.schism.nightly.internal.campaign.RemoteShards;
@@ -193,15 +194,15 @@ public final class KubernetesCampaign {
 
     /** Watches the Job until all shards are done. Returns the reason if contact with the cluster was lost for good. */
     private Optional<String> supervise(Kubectl kubectl, String job) {
-        long reachedNanos = System.nanoTime();
+        Deadline outage = Deadline.after(OUTAGE_TIMEOUT);
         boolean reachable = true;
         while (!stopped && !supervisors.stream().allMatch(ShardSupervisor::done)) {
             JobStatus status = null;
             try {
                 status = JobStatus.of(kubectl, job);
-                reachedNanos = System.nanoTime();
+                outage = Deadline.after(OUTAGE_TIMEOUT);
             } catch (EnvironmentException e) {
-                if (System.nanoTime() - reachedNanos > OUTAGE_TIMEOUT.toNanos()) {
+                if (outage.passed()) {
                     return Optional.of(e.getMessage() + "; repeat this command to attach to job " + job + " again");
                 }
                 if (reachable && !stopped) {

@@ -1,15 +1,14 @@
-package io.schism.api.spi.process;
+package io.schism.base.spi.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.Await;
-import io.schism.base.spi.process.ProcessTable;
-import io.schism.base.spi.process.SearchPath;
-import io.schism.base.spi.process.Shell;
+import io.schism.base.spi.thread.Deadline;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,6 +17,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(300)
 final class ShellIT {
+    private static void await(String description, BooleanSupplier condition) {
+        assertThat(Deadline.after(Duration.ofMinutes(3)).await(condition, Duration.ofMillis(10)))
+                .as(description)
+                .isTrue();
+    }
+
     private static Shell shell(String tool) {
         return switch (tool) {
             case "setsid" -> Shell.withSetsid();
@@ -56,15 +61,15 @@ final class ShellIT {
                 Long.parseLong(process.inputReader(StandardCharsets.US_ASCII).readLine());
 
         shell.signal("STOP", process.pid());
-        Await.until("stopped", () -> table.state(process.pid()) == 'T');
+        await("stopped", () -> table.state(process.pid()) == 'T');
         if (shell.usesProcessGroups()) {
-            Await.until("the child is stopped", () -> table.state(child) == 'T');
+            await("the child is stopped", () -> table.state(child) == 'T');
         }
         shell.signal("KILL", process.pid());
 
         assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
         if (shell.usesProcessGroups()) {
-            Await.until("no child left", () -> "XZ".indexOf(table.state(child)) >= 0);
+            await("no child left", () -> "XZ".indexOf(table.state(child)) >= 0);
             return;
         }
         ProcessHandle.of(child).ifPresent(ProcessHandle::destroyForcibly);
@@ -76,16 +81,16 @@ final class ShellIT {
         Process process = new ProcessBuilder("sleep", "600").start();
         try {
             for (ProcessTable table : List.of(ProcessTable.ofThisMachine(), new ProcessTable.Ps())) {
-                Await.until("asleep", () -> table.state(process.pid()) == 'S');
+                await("asleep", () -> table.state(process.pid()) == 'S');
                 assertThat(table.command(process.pid())).contains("600");
                 Shell.plain().signal("STOP", process.pid());
-                Await.until("stopped", () -> table.state(process.pid()) == 'T');
+                await("stopped", () -> table.state(process.pid()) == 'T');
                 Shell.plain().signal("CONT", process.pid());
             }
         } finally {
             process.destroyForcibly();
         }
-        Await.until("gone", () -> new ProcessTable.Ps().state(process.pid()) == ProcessTable.GONE);
+        await("gone", () -> new ProcessTable.Ps().state(process.pid()) == ProcessTable.GONE);
         assertThat(ProcessTable.ofThisMachine().state(process.pid())).isEqualTo(ProcessTable.GONE);
         assertThat(ProcessTable.ofThisMachine().command(process.pid())).isEmpty();
     }
