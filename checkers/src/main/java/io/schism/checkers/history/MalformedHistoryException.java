@@ -1,5 +1,6 @@
 package io.schism.checkers.history;
 
+import io.schism.base.spi.text.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,13 +11,12 @@ public final class MalformedHistoryException extends RuntimeException {
 
     /** Creates an exception. Control characters in the message are replaced with spaces to keep it on one line. */
     public MalformedHistoryException(String message) {
-        super(message.replaceAll("\\p{Cntrl}+", " "));
+        super(Texts.blankControls(message));
     }
 
     /** Abbreviates a piece of the input for use in a message. */
     static String abbreviate(@Nullable Object input) {
-        String text = String.valueOf(input);
-        return text.length() <= MAX_QUOTED_LENGTH ? text : text.substring(0, MAX_QUOTED_LENGTH) + "…";
+        return Texts.truncate(String.valueOf(input), MAX_QUOTED_LENGTH);
     }
 
     /** Creates an exception whose message starts with the location. Line and column are 1-based. */

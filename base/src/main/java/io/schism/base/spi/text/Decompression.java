@@ -85,7 +85,7 @@ public final class Decompression {
                         zip ? new ZipArchiveInputStream(bytes) : new TarArchiveInputStream(bytes)) {
             for (ArchiveEntry entry = archive.getNextEntry(); entry != null; entry = archive.getNextEntry()) {
                 InputStream content = counted(CloseShieldInputStream.wrap(archive), entries);
-                String name = entry.getName().replaceAll("\\p{Cc}", "?");
+                String name = Texts.replaceControls(entry.getName(), '?');
                 if (!entry.isDirectory()) {
                     visitor.visit(name, gunzip(content, file + "/" + name, gzippedEntries));
                 }

@@ -1,6 +1,7 @@
 package io.schism.tune.internal.observation;
 
 import io.schism.api.system.timeouts.LogEvent.Symptom;
+import io.schism.base.spi.text.Texts;
 import io.schism.tune.internal.observation.LogTimeline.Entry;
 import java.util.Comparator;
 import java.util.List;
@@ -51,10 +52,8 @@ final class LogQuotes {
 
     /** Keeps both ends of a long message, because the cause comes last. */
     static String shorten(String message) {
-        String text = message.replaceAll("\\p{Cc}", " ");
+        String text = Texts.blankControls(message);
         int half = MAX_QUOTE_LENGTH / 2;
-        return text.length() <= MAX_QUOTE_LENGTH
-                ? text
-                : text.substring(0, half) + "…" + text.substring(text.length() - half);
+        return text.length() <= MAX_QUOTE_LENGTH ? text : Texts.head(text, half) + "…" + Texts.tail(text, half);
     }
 }
