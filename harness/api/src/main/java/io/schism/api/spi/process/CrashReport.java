@@ -1,5 +1,6 @@
 package io.schism.api.spi.process;
 
+import io.schism.base.spi.text.Texts;
 import io.schism.checkers.SystemFailure;
 import java.util.List;
 import java.util.Optional;
@@ -83,7 +84,7 @@ public record CrashReport(Severity severity, String message, String frame, List<
     /** Finds the last fatal error, or else a recent error, or else the last message. Empty if there is no message. */
     public static Optional<CrashReport> in(List<String> log) {
         List<String> lines =
-                log.stream().map(line -> truncate(line, MAX_LINE_LENGTH)).toList();
+                log.stream().map(line -> Texts.fit(line, MAX_LINE_LENGTH)).toList();
         int error = -1;
         int last = -1;
         int messages = 0;
@@ -121,7 +122,7 @@ public record CrashReport(Severity severity, String message, String frame, List<
 
     /** Returns whether a line of a log is the one in which a language runtime names an error or an exception. */
     public static boolean namesError(String line) {
-        return REASON.matcher(truncate(line, MAX_LINE_LENGTH).stripTrailing()).matches();
+        return REASON.matcher(Texts.fit(line, MAX_LINE_LENGTH).stripTrailing()).matches();
     }
 
     private static CrashReport at(int index, Severity severity, List<String> log) {
@@ -139,7 +140,7 @@ public record CrashReport(Severity severity, String message, String frame, List<
                 .map(CrashReport::printable)
                 .toList();
         return new CrashReport(
-                severity, printable(truncate(message, MAX_MESSAGE_LENGTH)), frame(log.subList(index + 1, end)), lines);
+                severity, printable(Texts.fit(message, MAX_MESSAGE_LENGTH)), frame(log.subList(index + 1, end)), lines);
     }
 
     private static String frame(List<String> trace) {
@@ -171,16 +172,12 @@ public record CrashReport(Severity severity, String message, String frame, List<
     /** Returns the start of an error message, with an underscore for each value that differs between occurrences. */
     public static String withoutValues(String message) {
         String text = VARIABLE.matcher(message).replaceAll("_").replaceAll("_(?:[ :,]*+_)++", "_");
-        return truncate(text, MAX_SIGNATURE_LENGTH);
+        return Texts.fit(text, MAX_SIGNATURE_LENGTH);
     }
 
     /** Returns a log line without control characters, and cut to a readable length. */
     public static String printable(String line) {
-        return truncate(line, MAX_LINE_LENGTH).replaceAll("[\\p{Cc}\\p{Cf}]", " ");
-    }
-
-    private static String truncate(String text, int length) {
-        return text.length() <= length ? text : text.substring(0, text.offsetByCodePoints(length, -1)) + "…";
+        return Texts.blankControls(Texts.fit(line, MAX_LINE_LENGTH));
     }
 
     /**
