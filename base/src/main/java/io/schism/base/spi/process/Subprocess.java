@@ -1,10 +1,10 @@
 package io.schism.base.spi.process;
 
+import io.schism.base.spi.text.BoundedInput;
+import io.schism.base.spi.text.InputLimit;
+import io.schism.base.spi.text.LimitExceededException;
 import io.schism.base.spi.thread.DaemonThread;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -14,15 +14,10 @@ import java.util.concurrent.TimeoutException;
 
 /** Runs a short-lived helper program with a timeout. Thread-safe. */
 public final class Subprocess {
-    private static final int MAX_OUTPUT_BYTES = 1 << 20;
 
     private Subprocess() {}
 
-    /**
-     * The outcome of a program that exited.
-     *
-     * @param output the first mebibyte of its output
-     */
+    /** The outcome of a program that exited. */
     public record Result(int exitCode, String output) {}
 
     /** Signals that a program was killed because it exceeded its timeout. */
@@ -44,6 +39,7 @@ public final class Subprocess {
      * wait, so that cleanup commands complete; the interrupt status is preserved.
      *
      * @throws TimedOutException if the timeout expires; the program and its descendants are killed
+     * @throws LimitExceededException if the output exceeds {@link InputLimit#PROGRAM_OUTPUT}; they are killed too
      * @throws IOException if the program cannot be started or its output cannot be read
      */
     public static Result run(Duration timeout, ProcessBuilder builder) throws IOException {
@@ -51,9 +47,11 @@ public final class Subprocess {
         process.getOutputStream().close();
         CompletableFuture<Result> result = new CompletableFuture<>();
         var unused = DaemonThread.start("schism-subprocess", () -> {
-            try (InputStream stream = process.getInputStream()) {
-                String output = new String(stream.readNBytes(MAX_OUTPUT_BYTES), StandardCharsets.UTF_8);
-                stream.transferTo(OutputStream.nullOutputStream());
+            try {
+                String output = BoundedInput.text(
+                        process.getInputStream(),
+                        InputLimit.PROGRAM_OUTPUT,
+                        "the output of " + builder.command().get(0));
                 result.complete(new Result(process.waitFor(), output));
             } catch (IOException | InterruptedException e) {
                 result.completeExceptionally(e);
@@ -63,6 +61,9 @@ public final class Subprocess {
             return result.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).join();
         } catch (CompletionException e) {
             kill(process);
+            if (e.getCause() instanceof LimitExceededException exceeded) {
+                throw exceeded;
+            }
             throw e.getCause() instanceof TimeoutException
                     ? new TimedOutException(builder.command(), timeout)
                     : new IOException(

@@ -28,8 +28,41 @@ public enum InputLimit {
 
     RESPONSE_TIME(120, "seconds", "The time for a server's whole response"),
 
+    DOWNLOAD_SIZE(1L << 30, "bytes", "A download, and what it unpacks to"),
+
+    DOWNLOAD_TIME(3_600, "seconds", "The time for a download"),
+
+    REQUEST_SIZE(4_096, "bytes", "The body of a request to Schism's local web server"),
+
+    REQUEST_TIME(30, "seconds", "The time for a request to reach that server; the connection is then closed"),
+
     // Nodes and helper programs
-    MESSAGE_LENGTH(16 << 20, "characters", "A message of one line from a node, a client program or a helper program");
+    MESSAGE_LENGTH(16 << 20, "characters", "A message of one line from a node, a client program or a helper program"),
+
+    MESSAGE_BACKLOG(64 << 20, "bytes", "The messages that wait for one Maelstrom node; their senders then wait too"),
+
+    FRAME_SIZE(64 << 20, "bytes", "A binary message from a node or a pod"),
+
+    STATE_SIZE(256 << 20, "bytes", "A message to or from a state machine, which may hold its whole state"),
+
+    AGENT_MESSAGE(16 << 20, "bytes", "A message from Schism's agent on a node's machine"),
+
+    PROGRAM_OUTPUT(16 << 20, "bytes", "The output of a helper program or a shell command, such as `kubectl get`"),
+
+    SHELL_TIME(600, "seconds", "The time for a shell command over ssh or in a container that keeps printing"),
+
+    POD_RECORD(64 << 20, "bytes", "A file from a pod that belongs to no run, such as `campaign.jsonl`"),
+
+    POD_FILES(10_000_000_000L, "bytes", "All files from a pod, beyond its share of `--keep`"),
+
+    // Logs
+    NODE_LOG_LINE(64 << 10, "characters", "A line that a node or a program logs during a run; the rest is not read"),
+
+    NODE_LOG_READ(64 << 20, "bytes", "What a node logs in one run in lock-step"),
+
+    NODE_LOG(50_000_000, "characters", "The log of a Maelstrom node; the rest is not stored"),
+
+    CLIENT_LOG(16 << 20, "characters", "`client.log`; the rest is not stored");
 
     private final long value;
     private final String unit;

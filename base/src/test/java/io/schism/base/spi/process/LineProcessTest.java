@@ -21,6 +21,19 @@ class LineProcessTest {
     }
 
     @Test
+    void refusesAnEndlessLine() throws IOException {
+        LineProcess process = new LineProcess(new ProcessBuilder("cat", "/dev/zero"));
+        try {
+            assertThatIOException()
+                    .isThrownBy(process::receive)
+                    .withMessageEndingWith("limit of 16,777,216 characters");
+            assertThatIOException().isThrownBy(process::receive).withMessageContaining("exceeds the limit");
+        } finally {
+            process.terminate();
+        }
+    }
+
+    @Test
     void timesOutAndNeverReturnsALateResponse() throws IOException {
         LineProcess process = new LineProcess(new ProcessBuilder("cat"));
         try {

@@ -29,11 +29,15 @@ class SubprocessTest {
     }
 
     @Test
-    void truncatesLongOutput() throws IOException {
-        assertThat(Subprocess.run(LONG, "head", "-c", "3000000", "/dev/zero")
-                        .output()
-                        .length())
-                .isEqualTo(1 << 20);
+    void returnsLongOutputWhole() throws IOException {
+        assertThat(Subprocess.run(LONG, "head", "-c", "3000000", "/dev/zero").output())
+                .hasSize(3_000_000);
+    }
+
+    @Test
+    void refusesEndlessOutput() {
+        assertThatThrownBy(() -> Subprocess.run(LONG, "yes"))
+                .hasMessage("the output of yes exceeds the limit of 16,777,216 bytes");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.schism.results.spi.logtext;
 
+import io.schism.base.spi.text.InputLimit;
 import io.schism.base.spi.text.LineSplitter;
 import io.schism.base.spi.text.LineSplitter.LineSink;
 import java.io.FileInputStream;
@@ -14,7 +15,6 @@ import java.util.function.Consumer;
 /** Reads the lines of a log in UTF-8, at once or while it grows. Keeps no file open. Not thread-safe. */
 public final class LogFile {
     private static final int BUFFER_BYTES = 1 << 16;
-    private static final int MAX_FOLLOWED_LINE_BYTES = 1 << 16;
 
     private final Path path;
     private final LineSplitter splitter;
@@ -26,7 +26,7 @@ public final class LogFile {
 
     /** Follows a log from its beginning. It need not exist yet. */
     public static LogFile following(Path path) {
-        return new LogFile(path, MAX_FOLLOWED_LINE_BYTES);
+        return new LogFile(path, InputLimit.NODE_LOG_LINE.value());
     }
 
     /**

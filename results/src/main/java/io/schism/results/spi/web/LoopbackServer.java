@@ -2,6 +2,7 @@ package io.schism.results.spi.web;
 
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import io.schism.base.spi.text.InputLimit;
 import io.schism.base.spi.thread.DaemonThread;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
@@ -20,6 +21,11 @@ public final class LoopbackServer implements AutoCloseable {
      * depends on the host name alone.
      */
     private static final Pattern LOCAL_HOST = Pattern.compile("(?i)(127\\.0\\.0\\.1|localhost|\\[::1])(:\\d+)?");
+
+    static {
+        // HttpServer has no other way to limit the time for a request, and reads this once.
+        System.setProperty("sun.net.httpserver.maxReqTime", Integer.toString(InputLimit.REQUEST_TIME.value()));
+    }
 
     // HttpServer reads a request on a pool thread, so a few stalled clients would exhaust a fixed pool.
     private final ExecutorService threads = Executors.newCachedThreadPool(DaemonThread.named("schism-web"));

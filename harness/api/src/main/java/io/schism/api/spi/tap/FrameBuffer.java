@@ -1,5 +1,6 @@
 package io.schism.api.spi.tap;
 
+import io.schism.base.spi.text.InputLimit;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
@@ -7,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects pieces of a byte stream until they form whole frames. Not thread-safe. */
 public final class FrameBuffer {
-    private static final int MAX_FRAME_BYTES = 64 << 20;
+
     private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
     private final Parser parser;
@@ -30,8 +31,9 @@ public final class FrameBuffer {
      * @throws ProtocolException if no frame can have this length
      */
     public static @Nullable ByteBuffer take(ByteBuffer bytes, long length) throws IOException {
-        if (length < 0 || length > MAX_FRAME_BYTES) {
-            throw new ProtocolException("a frame claims " + Long.toUnsignedString(length) + " bytes");
+        if (length < 0 || length > InputLimit.FRAME_SIZE.value()) {
+            throw new ProtocolException(
+                    InputLimit.FRAME_SIZE.exceededBy("a frame of " + Long.toUnsignedString(length) + " bytes"));
         }
         if (length > bytes.remaining()) {
             return null;

@@ -8,17 +8,19 @@ import io.schism.base.spi.process.JvmOptions;
 import io.schism.base.spi.process.LineProcess;
 import io.schism.base.spi.process.ProcessTable;
 import io.schism.base.spi.process.Shell;
+import io.schism.base.spi.text.InputLimit;
+import io.schism.base.spi.text.LineSplitter;
 import io.schism.base.spi.thread.DaemonThread;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.Verification;
-import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.NotSerializableException;
 import java.io.ObjectOutputStream;
+import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URLClassLoader;
@@ -144,9 +146,9 @@ public final class JvmProcess implements ApplicationProcess {
     }
 
     private void read(Running jvm, Context run) {
-        String failure = "";
-        try (BufferedReader output = jvm.process.inputReader(UTF_8)) {
-            for (String line = output.readLine(); line != null; line = output.readLine()) {
+        StringBuilder failure = new StringBuilder();
+        try (Reader output = jvm.process.inputReader(UTF_8)) {
+            LineSplitter.split(output, InputLimit.MESSAGE_LENGTH.value(), line -> {
                 // The application may have printed part of a line.
                 int marker = line.indexOf(InstanceJvm.MARKER);
                 String[] words = line.substring(marker + 1).split(" ", 4);
@@ -155,11 +157,11 @@ public final class JvmProcess implements ApplicationProcess {
                 } else if (words[1].equals(InstanceJvm.REPORT)) {
                     listener.reported(Long.parseLong(words[2]), words[3]);
                 } else if (words[1].equals(InstanceJvm.FAILURE)) {
-                    failure = " after " + words[3];
+                    failure.replace(0, failure.length(), " after " + words[3]);
                 } else {
                     run.events().accept(words[3]);
                 }
-            }
+            });
         } catch (IOException closed) {
             // The process has ended.
         }

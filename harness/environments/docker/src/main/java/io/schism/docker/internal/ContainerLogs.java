@@ -4,6 +4,7 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.async.ResultCallback;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.Frame;
+import io.schism.base.spi.text.InputLimit;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -12,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Reads container logs from the engine. A read that times out returns the output received so far. */
+/** Reads container logs from the engine. A read that times out, or exceeds {@link InputLimit#PROGRAM_OUTPUT}, returns the output received so far. */
 final class ContainerLogs {
     /** Timeout for reading one log. */
     static final int TIMEOUT_SECONDS = 20;
@@ -78,9 +79,20 @@ final class ContainerLogs {
             return;
         }
         ResultCallback.Adapter<Frame> frames = new ResultCallback.Adapter<>() {
+            private long size;
+
             @Override
             public void onNext(Frame frame) {
+                if (size > InputLimit.PROGRAM_OUTPUT.value()) {
+                    return;
+                }
+                size += frame.getPayload().length;
                 sink.accept(frame.getPayload());
+                if (size > InputLimit.PROGRAM_OUTPUT.value()) {
+                    String note = "\n… truncated: " + InputLimit.PROGRAM_OUTPUT.exceededBy("the log");
+                    sink.accept(note.getBytes(StandardCharsets.UTF_8));
+                    onComplete();
+                }
             }
         };
         try (frames) {

@@ -7,10 +7,11 @@ import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
 import io.schism.base.spi.json.Json;
+import io.schism.base.spi.text.BoundedInput;
+import io.schism.base.spi.text.InputLimit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.testcontainers.dockerclient.TransportConfig;
 
@@ -32,7 +33,7 @@ final class ContainerUpdate {
         String path = "/v" + engine.apiVersion() + "/containers/" + container + "/update";
         try (DockerHttpClient http = connect(engine.transport());
                 Response response = http.execute(post(path, settings))) {
-            String body = new String(response.getBody().readAllBytes(), StandardCharsets.UTF_8);
+            String body = BoundedInput.text(response.getBody(), InputLimit.RESPONSE_SIZE, "the response of Docker");
             if (response.getStatusCode() == HttpURLConnection.HTTP_NOT_FOUND) {
                 throw new NotFoundException(body);
             }

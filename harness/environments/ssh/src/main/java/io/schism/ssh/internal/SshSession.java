@@ -2,10 +2,11 @@ package io.schism.ssh.internal;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.file.ResourceText;
+import io.schism.base.spi.text.InputLimit;
+import io.schism.base.spi.text.LineSplitter;
 import io.schism.base.spi.thread.DaemonThread;
 import io.schism.linux.spi.machine.ProgramSession;
 import io.schism.nemesis.FaultException;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
@@ -66,9 +67,7 @@ final class SshSession extends ProgramSession {
         session.send(BECOME_ROOT + BECOME_ROOT + script() + "\necho " + READY + "\n");
         List<String> lines = new ArrayList<>();
         try {
-            while (!lines.contains(READY)) {
-                lines.add(session.readLine("log in"));
-            }
+            session.readUntil("log in", READY::equals, lines::add);
             return session;
         } catch (FaultException e) {
             session.close();
@@ -82,12 +81,12 @@ final class SshSession extends ProgramSession {
     }
 
     private void readDiagnostics() {
-        try (BufferedReader errors = process.errorReader(StandardCharsets.UTF_8)) {
-            for (String line = errors.readLine(); line != null; line = errors.readLine()) {
+        try (Reader errors = process.errorReader(StandardCharsets.UTF_8)) {
+            LineSplitter.split(errors, InputLimit.NODE_LOG_LINE.value(), line -> {
                 if (diagnostics.size() < MAX_DIAGNOSTICS) {
                     diagnostics.add(line);
                 }
-            }
+            });
         } catch (IOException ignored) {
             // The process was destroyed, and the lines so far remain.
         }
@@ -103,10 +102,9 @@ final class SshSession extends ProgramSession {
     }
 
     private void read() {
-        char[] buffer = new char[8192];
+
         try (Reader output = new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8)) {
-            for (int count = output.read(buffer); count >= 0; count = output.read(buffer)) {
-                String text = new String(buffer, 0, count);
+            for (String text = LineSplitter.nextPiece(output); text != null; text = LineSplitter.nextPiece(output)) {
                 OutputStream file = sink;
                 if (file == null) {
                     handleOutput(text);
@@ -142,9 +140,7 @@ final class SshSession extends ProgramSession {
         try {
             Files.copy(file, process.getOutputStream());
             process.getOutputStream().close();
-            while (!lines.contains(READY)) {
-                lines.add(readLine(command));
-            }
+            readUntil(command, READY::equals, lines::add);
         } catch (IOException | FaultException e) {
             throw new FaultException(
                     "cannot send " + file.getFileName() + " to " + location() + ": "

@@ -1,5 +1,7 @@
 package io.schism.statemachine.internal.frame;
 
+import io.schism.base.spi.text.InputLimit;
+import io.schism.base.spi.text.LimitExceededException;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -17,8 +19,6 @@ public final class Frames {
     /** The first byte of an admin command. No route starts with it. */
     public static final char ADMIN = '!';
 
-    private static final int MAX_LENGTH = 256 << 20;
-
     private Frames() {}
 
     public static void write(OutputStream out, byte[] message) throws IOException {
@@ -30,8 +30,9 @@ public final class Frames {
 
     public static byte[] read(InputStream in) throws IOException {
         int length = new DataInputStream(in).readInt();
-        if (length < 0 || length > MAX_LENGTH) {
-            throw new IOException("invalid message length " + length);
+        if (length < 0 || length > InputLimit.STATE_SIZE.value()) {
+            throw new LimitExceededException(
+                    InputLimit.STATE_SIZE, "a message of " + Integer.toUnsignedString(length) + " bytes");
         }
         byte[] message = in.readNBytes(length);
         if (message.length < length) {

@@ -1,5 +1,7 @@
 package io.schism.docker.internal.agent;
 
+import io.schism.base.spi.text.InputLimit;
+import io.schism.base.spi.text.LimitExceededException;
 import io.schism.base.spi.thread.DaemonThread;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.FaultSkippedException;
@@ -47,7 +49,7 @@ import shaded.schism.com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
  * before any result that was sent after them. Thread-safe.
  */
 public final class AgentChannel {
-    private static final int MAX_PAYLOAD_BYTES = 16 << 20;
+
     private static final ObjectMapper JSON = mapper();
 
     private enum Kind {
@@ -186,8 +188,11 @@ public final class AgentChannel {
         int kind = in.readUnsignedByte();
         long call = in.readLong();
         int length = in.readInt();
-        if (kind >= Kind.values().length || length < 0 || length > MAX_PAYLOAD_BYTES) {
+        if (kind >= Kind.values().length || length < 0) {
             throw new IOException("malformed frame");
+        }
+        if (length > InputLimit.AGENT_MESSAGE.value()) {
+            throw new LimitExceededException(InputLimit.AGENT_MESSAGE, "a malformed frame");
         }
         byte[] payload = new byte[length];
         in.readFully(payload);

@@ -32,21 +32,18 @@ public final class MachineShell implements AutoCloseable {
         StringBuilder output = new StringBuilder();
         // Save the exit status first. The extra echo terminates output that lacks a final newline.
         session.send("{ " + command + "\n} 2>&1 </dev/null; STATUS=$?; echo; echo " + marker + " $STATUS\n");
-        while (true) {
-            String line = session.readLine(command);
-            if (line.startsWith(marker)) {
-                String text = output.toString().strip();
-                if (!line.equals(marker + " 0")) {
-                    throw new FaultException("in " + session.location() + ": " + command + ": " + text);
-                }
-                return text;
-            }
+        String last = session.readUntil(command, line -> line.startsWith(marker), line -> {
             if (line.startsWith(END_MARKER)) {
                 output.setLength(0); // discard the late output of an abandoned command
             } else {
                 output.append(line).append('\n');
             }
+        });
+        String text = output.toString().strip();
+        if (!last.equals(marker + " 0")) {
+            throw new FaultException("in " + session.location() + ": " + command + ": " + text);
         }
+        return text;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.schism.wire.spi.etcd;
 
 import io.schism.api.spi.tap.FrameBuffer;
+import io.schism.base.spi.text.InputLimit;
 import io.schism.wire.internal.ProtoFields;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -111,6 +112,9 @@ public final class AppendStream {
             return false;
         }
         if (missingEntries-- > 0) {
+            if (message.size() > InputLimit.FRAME_SIZE.value()) {
+                throw new ProtocolException(InputLimit.FRAME_SIZE.exceededBy("an append"));
+            }
             fields.writeByteBuffer(RaftPb.ENTRIES, part);
             index++;
         } else {

@@ -1,5 +1,6 @@
 package io.schism.etcddriver.internal;
 
+import io.schism.base.spi.text.InputLimit;
 import io.schism.etcddriver.internal.UnixSockets.Connection;
 import io.schism.etcddriver.internal.UnixSockets.Receiver;
 import java.io.ByteArrayOutputStream;
@@ -40,8 +41,6 @@ import shaded.schism.io.netty.util.ReferenceCountUtil;
 final class HttpCodecs {
     static final UnpooledByteBufAllocator HEAP = new UnpooledByteBufAllocator(false, true);
 
-    private static final int MAX_BODY_BYTES = 64 << 20;
-
     private HttpCodecs() {}
 
     /** Handles a complete request. */
@@ -80,7 +79,8 @@ final class HttpCodecs {
     }
 
     static Receiver requestReceiver(Server server) {
-        EmbeddedChannel decoder = channel(new HttpRequestDecoder(), new HttpObjectAggregator(MAX_BODY_BYTES));
+        EmbeddedChannel decoder =
+                channel(new HttpRequestDecoder(), new HttpObjectAggregator(InputLimit.FRAME_SIZE.value()));
         return (connection, bytes) ->
                 decode(decoder, bytes, request -> server.serve(connection, (FullHttpRequest) request));
     }
@@ -102,7 +102,8 @@ final class HttpCodecs {
 
     /** Calls the sink once: with the response, or with nothing if that is malformed or incomplete. */
     private static Receiver wholeResponseReceiver(Sink<Optional<FullHttpResponse>> sink) {
-        EmbeddedChannel decoder = channel(new HttpResponseDecoder(), new HttpObjectAggregator(MAX_BODY_BYTES));
+        EmbeddedChannel decoder =
+                channel(new HttpResponseDecoder(), new HttpObjectAggregator(InputLimit.FRAME_SIZE.value()));
         return new Receiver() {
             @Override
             public void received(Connection connection, ByteBuffer bytes) throws IOException {

@@ -2,6 +2,8 @@ package io.schism.lockstep.spi.engine;
 
 import io.schism.api.spi.file.ScratchFiles;
 import io.schism.base.spi.file.Owned;
+import io.schism.base.spi.text.InputLimit;
+import io.schism.base.spi.text.LimitExceededException;
 import io.schism.linux.spi.disk.InProcessDisk;
 import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.lockstep.EmbeddedServers;
@@ -135,6 +137,9 @@ public final class Workspace implements AutoCloseable {
         long length = Math.min(to, log(node).toFile().length()) - from;
         if (length <= 0) {
             return "";
+        }
+        if (length > InputLimit.NODE_LOG_READ.value()) {
+            throw new LimitExceededException(InputLimit.NODE_LOG_READ, "the log of " + node);
         }
         try (InputStream in = Files.newInputStream(log(node))) {
             in.skipNBytes(from);

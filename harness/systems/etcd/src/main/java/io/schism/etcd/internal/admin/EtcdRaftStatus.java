@@ -1,8 +1,10 @@
 package io.schism.etcd.internal.admin;
 
 import io.schism.base.spi.json.Json;
+import io.schism.base.spi.text.BoundedInput;
+import io.schism.base.spi.text.InputLimit;
+import io.schism.base.spi.thread.TimeLimit;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
@@ -47,9 +49,12 @@ record EtcdRaftStatus(long term, long vote, boolean isLeader, long lead, long co
             }
             connection.setConnectTimeout((int) timeout.toMillis());
             connection.setReadTimeout((int) timeout.toMillis());
-            try (InputStream body = connection.getInputStream()) {
-                return read(Json.plainMapper().readTree(body).path("raft.status"));
-            }
+            String what = "the response of " + url;
+            String body = TimeLimit.call(
+                    InputLimit.RESPONSE_TIME,
+                    what,
+                    () -> BoundedInput.text(connection.getInputStream(), InputLimit.RESPONSE_SIZE, what));
+            return read(Json.plainMapper().readTree(body).path("raft.status"));
         } catch (IOException | NumberFormatException e) {
             return Optional.empty(); // the member is down, or its version uses another format
         }

@@ -1,18 +1,21 @@
 package io.schism.etcd.internal.release;
 
 import io.schism.api.spi.system.ReleaseFetcher;
+import io.schism.base.spi.text.BoundedInput;
+import io.schism.base.spi.text.InputLimit;
+import io.schism.base.spi.text.LimitExceededException;
+import io.schism.base.spi.thread.TimeLimit;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.URI;
 import java.net.URL;
 import java.net.UnknownHostException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -24,10 +27,7 @@ import java.util.stream.Stream;
  * plain HTTP only on the loopback interface, never through a proxy, and never after a redirect from HTTPS. Immutable.
  */
 final class Downloads {
-    /** Limits every download and unpacked file, so that a faulty server cannot fill the disk. */
-    private static final long MAX_FILE_BYTES = 1L << 30;
 
-    private static final int MAX_TEXT_BYTES = 4 << 20;
     private static final int MAX_REDIRECTS = 10;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
@@ -39,39 +39,35 @@ final class Downloads {
     }
 
     String text(URI uri) throws IOException {
-        try (InputStream body = open(uri).getInputStream()) {
-            return new String(body.readNBytes(MAX_TEXT_BYTES), StandardCharsets.UTF_8);
-        }
+        String what = "the response of " + uri;
+        return TimeLimit.call(
+                InputLimit.RESPONSE_TIME,
+                what,
+                () -> BoundedInput.text(open(uri).getInputStream(), InputLimit.RESPONSE_SIZE, what));
     }
 
     /** Saves a response. Fails if it is truncated, so that a broken connection is not mistaken for tampering. */
     void save(URI uri, Path file) throws IOException {
+        var unused = TimeLimit.call(InputLimit.DOWNLOAD_TIME, uri.toString(), () -> transfer(uri, file));
+    }
+
+    private long transfer(URI uri, Path file) throws IOException {
         HttpURLConnection connection = open(uri);
-        try (InputStream body = connection.getInputStream()) {
-            long bytes = copy(body, file);
-            if (bytes < connection.getContentLengthLong()) {
-                throw new IOException(
-                        uri + " ended after " + bytes + " of " + connection.getContentLengthLong() + " bytes");
+        long announced = connection.getContentLengthLong();
+        try (InputStream body =
+                new BoundedInput(connection.getInputStream(), InputLimit.DOWNLOAD_SIZE, uri.toString())) {
+            if (announced > InputLimit.DOWNLOAD_SIZE.longValue()) {
+                throw new LimitExceededException(InputLimit.DOWNLOAD_SIZE, uri.toString());
             }
+            long bytes = Files.copy(body, file, StandardCopyOption.REPLACE_EXISTING);
+            if (bytes < announced) {
+                throw new IOException(uri + " ended after " + bytes + " of " + announced + " bytes");
+            }
+            return bytes;
         }
     }
 
-    /** Copies a stream of limited size to a file, and returns the number of bytes. */
-    static long copy(InputStream in, Path file) throws IOException {
-        try (OutputStream out = Files.newOutputStream(file)) {
-            byte[] buffer = new byte[1 << 16];
-            long total = 0;
-            for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
-                total += read;
-                if (total > MAX_FILE_BYTES) {
-                    throw new IOException(file.getFileName() + " is larger than 1 GiB");
-                }
-                out.write(buffer, 0, read);
-            }
-            return total;
-        }
-    }
-
+    /** Checks each redirect before following it. The JDK's clients would follow one from HTTP to HTTP on any host. */
     private HttpURLConnection open(URI first) throws IOException {
         URI uri = first;
         for (int redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {

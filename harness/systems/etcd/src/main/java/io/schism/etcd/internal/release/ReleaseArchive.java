@@ -2,12 +2,16 @@ package io.schism.etcd.internal.release;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.file.Sha256;
+import io.schism.base.spi.text.BoundedInput;
+import io.schism.base.spi.text.InputLimit;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.zip.GZIPInputStream;
 import shaded.schism.org.apache.commons.compress.archivers.ArchiveEntry;
 import shaded.schism.org.apache.commons.compress.archivers.ArchiveInputStream;
@@ -69,12 +73,14 @@ record ReleaseArchive(String version, String platform) {
                 ArchiveInputStream<?> entries = isZip()
                         ? new ZipArchiveInputStream(file)
                         : new TarArchiveInputStream(new GZIPInputStream(file))) {
+            InputStream content = new BoundedInput(entries, InputLimit.DOWNLOAD_SIZE, "the content of " + fileName());
             for (ArchiveEntry entry = entries.getNextEntry(); entry != null; entry = entries.getNextEntry()) {
                 for (String program : EtcdFetcher.PROGRAMS) {
                     if (entry.getName().equals(rootDirectory() + "/" + program)) {
-                        Downloads.copy(entries, directory.resolve(program));
+                        Files.copy(content, directory.resolve(program), StandardCopyOption.REPLACE_EXISTING);
                     }
                 }
+                content.transferTo(OutputStream.nullOutputStream()); // the other entries count too
             }
         }
     }

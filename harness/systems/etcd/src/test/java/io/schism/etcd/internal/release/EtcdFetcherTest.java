@@ -9,6 +9,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.file.Orphans;
 import io.schism.api.spi.system.ReleaseFetcher;
+import io.schism.base.spi.text.InputLimit;
 import io.schism.etcd.spi.server.EtcdVersion;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -209,6 +210,24 @@ class EtcdFetcherTest {
         }
         assertThatThrownBy(() -> Downloads.redirect(URI.create("https://releases.invalid/"), mirror.toString()))
                 .hasMessageContaining("not HTTPS");
+    }
+
+    @Test
+    void refusesResponsesBeyondTheLimits() {
+        server.createContext("/endless", exchange -> {
+            try (exchange) {
+                exchange.sendResponseHeaders(200, 1L << 40);
+                while (true) {
+                    exchange.getResponseBody().write(new byte[1 << 16]);
+                }
+            }
+        });
+        Downloads downloads = new Downloads(Map.of());
+        URI endless = mirror.resolve("/endless");
+
+        assertThatThrownBy(() -> downloads.text(endless)).hasMessageEndingWith("limit of " + InputLimit.RESPONSE_SIZE);
+        assertThatThrownBy(() -> downloads.save(endless, Path.of("unwritten")))
+                .hasMessageEndingWith("limit of " + InputLimit.DOWNLOAD_SIZE);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.schism.maelstrom.internal.bus;
 
+import io.schism.base.spi.text.InputLimit;
 import io.schism.base.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.util.concurrent.DelayQueue;
@@ -10,10 +11,15 @@ import java.util.concurrent.TimeUnit;
  * A delay queue that delivers messages to one recipient on a dedicated thread. Messages with the same delivery time are
  * delivered in the order they were sent. Thread-safe.
  */
-public final class Mailbox implements AutoCloseable {
+public final class Mailbox implements MessageBus.Recipient, AutoCloseable {
+    /** The memory that a waiting message takes besides its body. */
+    private static final int MESSAGE_OVERHEAD = 256;
+
     private final DelayQueue<ScheduledMessage> queue = new DelayQueue<>();
     private final Handler handler;
     private final Thread thread;
+    private long backlog;
+    private boolean ended;
 
     /** Consumes delivered messages. Called only from the delivery thread. */
     public interface Handler {
@@ -36,8 +42,39 @@ public final class Mailbox implements AutoCloseable {
     }
 
     /** Schedules a message for delivery at {@code due}, a {@link System#nanoTime()} value. */
-    public void put(Envelope message, long due) {
-        queue.put(new ScheduledMessage(message, due));
+    @Override
+    public synchronized void receive(Envelope message, long due) {
+        if (!ended) {
+            backlog += size(message);
+            queue.put(new ScheduledMessage(message, due));
+        }
+    }
+
+    @Override
+    public synchronized boolean isFull() {
+        return !ended && backlog > InputLimit.MESSAGE_BACKLOG.value();
+    }
+
+    @Override
+    public synchronized void awaitRoom() throws InterruptedException {
+        while (isFull()) {
+            wait();
+        }
+    }
+
+    private synchronized void taken(Envelope message) {
+        backlog -= size(message);
+        notifyAll();
+    }
+
+    private synchronized void end() {
+        ended = true;
+        queue.clear();
+        notifyAll();
+    }
+
+    private static int size(Envelope message) {
+        return message.body().length() + MESSAGE_OVERHEAD;
     }
 
     private void deliver() {
@@ -48,10 +85,11 @@ public final class Mailbox implements AutoCloseable {
                     handler.onIdle();
                     scheduled = queue.take();
                 }
+                taken(scheduled.message());
                 handler.handle(scheduled.message());
             }
         } catch (IOException | InterruptedException gone) {
-            queue.clear();
+            end();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.schism.maelstrom.internal.bus;
 
+import io.schism.base.spi.text.InputLimit;
 import io.schism.maelstrom.internal.bus.ProtocolViolations.Severity;
 import io.schism.nemesis.control.NetworkControl;
 import io.schism.nemesis.control.Node;
@@ -78,6 +79,14 @@ public final class MessageBus implements AutoCloseable {
     public interface Recipient {
         /** Accepts a message for delivery at {@code due}, a {@link System#nanoTime()} value. Must not block. */
         void receive(Envelope message, long due);
+
+        /** Returns whether the messages that wait for delivery exceed {@link InputLimit#MESSAGE_BACKLOG}. */
+        default boolean isFull() {
+            return false;
+        }
+
+        /** Waits while the recipient is full. */
+        default void awaitRoom() throws InterruptedException {}
     }
 
     /** Sees the messages from one node to another, in causal order. Called on many threads. */
@@ -398,7 +407,27 @@ public final class MessageBus implements AutoCloseable {
                             + node + "\": " + ProtocolViolations.excerpt(line));
             src = node;
         }
+        awaitRoom(node, dest);
         send(node, src, dest, body);
+    }
+
+    /** Holds up a node that sends faster than the recipient reads, as TCP would. Dropping could fail a correct node. */
+    private void awaitRoom(String node, String dest) {
+        Recipient recipient = recipients.get(dest);
+        if (recipient != null && recipient.isFull()) {
+            violations.add(
+                    node,
+                    "backlog",
+                    Severity.WARNING,
+                    InputLimit.MESSAGE_BACKLOG.exceededBy(
+                                    node + " has to wait, because the backlog of messages for " + dest)
+                            + "; send fewer messages");
+            try {
+                recipient.awaitRoom();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 
     /** Marks the run as over and closes the message log. */

@@ -1,5 +1,7 @@
 package io.schism.maelstrom.internal.bus;
 
+import io.schism.base.spi.text.InputLimit;
+import io.schism.base.spi.text.LineSplitter;
 import io.schism.base.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -17,8 +19,6 @@ import java.util.function.Consumer;
  * Thread-safe.
  */
 final class NodeLog {
-    /** Size limit of the file, so that a node that logs every message of a message storm cannot fill the disk. */
-    private static final long MAX_FILE_BYTES = 50_000_000;
 
     private static final int TAIL_CHARS = 32_000;
 
@@ -38,33 +38,26 @@ final class NodeLog {
         try (Reader stderr = new InputStreamReader(process.getErrorStream(), StandardCharsets.UTF_8);
                 Writer writer = Files.newBufferedWriter(
                         file, StandardCharsets.UTF_8, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-            long remaining = MAX_FILE_BYTES - Files.size(file);
-            char[] buffer = new char[8192];
-            StringBuilder line = new StringBuilder();
-            for (int read = stderr.read(buffer); read >= 0; read = stderr.read(buffer)) {
-                appendToTail(buffer, read);
+            long remaining = InputLimit.NODE_LOG.longValue() - Files.size(file);
+            LineSplitter lines = new LineSplitter(InputLimit.NODE_LOG_LINE.value());
+            for (String piece = LineSplitter.nextPiece(stderr); piece != null; piece = LineSplitter.nextPiece(stderr)) {
+                appendToTail(piece);
                 if (remaining > 0) {
-                    remaining -= read;
-                    writer.write(buffer, 0, read);
-                    writer.write(remaining > 0 ? "" : "\n… truncated: the log reached its size limit\n");
+                    remaining -= piece.length();
+                    writer.write(piece);
+                    writer.write(
+                            remaining > 0 ? "" : "\n… truncated: " + InputLimit.NODE_LOG.exceededBy("the log") + "\n");
                     writer.flush();
                 }
-                emitLines(line.append(buffer, 0, read));
+                lines.append(piece, (line, number, end) -> listener.accept(line));
             }
         } catch (IOException killed) {
             // The stream closes when the process dies. A full disk loses the log but must not fail the run.
         }
     }
 
-    private void emitLines(StringBuilder line) {
-        for (int end = line.indexOf("\n"); end >= 0; end = line.indexOf("\n")) {
-            listener.accept(line.substring(0, end));
-            line.delete(0, end + 1);
-        }
-    }
-
-    private synchronized void appendToTail(char[] buffer, int length) {
-        tail.append(buffer, 0, length);
+    private synchronized void appendToTail(String piece) {
+        tail.append(piece);
         if (tail.length() > 2 * TAIL_CHARS) {
             tail.delete(0, tail.length() - TAIL_CHARS);
         }

@@ -1,6 +1,7 @@
 package io.schism.maelstrom.internal.bus;
 
 import io.schism.api.spi.process.CrashReport;
+import io.schism.base.spi.text.InputLimit;
 import io.schism.base.spi.thread.DaemonThread;
 import io.schism.maelstrom.internal.bus.ProtocolViolations.Severity;
 import java.io.BufferedOutputStream;
@@ -38,7 +39,7 @@ public final class NodeStreams implements MessageBus.Recipient {
     private final Process process;
     private final MessageBus bus;
     private final NodeLog log;
-    private final LineSplitter lines = new LineSplitter();
+    private final NodeOutput lines = new NodeOutput(this::handleLongLine);
     private final Mailbox mailbox;
     private final List<Envelope> buffered = new ArrayList<>();
     private volatile boolean ready;
@@ -121,7 +122,7 @@ public final class NodeStreams implements MessageBus.Recipient {
         }
         synchronized (buffered) {
             ready = true;
-            buffered.forEach(message -> mailbox.put(message, message.sent()));
+            buffered.forEach(message -> mailbox.receive(message, message.sent()));
             buffered.clear();
         }
     }
@@ -151,7 +152,17 @@ public final class NodeStreams implements MessageBus.Recipient {
                 }
             }
         }
-        mailbox.put(message, due);
+        mailbox.receive(message, due);
+    }
+
+    @Override
+    public boolean isFull() {
+        return mailbox.isFull();
+    }
+
+    @Override
+    public void awaitRoom() throws InterruptedException {
+        mailbox.awaitRoom();
     }
 
     private void readOutput() {
@@ -164,52 +175,12 @@ public final class NodeStreams implements MessageBus.Recipient {
         mailbox.close();
     }
 
-    /** Splits output into lines. One thread reads; any thread may call {@link #unterminatedMessage}. */
-    static final class LineSplitter {
-        private final StringBuilder line = new StringBuilder();
-        private long lastOutputNanos;
-
-        /**
-         * Passes on every complete, non-blank line. Ignores a final partial line, which a killed node may leave behind.
-         */
-        void read(Reader output, Consumer<String> consumer) throws IOException {
-            char[] buffer = new char[8192];
-            for (int read = output.read(buffer); read >= 0; read = output.read(buffer)) {
-                for (String complete : add(buffer, read)) {
-                    consumer.accept(complete);
-                }
-            }
-        }
-
-        private synchronized List<String> add(char[] buffer, int length) {
-            List<String> complete = new ArrayList<>();
-            int begin = 0;
-            for (int i = 0; i < length; i++) {
-                if (buffer[i] == '\n') {
-                    complete.add(line.append(buffer, begin, i - begin).toString());
-                    line.setLength(0);
-                    begin = i + 1;
-                }
-            }
-            line.append(buffer, begin, length - begin);
-            lastOutputNanos = System.nanoTime();
-            complete.removeIf(String::isBlank);
-            return complete;
-        }
-
-        /**
-         * Returns the buffered text if it is a complete message that has lacked its newline for at least {@code nanos}.
-         */
-        synchronized Optional<String> unterminatedMessage(long nanos) {
-            if (line.length() == 0 || System.nanoTime() - lastOutputNanos < nanos) {
-                return Optional.empty();
-            }
-            try {
-                return Optional.ofNullable(Envelope.parse(line.toString()).body())
-                        .map(body -> line.toString());
-            } catch (IOException half) {
-                return Optional.empty();
-            }
+    private void handleLongLine(String start) {
+        String error = InputLimit.MESSAGE_LENGTH.exceededBy(name + " wrote a line to standard output that") + ": "
+                + ProtocolViolations.excerpt(start) + "; end every message with a newline, and log to standard error";
+        bus.violations().add(name, "long line", Severity.ERROR, error);
+        if (!ready) {
+            fatalError = error;
         }
     }
 

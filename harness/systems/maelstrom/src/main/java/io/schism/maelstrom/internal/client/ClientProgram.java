@@ -2,6 +2,7 @@ package io.schism.maelstrom.internal.client;
 
 import io.schism.api.system.SystemOptions;
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.InputLimit;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -23,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The client program of a run, with its log and its failures. A failure makes the run unknown. Thread-safe. */
 final class ClientProgram implements Checker {
-    private static final long MAX_LOG_CHARACTERS = 16 << 20;
 
     /** After this many failures without a served request, waiting for a node is pointless. */
     private static final int MAX_CONSECUTIVE_FAILURES = 10;
@@ -80,7 +80,7 @@ final class ClientProgram implements Checker {
     }
 
     synchronized void log(Node node, String line) {
-        if (logFile == null || logged > MAX_LOG_CHARACTERS) {
+        if (logFile == null || logged > InputLimit.CLIENT_LOG.value()) {
             return;
         }
         String entry = Instant.now() + " " + node + " " + line + "\n";

@@ -3,11 +3,15 @@ package io.schism.maelstrom.internal.client;
 import io.schism.base.spi.process.Shell;
 import io.schism.base.spi.secret.Secrets;
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.InputLimit;
+import io.schism.base.spi.text.LineSplitter;
 import io.schism.base.spi.thread.DaemonThread;
 import io.schism.maelstrom.internal.bus.ProtocolViolations;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.InterruptedIOException;
+import java.io.Reader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -16,6 +20,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import shaded.schism.org.apache.commons.io.function.IOConsumer;
 
 /** One process of a client program, which handles one request at a time. Not thread-safe. */
 final class ProgramProcess implements AutoCloseable {
@@ -27,7 +32,9 @@ final class ProgramProcess implements AutoCloseable {
      */
     private static final String SCRIPT = "{ cat; kill -KILL 0; } | { \"$@\"; printf '\\n" + EXITED + "%s\\n' $?; }";
 
-    private static final int MAX_LINE_BYTES = 4 << 20;
+    /** Stands for a line beyond the limit. No other line contains a line break. */
+    private static final String TOO_LONG = "\ntoo long";
+
     private static final long EXIT_TIMEOUT_MILLIS = 2_000;
 
     private final Process process;
@@ -51,8 +58,11 @@ final class ProgramProcess implements AutoCloseable {
         } catch (IOException e) {
             throw new ProgramException("cannot be started: " + e.getMessage());
         }
-        outputReader = readLines(process.getInputStream(), output::put);
-        errorReader = readLines(process.getErrorStream(), line -> {
+        outputReader = readLines(
+                process.getInputStream(),
+                new LineSplitter(InputLimit.MESSAGE_LENGTH, start -> offer(TOO_LONG)),
+                this::offer);
+        errorReader = readLines(process.getErrorStream(), new LineSplitter(InputLimit.NODE_LOG_LINE.value()), line -> {
             lastError = line;
             log.accept(line);
         });
@@ -74,6 +84,11 @@ final class ProgramProcess implements AutoCloseable {
                             + "; flush each line, and return error 0 after timeout_ms",
                     new TimeoutException());
         }
+        if (line.equals(TOO_LONG)) {
+            throw new ProgramException(
+                    InputLimit.MESSAGE_LENGTH.exceededBy("responded to " + request.type() + " with a line that")
+                            + "; end each response with a newline");
+        }
         if (line.startsWith(EXITED)) {
             close();
             throw new ProgramException("exited with status "
@@ -84,28 +99,24 @@ final class ProgramProcess implements AutoCloseable {
         return ProgramResponse.parse(line, request, messageId);
     }
 
-    private interface LineHandler {
-        void accept(String line) throws InterruptedException;
+    private void offer(String line) throws InterruptedIOException {
+        try {
+            output.put(line);
+        } catch (InterruptedException closed) {
+            throw new InterruptedIOException();
+        }
     }
 
-    /** Skips blank lines, and splits overlong ones so that endless output cannot exhaust the heap. */
-    private static Thread readLines(InputStream stream, LineHandler handler) {
+    /** Passes on the lines that are not blank. */
+    private static Thread readLines(InputStream stream, LineSplitter lines, IOConsumer<String> handler) {
         return DaemonThread.start("schism-client-output", () -> {
-            try (stream) {
-                ByteArrayOutputStream line = new ByteArrayOutputStream();
-                for (int next = 0; next >= 0; ) {
-                    next = stream.read();
-                    if (next >= 0 && next != '\n' && line.size() < MAX_LINE_BYTES) {
-                        line.write(next);
-                        continue;
+            try (Reader text = new InputStreamReader(stream, StandardCharsets.UTF_8)) {
+                lines.readAll(text, (line, number, end) -> {
+                    if (!line.isBlank()) {
+                        handler.accept(Secrets.mask(line)); // before an excerpt can cut a secret in two
                     }
-                    String text = line.toString(StandardCharsets.UTF_8);
-                    line.reset();
-                    if (!text.isBlank()) {
-                        handler.accept(Secrets.mask(text)); // before an excerpt can cut a secret in two
-                    }
-                }
-            } catch (IOException | InterruptedException e) {
+                });
+            } catch (IOException e) {
                 // The process was closed.
             }
         });

@@ -38,7 +38,7 @@ public final class Services {
                 "lin-tso", new TimestampOracle());
         services.forEach((name, service) -> {
             Mailbox mailbox = new Mailbox(name, message -> serve(bus, name, service, message));
-            bus.register(name, mailbox::put);
+            bus.register(name, mailbox);
         });
     }
 

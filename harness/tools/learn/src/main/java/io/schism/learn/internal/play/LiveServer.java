@@ -5,6 +5,7 @@ import com.sun.net.httpserver.HttpExchange;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.InputException;
 import io.schism.base.spi.json.Json;
+import io.schism.base.spi.text.InputLimit;
 import io.schism.checkers.UsageException;
 import io.schism.results.spi.store.StoredJson;
 import io.schism.results.spi.web.LoopbackServer;
@@ -36,7 +37,7 @@ import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
  */
 public final class LiveServer implements AutoCloseable {
     private static final int TOKEN_BYTES = 16;
-    private static final int MAX_BODY_BYTES = 4096;
+
     private static final String HTML = "text/html; charset=utf-8";
 
     /** The page embeds its own policy; a header is the only way to forbid framing. */
@@ -173,7 +174,7 @@ public final class LiveServer implements AutoCloseable {
         if (!("http://" + host).equals(exchange.getRequestHeaders().getFirst("Origin"))) {
             return Reply.text(403, "commands are accepted only from the page itself");
         }
-        return execute(command, exchange.getRequestBody().readNBytes(MAX_BODY_BYTES + 1));
+        return execute(command, exchange.getRequestBody().readNBytes(InputLimit.REQUEST_SIZE.value() + 1));
     }
 
     private boolean hasToken(String path) {
@@ -184,8 +185,8 @@ public final class LiveServer implements AutoCloseable {
     }
 
     private static Reply execute(Consumer<PageRequest> command, byte[] body) {
-        if (body.length > MAX_BODY_BYTES) {
-            return Reply.text(413, "a command must not exceed " + MAX_BODY_BYTES + " bytes");
+        if (body.length > InputLimit.REQUEST_SIZE.value()) {
+            return Reply.text(413, InputLimit.REQUEST_SIZE.exceededBy("the command"));
         }
         try {
             command.accept(new PageRequest(Json.object(new String(body, StandardCharsets.UTF_8))));

@@ -3,6 +3,9 @@ package io.schism.nightly.internal.kubernetes;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.json.Json;
 import io.schism.base.spi.process.Subprocess;
+import io.schism.base.spi.text.BoundedInput;
+import io.schism.base.spi.text.InputLimit;
+import io.schism.base.spi.text.LimitExceededException;
 import io.schism.base.spi.thread.DaemonThread;
 import java.io.IOException;
 import java.io.InputStream;
@@ -142,11 +145,17 @@ record Kubectl(List<String> program, String context, String namespace) {
     /** Runs a command. The timeout covers its input, its output and its exit; the exit code is -1 if it expires. */
     Result run(Duration timeout, String input, String... arguments) {
         Process process = start(arguments);
+        CompletableFuture<String> output = readAsync(process.getInputStream());
         CompletableFuture<String> errors = readAsync(process.getErrorStream());
-        CompletableFuture<Result> result = readAsync(process.getInputStream())
-                .thenCombine(process.onExit(), (output, exited) -> output)
-                .thenCombine(errors, (output, error) -> new Result(process.exitValue(), output, error))
+        CompletableFuture<Result> result = output.thenCombine(process.onExit(), (text, exited) -> text)
+                .thenCombine(errors, (text, error) -> new Result(process.exitValue(), text, error))
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        for (CompletableFuture<String> stream : List.of(output, errors)) {
+            var unused = stream.exceptionally(exceeded -> {
+                result.completeExceptionally(exceeded);
+                return "";
+            });
+        }
         // The write blocks once the pipe is full, for as long as kubectl does not read.
         var unused = DaemonThread.start("schism-kubectl", () -> {
             try (OutputStream in = process.getOutputStream()) {
@@ -159,16 +168,23 @@ record Kubectl(List<String> program, String context, String namespace) {
             return result.join();
         } catch (CompletionException e) {
             Subprocess.kill(process);
-            return new Result(-1, "", "kubectl did not respond within " + timeout.toSeconds() + " s");
+            return new Result(
+                    -1,
+                    "",
+                    e.getCause() instanceof LimitExceededException exceeded
+                            ? String.valueOf(exceeded.getMessage())
+                            : "kubectl did not respond within " + timeout.toSeconds() + " s");
         }
     }
 
-    /** Reads a stream to its end on another thread. The result is empty if reading fails. */
+    /** Reads a stream to its end on another thread. The result is empty if reading fails, and a {@link LimitExceededException} if there is too much. */
     static CompletableFuture<String> readAsync(InputStream stream) {
         CompletableFuture<String> text = new CompletableFuture<>();
         var unused = DaemonThread.start("schism-kubectl", () -> {
-            try (stream) {
-                text.complete(new String(stream.readAllBytes(), StandardCharsets.UTF_8));
+            try {
+                text.complete(BoundedInput.text(stream, InputLimit.PROGRAM_OUTPUT, "the output of kubectl"));
+            } catch (LimitExceededException e) {
+                text.completeExceptionally(e);
             } catch (IOException closed) {
                 text.complete("");
             }

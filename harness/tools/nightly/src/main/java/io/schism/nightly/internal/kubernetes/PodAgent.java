@@ -3,11 +3,13 @@ package io.schism.nightly.internal.kubernetes;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.json.Json;
 import io.schism.base.spi.process.JvmOptions;
+import io.schism.base.spi.text.InputLimit;
+import io.schism.base.spi.text.LineSplitter;
 import io.schism.base.spi.thread.DaemonThread;
 import io.schism.nemesis.Polling;
 import io.schism.results.spi.store.AtomicFile;
-import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.Reader;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -99,13 +101,13 @@ public final class PodAgent {
     }
 
     private void copyOutput(Process shard) {
-        try (BufferedReader lines = shard.inputReader(StandardCharsets.UTF_8);
+        try (Reader lines = shard.inputReader(StandardCharsets.UTF_8);
                 Writer file = Files.newBufferedWriter(directory.output())) {
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+            new LineSplitter(InputLimit.NODE_LOG_LINE.value()).readAll(lines, (line, number, end) -> {
                 log.accept(line);
                 file.write(line + "\n");
                 file.flush();
-            }
+            });
         } catch (IOException e) {
             log.accept("cannot copy the shard's output: " + e.getMessage());
         }

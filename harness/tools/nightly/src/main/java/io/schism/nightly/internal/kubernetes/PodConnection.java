@@ -34,7 +34,8 @@ final class PodConnection {
                 "nightly",
                 "pod",
                 "--connect");
-        errors = Kubectl.readAsync(kubectl.getErrorStream());
+        errors = Kubectl.readAsync(kubectl.getErrorStream())
+                .exceptionally(exceeded -> String.valueOf(exceeded.getMessage()));
         var unused = DaemonThread.start("schism-pod-" + pod, () -> {
             try {
                 ended.complete(follow(client, stays));

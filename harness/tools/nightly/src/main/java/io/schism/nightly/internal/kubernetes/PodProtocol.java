@@ -1,6 +1,8 @@
 package io.schism.nightly.internal.kubernetes;
 
 import io.schism.base.spi.file.Owned;
+import io.schism.base.spi.text.InputLimit;
+import io.schism.base.spi.text.LimitExceededException;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
@@ -30,9 +32,6 @@ import java.util.UUID;
 final class PodProtocol {
     /** Precedes the pod's first message. Anything before it, such as a warning of the JVM, is skipped. */
     private static final byte[] MARKER = "\0schism-pod-1\n".getBytes(StandardCharsets.US_ASCII);
-
-    /** The most bytes in all values of a message together, and before the marker. */
-    private static final int MAX_TEXT_BYTES = 64 << 20;
 
     private static final int MAX_VALUES = 1_024;
     private static final int BUFFER_BYTES = 1 << 16;
@@ -120,8 +119,8 @@ final class PodProtocol {
     void awaitMarker() throws IOException {
         int matched = 0;
         for (int skipped = 0; matched < MARKER.length; skipped++) {
-            if (skipped > MAX_TEXT_BYTES) {
-                throw new IOException("received no greeting within " + MAX_TEXT_BYTES + " bytes");
+            if (skipped > InputLimit.PROGRAM_OUTPUT.value()) {
+                throw new LimitExceededException(InputLimit.PROGRAM_OUTPUT, "the output before the pod's greeting");
             }
             byte next = in.readByte();
             matched = next == MARKER[matched] ? matched + 1 : next == MARKER[0] ? 1 : 0;
@@ -179,11 +178,11 @@ final class PodProtocol {
         if (count < 0 || count > MAX_VALUES) {
             throw new IOException("received a message with " + count + " values");
         }
-        int room = MAX_TEXT_BYTES;
+        int room = InputLimit.FRAME_SIZE.value();
         for (int i = 0; i < count; i++) {
             int length = in.readInt();
             if (length < 0 || length > room) {
-                throw new IOException("received a message of more than " + MAX_TEXT_BYTES + " bytes");
+                throw new LimitExceededException(InputLimit.FRAME_SIZE, "a message");
             }
             room -= length;
             byte[] bytes = new byte[length];

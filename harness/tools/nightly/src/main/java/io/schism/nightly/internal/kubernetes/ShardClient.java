@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.kubernetes;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.base.spi.text.InputLimit;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.doctor.Doctor;
 import io.schism.nemesis.Polling;
@@ -38,7 +39,7 @@ final class ShardClient {
     private static final int SIGNALED = 128;
 
     /** How far a shard may exceed its share of the quota, because failing runs are never reduced. */
-    private static final long QUOTA_MARGIN_BYTES = 10_000_000_000L;
+    private static final long QUOTA_MARGIN_BYTES = InputLimit.POD_FILES.longValue();
 
     private final RemoteShards shards;
     private final int number;

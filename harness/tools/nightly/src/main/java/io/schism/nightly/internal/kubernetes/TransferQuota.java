@@ -2,6 +2,7 @@ package io.schism.nightly.internal.kubernetes;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.InputLimit;
 import io.schism.nightly.internal.campaign.ShardFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -10,9 +11,6 @@ import java.nio.file.Path;
 final class TransferQuota {
     /** The least that a file counts for, which also limits the number of files. */
     private static final long BLOCK_BYTES = 4_096;
-
-    /** The limit of the files outside the runs, such as {@code campaign.jsonl}, which are read into memory. */
-    private static final long MAX_RECORD_BYTES = 64 << 20;
 
     private final Path directory;
     private final long maxBytes;
@@ -32,9 +30,9 @@ final class TransferQuota {
      */
     void reserve(String name, long size) throws IOException {
         boolean ofRun = name.startsWith("runs/") && !name.contains("..");
-        if (!ofRun && size > MAX_RECORD_BYTES) {
-            throw new EnvironmentException("a pod sent a record of " + Formats.bytes(size)
-                    + ", which is too large to read; check its image, or use more shards");
+        if (!ofRun && size > InputLimit.POD_RECORD.value()) {
+            throw new EnvironmentException(InputLimit.POD_RECORD.exceededBy("a pod's record of " + Formats.bytes(size))
+                    + "; check its image, or use more shards");
         }
         long cost = Math.max(size, BLOCK_BYTES);
         if (cost > room) {

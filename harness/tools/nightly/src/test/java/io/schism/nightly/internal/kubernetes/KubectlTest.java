@@ -29,6 +29,16 @@ class KubectlTest {
         assertThat(result.output().equals(LARGE)).as("the output is the input").isTrue();
     }
 
+    @Test
+    void refusesEndlessOutputOnEitherStream() {
+        for (String flood : List.of("exec yes", "exec yes >&2")) {
+            Kubectl.Result result = script(flood).run(Duration.ofMinutes(1), "");
+
+            assertThat(result.exitCode()).isEqualTo(-1);
+            assertThat(result.errors()).isEqualTo("the output of kubectl exceeds the limit of 16,777,216 bytes");
+        }
+    }
+
     private static Kubectl script(String script) {
         return new Kubectl(List.of("sh", "-c", script), "", "");
     }

@@ -82,7 +82,7 @@ class PodProtocolTest {
         quota.reserve("runs/set/1/history.jsonl", 1 << 30);
 
         assertThatThrownBy(() -> quota.reserve("runs/../campaign.jsonl", 1 << 30))
-                .hasMessageContaining("too large");
+                .hasMessageContaining("exceeds the limit of 67,108,864 bytes");
     }
 
     private static byte[] sent(String name) throws IOException {
