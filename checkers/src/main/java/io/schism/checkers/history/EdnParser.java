@@ -412,7 +412,7 @@ final class EdnParser extends EdnCharacters {
                     new BigInteger(text.replaceFirst("0[xX]", "").replace("+", ""), 16));
         }
         if (text.matches("[+-]?\\d+(\\.\\d*)?([eE][+-]?\\d+)?M?")) {
-            return OperationJson.Values.exact(text.replace("M", ""));
+            return OperationJson.number(text.replace("M", ""));
         }
         if (!text.matches("[+-]?\\d+/\\d+")) {
             recordProblem("'" + MalformedHistoryException.abbreviate(text) + "' is not a number");

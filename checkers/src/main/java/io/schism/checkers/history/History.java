@@ -110,7 +110,11 @@ public final class History {
                         "operation " + operation.index() + ": process " + operation.process() + " completes "
                                 + operation.f() + " on key " + operation.key() + ", but its pending operation "
                                 + pendingInvocation.index() + " is " + pendingInvocation.f() + " on key "
-                                + pendingInvocation.key());
+                                + pendingInvocation.key()
+                                + (operation.f().equals(pendingInvocation.f())
+                                                && String.valueOf(operation.key()).equals(String.valueOf(pendingInvocation.key()))
+                                        ? "; one key is a number and the other is text, so record them with one type"
+                                        : ""));
             }
             pairs[invocationIndex] = i;
             pairs[i] = invocationIndex;

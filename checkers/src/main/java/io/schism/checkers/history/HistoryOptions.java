@@ -11,9 +11,10 @@ import java.util.Map;
  *     {@code jepsen.independent}
  * @param order whether operations are ordered by line or by timestamp
  * @param renames new names of client operations and transaction steps, keyed by their names in the file
+ * @param keepsDoubles whether {@code 2.0} in JSON stays a Double, as the client returned it; otherwise it equals {@code 2}
  */
 public record HistoryOptions(
-        boolean tolerateTornEnd, boolean independentTuples, Order order, Map<String, String> renames) {
+        boolean tolerateTornEnd, boolean independentTuples, Order order, Map<String, String> renames, boolean keepsDoubles) {
     /** Selects whether lines or timestamps determine the order of operations. */
     public enum Order {
         /** Uses line order, unless the timestamps clearly contradict it. */
@@ -30,29 +31,34 @@ public record HistoryOptions(
 
     /**
      * Returns the defaults: an incomplete last line is an error, tuples are not split, the order is {@link Order#AUTO},
-     * and nothing is renamed.
+     * nothing is renamed, and equal numbers are equal however they are spelled.
      */
     public static HistoryOptions ofDefaults() {
-        return new HistoryOptions(false, false, Order.AUTO, Map.of());
+        return new HistoryOptions(false, false, Order.AUTO, Map.of(), false);
+    }
+
+    /** Returns a copy for a history that Schism recorded: its last line may be torn, and its numbers keep their types. */
+    public HistoryOptions forOwnRun() {
+        return new HistoryOptions(true, independentTuples, order, renames, true);
     }
 
     /** Returns a copy with the given {@code tolerateTornEnd}. */
     public HistoryOptions withTolerateTornEnd(boolean tolerate) {
-        return new HistoryOptions(tolerate, independentTuples, order, renames);
+        return new HistoryOptions(tolerate, independentTuples, order, renames, keepsDoubles);
     }
 
     /** Returns a copy with the given {@code independentTuples}. */
     public HistoryOptions withIndependentTuples(boolean split) {
-        return new HistoryOptions(tolerateTornEnd, split, order, renames);
+        return new HistoryOptions(tolerateTornEnd, split, order, renames, keepsDoubles);
     }
 
     /** Returns a copy with the given {@code order}. */
     public HistoryOptions withOrder(Order source) {
-        return new HistoryOptions(tolerateTornEnd, independentTuples, source, renames);
+        return new HistoryOptions(tolerateTornEnd, independentTuples, source, renames, keepsDoubles);
     }
 
     /** Returns a copy with the given {@code renames}, which map old operation names to new ones. */
     public HistoryOptions withRenames(Map<String, String> names) {
-        return new HistoryOptions(tolerateTornEnd, independentTuples, order, names);
+        return new HistoryOptions(tolerateTornEnd, independentTuples, order, names, keepsDoubles);
     }
 }

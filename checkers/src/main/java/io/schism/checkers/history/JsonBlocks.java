@@ -262,7 +262,7 @@ final class JsonBlocks implements AutoCloseable {
         /** Parses the object at the offset and, if {@code rest}, those after it. Returns the offset after the last. */
         private int parseWithJackson(int from, boolean rest) throws IOException {
             OperationFields fields = new OperationFields(options.independentTuples(), processes);
-            OperationJson.Values values = new OperationJson.Values(interner);
+            OperationJson.Values values = new OperationJson.Values(interner, options.keepsDoubles());
             int end = from;
             try (JsonParser parser = JsonSource.JSON.createParser(bytes, from, length - from)) {
                 do {

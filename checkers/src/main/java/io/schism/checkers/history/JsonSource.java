@@ -29,7 +29,7 @@ final class JsonSource implements OperationSource {
     private final HistoryOptions options;
     private final TailTracker in;
     private final JsonParser parser;
-    private final OperationJson.Values values = new OperationJson.Values();
+    private final OperationJson.Values values;
     private final OperationFields fields;
     private boolean started;
     private boolean inArray;
@@ -40,6 +40,7 @@ final class JsonSource implements OperationSource {
     JsonSource(String name, InputStream in, HistoryOptions options, OperationFields fields) throws IOException {
         this.name = name;
         this.options = options;
+        this.values = new OperationJson.Values(new Interner(), options.keepsDoubles());
         this.in = new TailTracker(in);
         this.parser = JSON.createParser(this.in);
         this.fields = fields;

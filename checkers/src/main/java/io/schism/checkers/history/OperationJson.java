@@ -1,5 +1,6 @@
 package io.schism.checkers.history;
 
+import io.schism.base.spi.text.InputLimit;
 import io.schism.base.spi.json.ValueWriter;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,6 +26,9 @@ import shaded.schism.com.fasterxml.jackson.core.JsonToken;
 public final class OperationJson {
     private static final JsonFactory JSON = new JsonFactory();
 
+    /** The length of a decimal fraction up to which it becomes a Double without a check for lost precision. */
+    private static final int MAX_EXACT_LENGTH = 17;
+
     private OperationJson() {}
 
     /**
@@ -43,16 +47,57 @@ public final class OperationJson {
     }
 
     /**
-     * Reads one value from JSON text.
+     * Reads one value that {@link #text} wrote. A whole Double stays a Double.
      *
      * @throws MalformedHistoryException if the text is not exactly one JSON value, or has a duplicate map key
      */
     public static @Nullable Object readValue(String text) {
+        return readValue(text, true);
+    }
+
+    /**
+     * Reads one value that a user wrote, in which {@code 2.0} equals {@code 2}.
+     *
+     * @throws MalformedHistoryException as {@link #readValue(String)} does
+     */
+    public static @Nullable Object readUserValue(String text) {
+        return readValue(text, false);
+    }
+
+    /**
+     * Returns the one value of all spellings of a decimal number: a Long if it is whole, and otherwise a Double. If
+     * neither represents it exactly, returns a canonical string.
+     *
+     * @throws NumberFormatException if the text is not a number
+     */
+    public static Object number(String text) {
+        double approximate = Double.parseDouble(text);
+        if (text.length() <= MAX_EXACT_LENGTH && approximate != Math.rint(approximate)) {
+            return approximate;
+        }
+        BigDecimal number;
+        try {
+            number = new BigDecimal(text).stripTrailingZeros();
+        } catch (NumberFormatException | ArithmeticException exponentBeyond32Bits) {
+            return text;
+        }
+        if (Math.abs((long) number.scale()) > InputLimit.NUMBER_LENGTH.value()) {
+            return number.toString();
+        }
+        if (number.scale() <= 0) {
+            return Values.exact(number.toBigInteger());
+        }
+        return Double.isFinite(approximate) && number.compareTo(BigDecimal.valueOf(approximate)) == 0
+                ? (Object) approximate
+                : number.toPlainString();
+    }
+
+    private static @Nullable Object readValue(String text, boolean keepsDoubles) {
         try (JsonParser parser = JSON.createParser(text)) {
             if (parser.nextToken() == null) {
                 throw new MalformedHistoryException("an empty string is not JSON; write null for no value");
             }
-            Values values = new Values(Interner.ofOneValue());
+            Values values = new Values(Interner.ofOneValue(), keepsDoubles);
             Object value = values.read(parser);
             if (parser.nextToken() != null) {
                 throw new MalformedHistoryException(
@@ -77,7 +122,7 @@ public final class OperationJson {
      * @throws MalformedHistoryException if a value is invalid JSON or was rejected; the message names the line
      */
     public static void readValues(InputStream in, String name, Consumer<@Nullable Object> consumer) throws IOException {
-        Values values = new Values();
+        Values values = new Values(new Interner(), false);
         try (JsonParser parser = JsonSource.JSON.createParser(in)) {
             while (parser.nextToken() != null) {
                 JsonLocation start = parser.currentTokenLocation();
@@ -103,22 +148,14 @@ public final class OperationJson {
      * and is not thread-safe.
      */
     static final class Values {
-        /**
-         * The maximum length, in characters, of a decimal number that is converted to a Double without checking for
-         * lost precision.
-         */
-        private static final int MAX_EXACT_LENGTH = 17;
-
+        private final boolean keepsDoubles;
         private final Interner interner;
         private @Nullable String problem;
 
-        /** Creates a reader sized for the values of a whole history. */
-        Values() {
-            this(new Interner());
-        }
-
-        Values(Interner interner) {
+        /** Creates a reader. See {@link HistoryOptions#keepsDoubles}. */
+        Values(Interner interner, boolean keepsDoubles) {
             this.interner = interner;
+            this.keepsDoubles = keepsDoubles;
         }
 
         /**
@@ -136,13 +173,14 @@ public final class OperationJson {
             return number.bitLength() <= 63 ? (Object) number.longValue() : number.toString();
         }
 
-        /** Returns the decimal number as a Double, or as a string if that would lose precision. */
-        static Object exact(String text) {
-            double number = Double.parseDouble(text);
-            boolean isExact = !Double.isInfinite(number)
-                    && (text.length() <= MAX_EXACT_LENGTH
-                            || new BigDecimal(text).compareTo(BigDecimal.valueOf(number)) == 0);
-            return isExact ? (Object) number : text;
+        private Object decimal(String text) {
+            if (keepsDoubles) {
+                double recorded = Double.parseDouble(text);
+                if (Double.toString(recorded).equals(text)) {
+                    return recorded;
+                }
+            }
+            return number(text);
         }
 
         /** Reads the value at the parser's current token and leaves the parser on the value's last token. */
@@ -153,7 +191,7 @@ public final class OperationJson {
                 case VALUE_TRUE -> true;
                 case VALUE_FALSE -> false;
                 case VALUE_NUMBER_INT -> integer(parser);
-                case VALUE_NUMBER_FLOAT -> parser.isNaN() ? parser.getText() : exact(parser.getText());
+                case VALUE_NUMBER_FLOAT -> parser.isNaN() ? parser.getText() : decimal(parser.getText());
                 case VALUE_STRING ->
                     interner.string(parser.getTextCharacters(), parser.getTextOffset(), parser.getTextLength());
                 case START_ARRAY -> list(parser);

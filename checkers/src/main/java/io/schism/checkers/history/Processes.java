@@ -41,9 +41,7 @@ final class Processes {
      * {@link Operation#NEMESIS} if the name contains "nemesis", and a negative placeholder otherwise.
      */
     synchronized int named(Object rawName) {
-        String name = rawName instanceof Double number && number == Math.rint(number)
-                ? String.valueOf(number.longValue())
-                : String.valueOf(rawName);
+        String name = String.valueOf(rawName);
         if (name.contains(NEMESIS)) {
             return Operation.NEMESIS;
         }

@@ -41,6 +41,11 @@ public record RecordedHistory(
         this(history, dropped, notes, Optional.empty(), null, true, List.of());
     }
 
+    /** Returns a copy with other operations. */
+    public RecordedHistory withHistory(History other) {
+        return new RecordedHistory(other, dropped, notes, ambiguity, initial, realTime, unmodeled);
+    }
+
     /** Returns this history without the client operations of these names, and with a note if there were any. */
     public RecordedHistory withoutOperations(Collection<String> names) {
         if (names.isEmpty()) {

@@ -21,7 +21,7 @@ public final class RecordedLines {
         JsonSource source = new JsonSource(
                 name,
                 in,
-                HistoryOptions.ofDefaults().withTolerateTornEnd(true),
+                HistoryOptions.ofDefaults().forOwnRun(),
                 new OperationFields(false, new Processes()));
         Operation operation = source.next();
         while (operation != null && consumer.test(operation)) {

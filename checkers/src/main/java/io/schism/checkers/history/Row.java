@@ -91,8 +91,9 @@ final class Row {
      * @param casFlags the values of the field that says whether a compare-and-set succeeded
      * @param spellsZeros whether any row has a zero value or version, so that the writer omits no field for being zero
      * @param hasKeys whether any row has a key
+     * @param readsValues whether any read has a value; if none has, the writer may not record them at all
      */
-    record Habits(boolean hasCas, boolean spellsZeros, boolean hasKeys, Set<Boolean> casFlags) {
+    record Habits(boolean hasCas, boolean spellsZeros, boolean hasKeys, boolean readsValues, Set<Boolean> casFlags) {
         /** Inspects rows that have not been interpreted yet. */
         static Habits of(List<Row> rows, Function<Row, String> name) {
             List<Row> cas =
@@ -101,6 +102,7 @@ final class Row {
                     !cas.isEmpty(),
                     rows.stream().anyMatch(Row::spellsZero),
                     rows.stream().anyMatch(row -> row.key != null),
+                    rows.stream().anyMatch(row -> READS.contains(name.apply(row)) && !row.omitsValue()),
                     cas.stream().flatMap(Row::successFlags).collect(Collectors.toSet()));
         }
     }
@@ -239,7 +241,7 @@ final class Row {
     /** Returns whether the row does not say what a read or a compare-and-set returned. */
     private boolean lacksResult(String f, Habits habits) {
         if (READS.contains(f)) {
-            return (nested && !hasOutput) || (habits.spellsZeros() && omitsValue());
+            return (nested && !hasOutput) || ((habits.spellsZeros() || !habits.readsValues()) && omitsValue());
         }
         return isUndecidedCas(f) && (habits.casFlags().contains(false) || (nested && !hasOutput));
     }
@@ -312,7 +314,7 @@ final class Row {
         boolean complete = READS.contains(f)
                 ? ABSENT.contains(status) || ((plainOutput != null || output.has(VALUE)) && output.has(VERSION))
                 : hasStatus;
-        boolean recorded = complete || (hasOutput && !habits.spellsZeros());
+        boolean recorded = complete || (hasOutput && !habits.spellsZeros() && (habits.readsValues() || !READS.contains(f)));
         Call call;
         if (READS.contains(f)) {
             Object value = plainOutput != null ? plainOutput : output.take(VALUE);

@@ -77,7 +77,7 @@ class PlainLineScannerTest {
                 try (JsonParser parser = JsonSource.JSON.createParser(line, 0, length)) {
                     parser.nextToken();
                     Operation expected = new OperationFields(false, new Processes())
-                            .read(parser, new OperationJson.Values(Interner.ofOneValue()), 42);
+                            .read(parser, new OperationJson.Values(Interner.ofOneValue(), false), 42);
                     assertThat(scanned).as("seed %d", seed).isEqualTo(expected);
                     assertThat(scanner.end()).isEqualTo(parser.currentLocation().getByteOffset());
                 }

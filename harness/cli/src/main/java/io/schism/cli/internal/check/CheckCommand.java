@@ -315,7 +315,7 @@ public final class CheckCommand extends Subcommand {
 
     private static @Nullable Object initialValue(String text) {
         try {
-            return OperationJson.readValue(text);
+            return OperationJson.readUserValue(text);
         } catch (MalformedHistoryException e) {
             throw new UsageException("--initial: " + e.getMessage());
         }

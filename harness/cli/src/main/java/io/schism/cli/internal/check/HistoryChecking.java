@@ -113,6 +113,9 @@ final class HistoryChecking {
      */
     CheckOutput.Checked check(Optional<Checker> chosen, boolean keysSplit) {
         CheckResult result = result(chosen, keysSplit);
+        if (source instanceof CheckSource.PlainFile) {
+            result = requireComparableValues(result, chosen, keysSplit);
+        }
         return new CheckOutput.Checked(
                 source.path(),
                 RunVerdict.of(result),
@@ -121,6 +124,42 @@ final class HistoryChecking {
                 recorded.history(),
                 history.recorded().dropped(),
                 notes);
+    }
+
+    /**
+     * Returns the result, or an unknown one if the history lacks its values, or if the verdict depends on whether a
+     * number equals its text. To tell that, it checks such a history again with the texts as numbers.
+     */
+    private CheckResult requireComparableValues(CheckResult asWritten, Optional<Checker> chosen, boolean keysSplit) {
+        ValueCensus census = history.census();
+        Optional<String> missing = census.missingValues();
+        if (missing.isPresent() && asWritten.verdict() != Verdict.UNKNOWN && !"liveness".equals(name)) {
+            return CheckResult.unknown(asWritten.checker(), missing.get());
+        }
+        census.acceptInitial(options.initial());
+        Optional<String> mixed = census.mixedTypes();
+        if (mixed.isEmpty()) {
+            return asWritten;
+        }
+        if (history instanceof StreamedRecording) {
+            throw new NotStreamableException(mixed.get());
+        }
+        HistoryChecking converted = new HistoryChecking(
+                source,
+                Recording.Loaded.of(recorded.withHistory(census.withNumbers(recorded.history()))),
+                request,
+                List.of());
+        converted.options = request.options().withInitial(census.initialWithNumbers(options.initial()));
+        CheckResult asNumbers = converted.result(chosen, keysSplit);
+        if (asNumbers.verdict() != asWritten.verdict()) {
+            return CheckResult.unknown(
+                    asWritten.checker(),
+                    mixed.get() + "; the history is " + asWritten.verdict().id() + " as written, but "
+                            + asNumbers.verdict().id() + " if the texts are numbers; record them with one type");
+        }
+        // The violations as written may be mere differences of type.
+        notes.add("The " + mixed.get() + "; read the texts as numbers, which does not change the verdict");
+        return asNumbers;
     }
 
     private CheckResult result(Optional<Checker> chosen, boolean keysSplit) {

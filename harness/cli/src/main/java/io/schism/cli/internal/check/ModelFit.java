@@ -51,7 +51,7 @@ final class ModelFit {
 
     /**
      * Describes a history in which no read returns the type of value that is written, as when responses are wrapped in
-     * a map. Empty if the types match.
+     * a map. Empty if the types match. A number as text counts as a number, because {@link ValueCensus} covers it.
      */
     static Optional<String> shapeMismatch(String checker, Recording history) {
         boolean set = checker.equals("set-full");
@@ -93,7 +93,7 @@ final class ModelFit {
     }
 
     private static String kind(Object value) {
-        if (value instanceof Number) {
+        if (value instanceof Number || ValueCensus.isNumericText(value)) {
             return "numbers";
         }
         if (value instanceof List<?>) {

@@ -66,7 +66,7 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
             // Schism records operations in real-time order, so the line order can be trusted.
             boolean ordered = options.order() == HistoryOptions.Order.AUTO && Files.exists(run.infoFile());
             HistoryOptions reading = ordered ? options.withOrder(HistoryOptions.Order.LINES) : options;
-            return new RecordedRun(plugins, path, run, reading.withTolerateTornEnd(true));
+            return new RecordedRun(plugins, path, run, reading.forOwnRun());
         } catch (RunStoreException e) {
             throw new UsageException(e.getMessage() + (at(path) ? "" : "; specify a run directory or a history file"));
         }

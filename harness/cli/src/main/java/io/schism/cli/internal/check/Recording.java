@@ -18,6 +18,9 @@ interface Recording {
     /** Returns the profile of the operations. */
     HistoryProfile profile();
 
+    /** Returns the census of the keys and values. Valid after a check. */
+    ValueCensus census();
+
     /** Passes every operation to the consumer. */
     void forEach(Consumer<Operation> consumer);
 
@@ -31,11 +34,13 @@ interface Recording {
     record Timed(CheckResult result, double millis) {}
 
     /** A history in memory. */
-    record Loaded(RecordedHistory recorded, HistoryProfile profile) implements Recording {
+    record Loaded(RecordedHistory recorded, HistoryProfile profile, ValueCensus census) implements Recording {
         static Loaded of(RecordedHistory recorded) {
             HistoryProfile profile = new HistoryProfile(true);
             recorded.history().operations().forEach(profile::accept);
-            return new Loaded(recorded, profile);
+            ValueCensus census = new ValueCensus();
+            recorded.history().operations().forEach(census::accept);
+            return new Loaded(recorded, profile, census);
         }
 
         @Override

@@ -37,6 +37,7 @@ final class StreamedRecording implements Recording {
     private final boolean guessing;
     private HistoryProfile profile;
     private Liveness.Requirement progress = new Liveness.Requirement();
+    private ValueCensus census = new ValueCensus();
     private boolean complete;
 
     /** Creates a recording. If {@code guessing}, its profile has the clues from which a model is inferred. */
@@ -86,6 +87,11 @@ final class StreamedRecording implements Recording {
     }
 
     @Override
+    public ValueCensus census() {
+        return census;
+    }
+
+    @Override
     public void forEach(Consumer<Operation> consumer) {
         stream.forEachBatch(batch -> {
             batch.forEach(consumer);
@@ -100,6 +106,7 @@ final class StreamedRecording implements Recording {
             stream.forEachBatch(pass::accept);
             profile = pass.newProfile;
             progress = pass.newProgress;
+            census = pass.newCensus;
             complete = true;
             long start = System.nanoTime();
             CheckResult result = pass.check.finish();
@@ -122,6 +129,7 @@ final class StreamedRecording implements Recording {
         private final IncrementalCheck check;
         private final HistoryProfile newProfile = new HistoryProfile(guessing);
         private final Liveness.Requirement newProgress = new Liveness.Requirement();
+        private final ValueCensus newCensus = new ValueCensus();
         private long nanos;
 
         Pass(IncrementalCheck check) {
@@ -135,6 +143,7 @@ final class StreamedRecording implements Recording {
                 }
                 newProfile.accept(operation);
                 newProgress.accept(operation);
+                newCensus.accept(operation);
             }
             long start = System.nanoTime();
             for (Operation operation : batch) {

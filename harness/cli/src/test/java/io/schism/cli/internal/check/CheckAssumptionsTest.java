@@ -136,8 +136,8 @@ class CheckAssumptionsTest {
             add 10 -> 10; add 11 -> 11; read nil -> ! | | 2 | --model set-full
             write 1 -> 1; watch nil -> {:revision 3, :log [1]} | | 2 | watch
             write 1 -> 1; read nil -> {:value 1} | | 2 | numbers are written, but reads return maps
-            write 1 -> 1; read nil -> "1" | | 2 | reads return strings
-            write 1 -> 1; read nil -> "1" | --model register | 1 | invalid
+            write 1 -> 1; read nil -> "a" | | 2 | reads return strings
+            write 1 -> 1; read nil -> "1" | --model register | 2 | both as numbers
             read nil -> 0; write 1 -> 1; read nil -> 1 | | 2 | valid with --initial '0'
             cas [3 2] -> !; read nil -> 0; write 3 -> 3; cas [3 0] -> [3 0] | | 2 | valid with --initial '0'
             cas [0 2] -> [0 2]; read nil -> 2 | | 2 | valid with --initial '0'

@@ -95,7 +95,8 @@ class UnmodeledContentTest {
     /** The calls follow a put of "a". */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            Op:0 -> {}                                                   | 1 | an absent field is zero
+            Op:0 -> {}                                                   | 2 | the get (row 2) has no result
+            Op:0 -> {Value:"a"}; Op:0 -> {}                              | 1 | an absent field is zero
             Op:0,Key:"x" -> {Value:""}; Op:0 -> {}                       | 2 | the get (row 3) has no result
             Op:0 -> {}; Op:0 -> {Value:""}                               | 1 | invalid
             Op:0 -> ABSENT                                               | 2 | the get (row 2) has no result

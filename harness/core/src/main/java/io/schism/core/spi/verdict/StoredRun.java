@@ -136,7 +136,7 @@ public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseP
         } else {
             HistoryOptions options = HistoryOptions.ofDefaults()
                     .withOrder(HistoryOptions.Order.LINES)
-                    .withTolerateTornEnd(true);
+                    .forOwnRun();
             history = HistoryReader.read(directory.historyFile(), options).history();
             archive = HistoryArchive.of(history);
             activity = Aggregates.of(history, info);
