@@ -1,5 +1,6 @@
 package io.schism.checkers.history;
 
+import io.schism.base.spi.text.InputLimit;
 import java.io.IOException;
 import java.io.Reader;
 import java.util.Arrays;
@@ -9,8 +10,7 @@ abstract class EdnCharacters {
     /** Returned by {@link EdnParser#peek} at the end of the input. */
     static final int END = -1;
 
-    static final int MAX_TOKEN_LENGTH = 1 << 26;
-    static final String TOO_LONG = "longer than 67 million characters; is this a history?";
+    static final int MAX_TOKEN_LENGTH = InputLimit.STRING_LENGTH.value();
     static final String BRACKETS = "()[]{}";
 
     final String name;
@@ -69,15 +69,16 @@ abstract class EdnCharacters {
     }
 
     MalformedHistoryException syntaxError(String problem) {
-        return MalformedHistoryException.at(
-                name,
-                line,
-                column(),
-                "invalid EDN: " + problem
-                        + (operationLine == 0
-                                ? ""
-                                : "; the malformed operation begins at line " + operationLine + ", column "
-                                        + operationColumn));
+        return error("invalid EDN: " + problem);
+    }
+
+    MalformedHistoryException beyond(InputLimit inputLimit, String what) {
+        return error(inputLimit.exceededBy(what) + MalformedHistoryException.LIMIT_HINT);
+    }
+
+    private MalformedHistoryException error(String message) {
+        String start = "; the malformed operation begins at line " + operationLine + ", column " + operationColumn;
+        return MalformedHistoryException.at(name, line, column(), operationLine == 0 ? message : message + start);
     }
 
     String token() throws IOException {
@@ -92,8 +93,8 @@ abstract class EdnCharacters {
         while (true) {
             if (end == limit) {
                 int length = end - position;
-                if (length >= MAX_TOKEN_LENGTH) {
-                    throw syntaxError("a value is " + TOO_LONG);
+                if (length > MAX_TOKEN_LENGTH) {
+                    throw beyond(InputLimit.STRING_LENGTH, "a value");
                 }
                 if (!fill(position)) {
                     return length;
@@ -158,7 +159,7 @@ abstract class EdnCharacters {
     boolean fill(int from) throws IOException {
         int retainedLength = limit - from;
         if (retainedLength == buffer.length) {
-            buffer = Arrays.copyOf(buffer, retainedLength * 2);
+            buffer = Arrays.copyOf(buffer, Math.min(retainedLength * 2, Math.max(retainedLength, MAX_TOKEN_LENGTH) + 1));
         } else {
             System.arraycopy(buffer, from, buffer, 0, retainedLength);
         }

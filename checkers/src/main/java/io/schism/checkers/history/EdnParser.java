@@ -1,5 +1,6 @@
 package io.schism.checkers.history;
 
+import io.schism.base.spi.text.InputLimit;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;
@@ -21,11 +22,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #problem}, and the caller decides whether the value matters. Not thread-safe.
  */
 final class EdnParser extends EdnCharacters {
-    /** The character that the reader must substitute for invalid UTF-8. It never occurs in valid text. */
-    static final char INVALID_UTF8_MARKER = '\uFDD0';
-
-    private static final String INVALID_UTF8_MESSAGE = "a string contains invalid UTF-8; convert the file";
-    private static final int MAX_DEPTH = 500;
+    private static final int MAX_DEPTH = InputLimit.NESTING.value();
 
     /** Matches the output of the default {@code Object.toString}, such as {@code clojure.lang.LazySeq@1f}. */
     private static final Pattern OBJECT_REFERENCE = Pattern.compile("[\\w.$/\\[;-]+@[0-9a-f]+");
@@ -40,7 +37,6 @@ final class EdnParser extends EdnCharacters {
      * Creates a parser.
      *
      * @param name the name of the input in error messages
-     * @param reader the input, with {@link #INVALID_UTF8_MARKER} in place of invalid UTF-8
      */
     EdnParser(String name, Reader reader) {
         this(name, reader, new Interner(), new char[1 << 16]);
@@ -85,7 +81,7 @@ final class EdnParser extends EdnCharacters {
             if (next == '\n') {
                 position++;
                 newLine();
-            } else if (next <= ' ' || next == ',' || next == '\uFEFF' || (next > 127 && Character.isWhitespace(next))) {
+            } else if (next <= ' ' || next == ',' || (next > 127 && Character.isWhitespace(next))) {
                 position++;
             } else if (next == ';' || (next == '#' && lookAhead(1) == '!')) {
                 skipLine();
@@ -123,7 +119,7 @@ final class EdnParser extends EdnCharacters {
     /** Reads the next value, which must exist. */
     @Nullable Object value() throws IOException {
         if (++depth > MAX_DEPTH) {
-            throw syntaxError("nesting is deeper than " + MAX_DEPTH + " levels; a closing bracket is probably missing");
+            throw beyond(InputLimit.NESTING, "the nesting");
         }
         int first = peek();
         Object value =
@@ -190,7 +186,9 @@ final class EdnParser extends EdnCharacters {
         do {
             char next = next("an object that begins with #<");
             open += next == '<' ? 1 : next == '>' ? -1 : 0;
-            text.append(next);
+            if (text.append(next).length() > MAX_TOKEN_LENGTH) {
+                throw beyond(InputLimit.STRING_LENGTH, "a value");
+            }
         } while (open > 0);
         return checkObjectReference(text.substring(1, text.length() - 1));
     }
@@ -286,7 +284,10 @@ final class EdnParser extends EdnCharacters {
             if (end == limit) {
                 int length = end - start;
                 position = start;
-                if (length >= MAX_TOKEN_LENGTH || !fill(start)) {
+                if (length > MAX_TOKEN_LENGTH) {
+                    throw beyond(InputLimit.STRING_LENGTH, "a value");
+                }
+                if (!fill(start)) {
                     throw syntaxError("unterminated string; add the closing quote");
                 }
                 start = position;
@@ -302,8 +303,6 @@ final class EdnParser extends EdnCharacters {
             if (next == '\n') {
                 line++;
                 lineStart = bufferOffset + end + 1;
-            } else if (next == INVALID_UTF8_MARKER) {
-                recordProblem(INVALID_UTF8_MESSAGE);
             }
             end++;
         }
@@ -317,7 +316,7 @@ final class EdnParser extends EdnCharacters {
         position = backslash;
         for (char next = next("a string"); next != '"'; next = next("a string")) {
             if (text.length() > MAX_TOKEN_LENGTH) {
-                throw syntaxError("unterminated string; add the closing quote");
+                throw beyond(InputLimit.STRING_LENGTH, "a value");
             }
             if (next != '\\') {
                 text.append(next);
@@ -334,9 +333,6 @@ final class EdnParser extends EdnCharacters {
                 case 'u' -> text.append(unicode());
                 default -> text.append('\\').append(escape); // a regular expression
             }
-        }
-        if (text.indexOf(String.valueOf(INVALID_UTF8_MARKER)) >= 0) {
-            recordProblem(INVALID_UTF8_MESSAGE);
         }
         return interner.string(text.toString());
     }
@@ -403,6 +399,10 @@ final class EdnParser extends EdnCharacters {
     }
 
     private Object number(String text) {
+        if (text.length() > InputLimit.NUMBER_LENGTH.value()) {
+            recordProblem(InputLimit.NUMBER_LENGTH.exceededBy("a number") + "; record it as a string");
+            return text;
+        }
         if (text.matches("[+-]?\\d+N?")) {
             return OperationJson.Values.exact(
                     new BigInteger(text.replace("N", "").replace("+", "")));

@@ -46,7 +46,7 @@ final class EdnSource implements OperationSource {
                     name,
                     line,
                     column,
-                    "expected an operation map such as {:process 0, :type :invoke, :f :read, :value nil}");
+                    "expected an operation map such as {:process 0, :type :invoke, :f :read, :value nil}; remove any other text");
         }
         parser.beginOperation();
         parser.consume();
@@ -92,7 +92,7 @@ final class EdnSource implements OperationSource {
         parser.consume();
         if (parser.peek() != EdnParser.END) {
             throw MalformedHistoryException.at(
-                    name, line, column, "unexpected content after the last operation; remove it");
+                    name, parser.line(), parser.column(), "unexpected content after the last operation; remove it");
         }
         return true;
     }

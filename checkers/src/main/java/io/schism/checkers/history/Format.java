@@ -31,17 +31,14 @@ enum Format {
             "<", "HTML or XML");
 
     /**
-     * Detects the format without consuming the stream, which must support marks.
+     * Detects the format without consuming the stream, which must be UTF-8 and support marks.
      *
      * @throws MalformedHistoryException if the input is not text; the message names its type
      */
     static Format of(String name, InputStream in) throws IOException {
-        in.mark(PEEK_BYTES);
-        String head = new String(in.readNBytes(PEEK_BYTES), StandardCharsets.ISO_8859_1);
-        in.reset();
+        String head = head(in);
         rejectUnsupportedTypes(name, head);
-        String firstLine = head.replaceFirst("^\u00ef\u00bb\u00bf", "")
-                .lines()
+        String firstLine = head.lines()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
                 .findFirst()
                 .orElse("");
@@ -74,6 +71,14 @@ enum Format {
         return TEXT;
     }
 
+    /** Returns the first bytes as ISO 8859-1, without consuming the stream. */
+    static String head(InputStream in) throws IOException {
+        in.mark(PEEK_BYTES);
+        String head = new String(in.readNBytes(PEEK_BYTES), StandardCharsets.ISO_8859_1);
+        in.reset();
+        return head;
+    }
+
     private static void rejectUnsupportedTypes(String name, String head) {
         String fileType = UNSUPPORTED_TYPES.entrySet().stream()
                 .filter(other -> head.startsWith(other.getKey()))
@@ -86,9 +91,8 @@ enum Format {
         if (fileType == null && head.startsWith("ustar", 257)) {
             fileType = "a tar archive";
         }
-        boolean isUtf16 = head.startsWith("\u00ff\u00fe") || head.startsWith("\u00fe\u00ff");
-        if (fileType == null && !isUtf16 && head.chars().anyMatch(character -> character < '\b')) {
-            fileType = "a binary file";
+        if (fileType == null && head.chars().anyMatch(character -> character < '\b')) {
+            fileType = "a binary file, or UTF-16 without a byte order mark (save it as UTF-8)";
         }
         if (fileType != null) {
             throw new MalformedHistoryException(name + " is " + fileType + HINT);

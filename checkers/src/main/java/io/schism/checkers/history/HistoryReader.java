@@ -1,7 +1,7 @@
 package io.schism.checkers.history;
 
 import io.schism.base.InputException;
-import io.schism.base.spi.text.Decompression;
+import io.schism.base.spi.text.TextFiles;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -96,11 +96,11 @@ public final class HistoryReader {
 
     private static Optional<List<Operation>> readInParallel(Path file, HistoryOptions options) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            InputStream plain = Decompression.open(in, file.toString());
+            InputStream plain = open(in, file.toString());
             return Format.of(file.toString(), plain) == Format.JSON
                     ? JsonBlocks.read(plain, JsonBlocks.BLOCK, options)
                     : Optional.empty();
-        } catch (InputException corruptGzip) {
+        } catch (InputException unreadable) {
             return Optional.empty(); // The sequential reader reports it.
         }
     }
@@ -114,17 +114,17 @@ public final class HistoryReader {
     public static List<RecordedHistory> readRuns(InputStream in, String name, HistoryOptions options)
             throws IOException {
         try {
-            InputStream plain = Decompression.open(in, name);
+            InputStream plain = open(in, name);
             Processes processes = new Processes();
             OperationFields fields = new OperationFields(options.independentTuples(), processes);
             Format format = Format.of(name, plain);
             OperationSource source =
                     switch (format) {
                         case JSON -> new JsonSource(name, plain, options, fields);
-                        case EDN -> new EdnSource(name, text(plain), fields);
-                        case TEXT -> new TextSource(name, text(plain), fields);
+                        case EDN -> new EdnSource(name, TextFiles.open(plain, name, CodingErrorAction.REPORT), fields);
+                        case TEXT -> new TextSource(name, TextFiles.open(plain, name, CodingErrorAction.REPLACE), fields);
                         case ROWS -> new RowSource(name, plain, options, processes);
-                        case PLUME -> new PlumeSource(name, text(plain), processes);
+                        case PLUME -> new PlumeSource(name, TextFiles.open(plain, name, CodingErrorAction.REPORT), processes);
                     };
             List<Operation> operations = new ArrayList<>();
             ValueSharing sharing = new ValueSharing();
@@ -189,20 +189,9 @@ public final class HistoryReader {
         return operation.withCall(renames.getOrDefault(operation.f(), operation.f()), value);
     }
 
-    /** Decodes as UTF-8, or as UTF-16 if the file starts with that byte order mark, as PowerShell's output does. */
-    private static Reader text(InputStream in) throws IOException {
-        in.mark(2);
-        int first = in.read();
-        int second = in.read();
-        in.reset();
-        boolean isUtf16 = (first == 0xff && second == 0xfe) || (first == 0xfe && second == 0xff);
-        return new InputStreamReader(
-                in,
-                (isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
-                        .newDecoder()
-                        .onMalformedInput(CodingErrorAction.REPLACE)
-                        .onUnmappableCharacter(CodingErrorAction.REPLACE)
-                        .replaceWith(String.valueOf(EdnParser.INVALID_UTF8_MARKER)));
+    /** Returns the history in a stream as UTF-8, with support for marks. */
+    static InputStream open(InputStream bytes, String name) throws IOException {
+        return Preamble.skip(TextFiles.openUtf8(bytes, name));
     }
 
     /**

@@ -134,7 +134,7 @@ public final class HistoryStream implements HistoryArchive {
     private InputStream open(Position position) throws IOException {
         InputStream raw = source.open();
         try {
-            InputStream in = Decompression.open(raw, name);
+            InputStream in = HistoryReader.open(raw, name);
             if (Format.of(name, in) != Format.JSON) {
                 throw new MalformedHistoryException("the format is not JSON lines");
             }

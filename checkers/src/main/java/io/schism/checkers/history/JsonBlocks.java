@@ -229,9 +229,7 @@ final class JsonBlocks implements AutoCloseable {
             lacksIndexes = false;
             int surplus = 0;
             for (int at = skipWhitespace(0); at < length; at = skipWhitespace(at)) {
-                // Jackson detects the encoding from its first bytes, so it could accept a byte order mark or UTF-16
-                // here, which is valid only at the start of a file.
-                if (bytes[at] != '{' || (bytes[at + 1] == 0 && at + 1 < length)) {
+                if (bytes[at] != '{') {
                     throw new MalformedHistoryException("a line is not a JSON object");
                 }
                 Operation plain = options.independentTuples() ? null : scanner.scan(bytes, at, NO_INDEX);

@@ -1,5 +1,10 @@
 package io.schism.checkers.history;
 
+import shaded.schism.com.fasterxml.jackson.core.io.JsonEOFException;
+import shaded.schism.com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import java.nio.charset.StandardCharsets;
+import io.schism.base.spi.json.JsonLimits;
+import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.history.HistoryReader.OperationSource;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -20,6 +25,8 @@ final class JsonSource implements OperationSource {
             // JSON field names include the keys of map values in the history, so interning them would fill the JVM's
             // string table.
             .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+            .disable(JsonFactory.Feature.CHARSET_DETECTION)
+            .streamReadConstraints(new JsonLimits())
             .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
             // Python's json module writes NaN and Infinity, although they are not valid JSON.
             .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
@@ -33,6 +40,7 @@ final class JsonSource implements OperationSource {
     private final OperationFields fields;
     private boolean started;
     private boolean inArray;
+    private boolean inOperation;
     private boolean ended;
     private long nextIndex;
     private @Nullable String dropped;
@@ -57,6 +65,7 @@ final class JsonSource implements OperationSource {
             return null;
         }
         JsonLocation start = parser.currentLocation();
+        inOperation = false;
         try {
             JsonToken token = firstToken();
             if (token == null) {
@@ -67,7 +76,10 @@ final class JsonSource implements OperationSource {
                 throw new MalformedHistoryException("expected an operation object such as {\"process\": 0, "
                         + "\"type\": \"invoke\", \"f\": \"read\"}, but found " + token.asString());
             }
+            inOperation = true;
             return fields.read(parser, values, nextIndex++);
+        } catch (StreamConstraintsException e) {
+            throw MalformedHistoryException.at(name, start.getLineNr(), start.getColumnNr(), describe(e));
         } catch (JsonProcessingException e) {
             return malformed(start, e);
         } catch (MalformedHistoryException e) {
@@ -85,6 +97,7 @@ final class JsonSource implements OperationSource {
             }
         }
         if (inArray && token == JsonToken.END_ARRAY) {
+            ended = true;
             JsonToken after = parser.nextToken();
             if (after != null) {
                 throw new MalformedHistoryException("unexpected content after the array of operations; remove it");
@@ -108,6 +121,16 @@ final class JsonSource implements OperationSource {
             return null;
         }
         JsonLocation location = e.getLocation() == null ? start : e.getLocation();
+        if (!inOperation && !(e instanceof JsonEOFException)) {
+            throw MalformedHistoryException.at(
+                    name,
+                    location.getLineNr(),
+                    location.getColumnNr(),
+                    (inArray && !ended ? describe(e) : "invalid JSON: this is not an operation") + "; each operation must be one JSON object, so remove any other text");
+        }
+        if (isUndecodable(e)) {
+            throw MalformedHistoryException.at(name, location.getLineNr(), location.getColumnNr(), describe(e));
+        }
         String hint = torn
                 ? "; the last line is incomplete, probably because its writer was killed: remove it, or pass the run directory"
                 : "; each operation must be one JSON object"
@@ -115,7 +138,7 @@ final class JsonSource implements OperationSource {
                                 ? ", and this one begins at line " + start.getLineNr()
                                 : "");
         throw MalformedHistoryException.at(
-                name, location.getLineNr(), location.getColumnNr(), firstLineOf(e.getOriginalMessage()) + hint);
+                name, location.getLineNr(), location.getColumnNr(), describe(e) + hint);
     }
 
     /** Describes a partially written last line, for {@link RecordedHistory#dropped}. */
@@ -123,10 +146,20 @@ final class JsonSource implements OperationSource {
         return bytes + " bytes of a partially written operation at line " + line;
     }
 
-    /** Returns the first line of Jackson's error message. */
-    private static String firstLineOf(String parserMessage) {
-        int end = parserMessage.indexOf('\n');
-        return "invalid JSON: " + (end < 0 ? parserMessage : parserMessage.substring(0, end));
+    /** Describes a parser's error in one line. */
+    static String describe(JsonProcessingException e) {
+        String message = String.valueOf(e.getOriginalMessage());
+        if (e instanceof StreamConstraintsException) {
+            return message + MalformedHistoryException.LIMIT_HINT;
+        }
+        return isUndecodable(e)
+                ? TextFiles.undecodable("the line", StandardCharsets.UTF_8)
+                : "invalid JSON: " + message.lines().findFirst().orElse("");
+    }
+
+    /** Jackson has no type of exception for this. */
+    private static boolean isUndecodable(JsonProcessingException e) {
+        return String.valueOf(e.getOriginalMessage()).startsWith("Invalid UTF-8");
     }
 
     /**

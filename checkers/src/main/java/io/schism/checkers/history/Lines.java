@@ -1,12 +1,13 @@
 package io.schism.checkers.history;
 
+import io.schism.base.spi.text.InputLimit;
 import java.io.BufferedReader;
 import java.io.FilterReader;
 import java.io.IOException;
 import java.io.Reader;
 import org.jspecify.annotations.Nullable;
 
-/** Reads numbered lines of bounded length, without a byte order mark. Not thread-safe. */
+/** Reads numbered lines of bounded length. Not thread-safe. */
 final class Lines {
     private final BufferedReader in;
     private long number;
@@ -18,8 +19,8 @@ final class Lines {
         Reader bounded = new FilterReader(source) {
             @Override
             public int read(char[] buffer, int offset, int length) throws IOException {
-                if (pending > EdnCharacters.MAX_TOKEN_LENGTH) {
-                    throw MalformedHistoryException.at(name, number + 1, 1, "the line is " + EdnCharacters.TOO_LONG);
+                if (pending > InputLimit.LINE_LENGTH.value()) {
+                    throw MalformedHistoryException.at(name, number + 1, 1, InputLimit.LINE_LENGTH.exceededBy("the line") + MalformedHistoryException.LIMIT_HINT);
                 }
                 int count = super.read(buffer, offset, length);
                 pending += count;
@@ -40,7 +41,8 @@ final class Lines {
         if (line == null) {
             return null;
         }
-        return ++number == 1 && line.startsWith("\uFEFF") ? line.substring(1) : line;
+        number++;
+        return line;
     }
 
     /** Returns the 1-based number of the last line read. */

@@ -1,5 +1,7 @@
 package io.schism.checkers.history;
 
+import io.schism.base.InputException;
+import io.schism.base.spi.text.TextFiles;
 import io.schism.base.spi.text.InputLimit;
 import io.schism.base.spi.json.ValueWriter;
 import java.io.IOException;
@@ -123,7 +125,7 @@ public final class OperationJson {
      */
     public static void readValues(InputStream in, String name, Consumer<@Nullable Object> consumer) throws IOException {
         Values values = new Values(new Interner(), false);
-        try (JsonParser parser = JsonSource.JSON.createParser(in)) {
+        try (JsonParser parser = JsonSource.JSON.createParser(TextFiles.openUtf8(in, name))) {
             while (parser.nextToken() != null) {
                 JsonLocation start = parser.currentTokenLocation();
                 try {
@@ -138,7 +140,9 @@ public final class OperationJson {
                     name,
                     location == null ? 1 : location.getLineNr(),
                     location == null ? 1 : location.getColumnNr(),
-                    "invalid JSON: " + e.getOriginalMessage());
+                    JsonSource.describe(e));
+        } catch (InputException e) {
+            throw new MalformedHistoryException(String.valueOf(e.getMessage()));
         }
     }
 

@@ -1,5 +1,7 @@
 package io.schism.checkers.history;
 
+import java.nio.charset.StandardCharsets;
+import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.history.HistoryReader.OperationSource;
 import java.io.IOException;
 import java.io.Reader;
@@ -34,6 +36,9 @@ final class TextSource implements OperationSource {
     /** The loggers through which Jepsen reports operations as they happen. */
     private static final Pattern LIVE_LOGGER = Pattern.compile("jepsen\\.(util|print)\\b|jepsen (worker|nemesis)");
 
+    /** Matches a line of a history in another format. */
+    private static final Pattern OTHER_FORMAT = Pattern.compile("\\{\\s*+[\":]|^\\s*+\\{\\s*+$|^[rw]\\(\\s*+-?\\d");
+
     private final String name;
     private final Lines in;
     private final EdnParser parser;
@@ -43,6 +48,11 @@ final class TextSource implements OperationSource {
     private boolean foundOperation;
     private boolean inAnalysis;
     private long quotedLines;
+
+    /** The error for the first line that is not blank, in case a history in another format follows it. */
+    private @Nullable MalformedHistoryException strayText;
+
+    private boolean otherFormat;
 
     TextSource(String name, Reader in, OperationFields fields) {
         this.name = name;
@@ -74,6 +84,9 @@ final class TextSource implements OperationSource {
                 return operation(operation);
             }
         }
+        if (!foundOperation && otherFormat && strayText != null) {
+            throw strayText;
+        }
         if (!foundOperation && line > 0) {
             throw new MalformedHistoryException(
                     name
@@ -83,6 +96,12 @@ final class TextSource implements OperationSource {
     }
 
     private void otherLine(String text) {
+        if (!foundOperation && !text.isBlank()) {
+            otherFormat = otherFormat || OTHER_FORMAT.matcher(text).find();
+            if (strayText == null) {
+                strayText = MalformedHistoryException.at(name, line, 1, MalformedHistoryException.strayText(text));
+            }
+        }
         if (RUN_BEGINS.matcher(text).find()
                 || (inAnalysis && WORKER_STARTS.matcher(text).find())) {
             beginRun();
@@ -121,7 +140,11 @@ final class TextSource implements OperationSource {
         fields.set("f", match.group(3).equals("nil") ? null : match.group(3), null);
         if (match.group(4) != null) {
             EdnParser rest = parser.of(match.group(4), line, match.start(4) + 1L);
-            fields.set("value", rest.value(), rest.problem());
+            Object value = rest.value();
+            String problem = rest.problem();
+            // A log may hold any bytes, but values that were replaced cannot be compared.
+            boolean replaced = match.group(4).indexOf('\uFFFD') >= 0 && String.valueOf(value).indexOf('\uFFFD') >= 0;
+            fields.set("value", value, replaced ? TextFiles.undecodable("the line", StandardCharsets.UTF_8) : problem);
             String error = rest.rest();
             fields.set("error", error.isEmpty() ? null : error, null);
         }

@@ -189,7 +189,7 @@ class HistoryReaderTest {
             {:process 0, :type :ok, :f :read, :value clojure.lang.LazySeq@7861}                        | h:1:1: the value was printed as the object reference clojure.lang.LazySeq@7861
             {:valid? true}                                                                             | h:1:1: this object has none of the fields
             [{:process 0, :type :invoke, :f :read}                                                     | h:1:39: the list of operations has no closing ]
-            [{:process 0, :type :invoke, :f :read}] 7                                                  | h:1:39: unexpected content after
+            [{:process 0, :type :invoke, :f :read}] 7                                                  | h:1:41: unexpected content after
             {:process 0, :type :invoke, :f :read} :x                                                   | h:1:39: expected an operation
             """)
     void reportsLineAndColumnOfParseError(String text, String message) {
@@ -206,7 +206,7 @@ class HistoryReaderTest {
 
         assertThatThrownBy(() -> read("h.edn", latin, HistoryOptions.ofDefaults()))
                 .isInstanceOf(MalformedHistoryException.class)
-                .hasMessageContaining("invalid UTF-8");
+                .hasMessageContaining("is not valid UTF-8; save it as UTF-8");
     }
 
     @Test

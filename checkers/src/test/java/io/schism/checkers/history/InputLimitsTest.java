@@ -22,6 +22,6 @@ class InputLimitsTest {
 
         assertThatThrownBy(new Lines("h.txt", endless)::next)
                 .isInstanceOf(MalformedHistoryException.class)
-                .hasMessageContaining("h.txt:1:1: the line is longer than");
+                .hasMessageContaining("h.txt:1:1: the line exceeds the limit of");
     }
 }

@@ -68,7 +68,7 @@ class OperationJsonTest {
         }
 
         List<Operation> read = HistoryReader.read(
-                        new ByteArrayInputStream(serialize(operations)), "h.jsonl", HistoryOptions.ofDefaults())
+                        new ByteArrayInputStream(serialize(operations)), "h.jsonl", HistoryOptions.ofDefaults().forOwnRun())
                 .history()
                 .operations();
 

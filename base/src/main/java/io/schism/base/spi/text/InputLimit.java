@@ -21,6 +21,10 @@ public enum InputLimit {
 
     NUMBER_LENGTH(1_000, "characters", "A number"),
 
+    STRING_LENGTH(20_000_000, "characters", "A string or a symbol in a history or a trace"),
+
+    NAME_LENGTH(50_000, "bytes", "The name of a JSON field in a history or a trace"),
+
     EXPANSION(500, "times its size", "The expansion of compressed input beyond 4 MiB, over a whole file or archive"),
 
     // Servers

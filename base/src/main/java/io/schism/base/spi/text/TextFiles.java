@@ -2,6 +2,7 @@ package io.schism.base.spi.text;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import shaded.schism.org.apache.commons.io.input.ReaderInputStream;
 import io.schism.base.InputException;
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;
@@ -59,7 +60,31 @@ public final class TextFiles {
      */
     public static BufferedReader open(InputStream bytes, String name, CodingErrorAction undecodable)
             throws IOException {
-        BOMInputStream marked = BOMInputStream.builder()
+        return decode(marked(bytes, name), name, undecodable);
+    }
+
+    /**
+     * Returns the text of {@link #open} as UTF-8, for parsers that read bytes. Bytes that are UTF-8 already pass
+     * unchecked, so the parser reports invalid ones with {@link #undecodable}. The result supports marks.
+     */
+    public static InputStream openUtf8(InputStream bytes, String name) throws IOException {
+        BOMInputStream marked = marked(bytes, name);
+        return new BufferedInputStream(
+                charsetOf(marked).equals(UTF_8)
+                        ? marked
+                        : ReaderInputStream.builder()
+                                .setReader(decode(marked, name, CodingErrorAction.REPORT))
+                                .setCharset(UTF_8)
+                                .get());
+    }
+
+    /** Says that an input has bytes which are invalid in its encoding, and how to fix that. */
+    public static String undecodable(String name, Charset charset) {
+        return name + " is not valid " + charset + "; save it as UTF-8";
+    }
+
+    private static BOMInputStream marked(InputStream bytes, String name) throws IOException {
+        return BOMInputStream.builder()
                 .setInputStream(Decompression.open(bytes, name))
                 .setByteOrderMarks(
                         ByteOrderMark.UTF_8,
@@ -68,7 +93,15 @@ public final class TextFiles {
                         ByteOrderMark.UTF_32LE,
                         ByteOrderMark.UTF_32BE)
                 .get();
-        Charset charset = marked.hasBOM() ? Charset.forName(marked.getBOMCharsetName()) : UTF_8;
+    }
+
+    private static Charset charsetOf(BOMInputStream marked) throws IOException {
+        return marked.hasBOM() ? Charset.forName(marked.getBOMCharsetName()) : UTF_8;
+    }
+
+    private static BufferedReader decode(BOMInputStream marked, String name, CodingErrorAction undecodable)
+            throws IOException {
+        Charset charset = charsetOf(marked);
         InputStream content = new BufferedInputStream(marked, SAMPLE_BYTES);
         content.mark(SAMPLE_BYTES);
         if (!isText(new String(content.readNBytes(SAMPLE_BYTES), charset))) {
@@ -81,7 +114,7 @@ public final class TextFiles {
             @Override
             protected void handleIOException(IOException e) throws IOException {
                 if (e instanceof CharacterCodingException) {
-                    throw new InputException(name + " is not valid " + charset + "; save it as UTF-8", e);
+                    throw new InputException(undecodable(name, charset), e);
                 }
                 throw e;
             }

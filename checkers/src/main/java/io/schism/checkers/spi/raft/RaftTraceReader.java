@@ -1,5 +1,7 @@
 package io.schism.checkers.spi.raft;
 
+import io.schism.base.spi.json.JsonLimits;
+import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.Quorums.Changes;
 import io.schism.checkers.raft.RaftEvent;
@@ -93,8 +95,8 @@ public final class RaftTraceReader {
     public static void read(Path file, Consumer<RaftEvent> events) {
         long line = 1;
         try (InputStream in = Files.newInputStream(file);
-                JsonParser json = new JsonFactory()
-                        .createParser(file.toString().endsWith(".gz") ? new GZIPInputStream(in) : in)) {
+                InputStream text = TextFiles.openUtf8(in, String.valueOf(file.getFileName()));
+                JsonParser json = JsonFactory.builder().streamReadConstraints(new JsonLimits()).build().createParser(text)) {
             for (; json.nextToken() != null; line++) {
                 events.accept(Fields.convert(value(json), RaftTraceReader::event));
             }

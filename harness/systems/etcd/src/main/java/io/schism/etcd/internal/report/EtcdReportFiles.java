@@ -1,5 +1,7 @@
 package io.schism.etcd.internal.report;
 
+import io.schism.base.InputException;
+import io.schism.base.spi.text.TextFiles;
 import io.schism.api.spi.system.ReportFormat;
 import io.schism.base.spi.text.Decompression;
 import io.schism.checkers.UsageException;
@@ -81,7 +83,9 @@ record EtcdReportFiles(Path path, List<Path> files) implements ReportFormat.Sour
 
     private static boolean hasReportHeader(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
-            return EtcdReport.isReportFile(new String(in.readNBytes(HEADER_BYTES), StandardCharsets.UTF_8));
+            return EtcdReport.isReportFile(new String(TextFiles.openUtf8(in, file.toString()).readNBytes(HEADER_BYTES), StandardCharsets.UTF_8));
+        } catch (InputException unreadable) {
+            return false; // The reader of histories reports it.
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
