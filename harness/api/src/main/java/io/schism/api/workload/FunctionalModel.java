@@ -211,7 +211,7 @@ final class FunctionalModel<C, S> implements Model {
         public List<Object> after(Object state) {
             try {
                 Transition<S> expected = model.apply(operation, (S) state, argument);
-                return !completed || Objects.equals(expected.response(), response)
+                return !completed || RecordedValues.matches(expected.response(), response)
                         ? List.of(expected.next())
                         : List.of();
             } catch (InputException e) {

@@ -57,7 +57,7 @@ record ModelOperation<C, S, A>(
     A argumentOf(@Nullable Object value) {
         return GeneratedCall.of(value)
                 .flatMap(call ->
-                        draw(call.seed()).filter(argument -> Objects.equals(recorded(argument), call.argument())))
+                        draw(call.seed()).filter(argument -> RecordedValues.matches(recorded(argument), call.argument())))
                 .orElseThrow(
                         () -> new UsageException(
                                 "the generator of " + name

@@ -1,5 +1,6 @@
 package io.schism.api.workload;
 
+import java.util.Objects;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.history.OperationJson;
 import java.lang.reflect.Array;
@@ -75,6 +76,22 @@ final class RecordedValues {
         }
         throw new UsageException(subject + " contains a " + value.getClass().getName()
                 + "; convert it to a string, number, record or collection");
+    }
+
+    /** Returns whether a converted value equals one in a history, whose reader may have made 2 of 2.0. */
+    static boolean matches(@Nullable Object converted, @Nullable Object read) {
+        if (Objects.equals(converted, read)) {
+            return true;
+        } else if (converted instanceof Double number && !(read instanceof Double)) {
+            return OperationJson.number(number.toString()).equals(read);
+        } else if (converted instanceof List<?> list && read instanceof List<?> other) {
+            return list.size() == other.size()
+                    && IntStream.range(0, list.size()).allMatch(i -> matches(list.get(i), other.get(i)));
+        } else if (converted instanceof Map<?, ?> map && read instanceof Map<?, ?> other) {
+            return map.keySet().equals(other.keySet())
+                    && map.entrySet().stream().allMatch(entry -> matches(entry.getValue(), other.get(entry.getKey())));
+        }
+        return false;
     }
 
     private static Object elements(Collection<?> collection, String subject) {
