@@ -140,10 +140,10 @@ abstract class EdnCharacters {
 
     void skipLine() throws IOException {
         while (position < limit || fill(position)) {
-            if (buffer[position++] == '\n') {
-                newLine();
+            if (buffer[position] == '\n' || buffer[position] == '\r') {
                 return;
             }
+            position++;
         }
     }
 
@@ -159,7 +159,8 @@ abstract class EdnCharacters {
     boolean fill(int from) throws IOException {
         int retainedLength = limit - from;
         if (retainedLength == buffer.length) {
-            buffer = Arrays.copyOf(buffer, Math.min(retainedLength * 2, Math.max(retainedLength, MAX_TOKEN_LENGTH) + 1));
+            buffer =
+                    Arrays.copyOf(buffer, Math.min(retainedLength * 2, Math.max(retainedLength, MAX_TOKEN_LENGTH) + 1));
         } else {
             System.arraycopy(buffer, from, buffer, 0, retainedLength);
         }

@@ -112,7 +112,8 @@ public final class History {
                                 + pendingInvocation.index() + " is " + pendingInvocation.f() + " on key "
                                 + pendingInvocation.key()
                                 + (operation.f().equals(pendingInvocation.f())
-                                                && String.valueOf(operation.key()).equals(String.valueOf(pendingInvocation.key()))
+                                                && String.valueOf(operation.key())
+                                                        .equals(String.valueOf(pendingInvocation.key()))
                                         ? "; one key is a number and the other is text, so record them with one type"
                                         : ""));
             }

@@ -14,7 +14,11 @@ import java.util.Map;
  * @param keepsDoubles whether {@code 2.0} in JSON stays a Double, as the client returned it; otherwise it equals {@code 2}
  */
 public record HistoryOptions(
-        boolean tolerateTornEnd, boolean independentTuples, Order order, Map<String, String> renames, boolean keepsDoubles) {
+        boolean tolerateTornEnd,
+        boolean independentTuples,
+        Order order,
+        Map<String, String> renames,
+        boolean keepsDoubles) {
     /** Selects whether lines or timestamps determine the order of operations. */
     public enum Order {
         /** Uses line order, unless the timestamps clearly contradict it. */

@@ -5,10 +5,7 @@ import io.schism.base.spi.text.TextFiles;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.io.Reader;
 import java.nio.charset.CodingErrorAction;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -122,9 +119,11 @@ public final class HistoryReader {
                     switch (format) {
                         case JSON -> new JsonSource(name, plain, options, fields);
                         case EDN -> new EdnSource(name, TextFiles.open(plain, name, CodingErrorAction.REPORT), fields);
-                        case TEXT -> new TextSource(name, TextFiles.open(plain, name, CodingErrorAction.REPLACE), fields);
+                        case TEXT ->
+                            new TextSource(name, TextFiles.open(plain, name, CodingErrorAction.REPLACE), fields);
                         case ROWS -> new RowSource(name, plain, options, processes);
-                        case PLUME -> new PlumeSource(name, TextFiles.open(plain, name, CodingErrorAction.REPORT), processes);
+                        case PLUME ->
+                            new PlumeSource(name, TextFiles.open(plain, name, CodingErrorAction.REPORT), processes);
                     };
             List<Operation> operations = new ArrayList<>();
             ValueSharing sharing = new ValueSharing();

@@ -1,6 +1,5 @@
 package io.schism.checkers.history;
 
-import io.schism.base.spi.text.Decompression;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,14 +1,12 @@
 package io.schism.checkers.history;
 
-import shaded.schism.com.fasterxml.jackson.core.io.JsonEOFException;
-import shaded.schism.com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import java.nio.charset.StandardCharsets;
 import io.schism.base.spi.json.JsonLimits;
 import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.history.HistoryReader.OperationSource;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
@@ -17,6 +15,8 @@ import shaded.schism.com.fasterxml.jackson.core.JsonParser;
 import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
 import shaded.schism.com.fasterxml.jackson.core.JsonToken;
 import shaded.schism.com.fasterxml.jackson.core.StreamReadFeature;
+import shaded.schism.com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import shaded.schism.com.fasterxml.jackson.core.io.JsonEOFException;
 import shaded.schism.com.fasterxml.jackson.core.json.JsonReadFeature;
 
 /** Reads operations from JSON objects, either in sequence ({@code .jsonl}) or in one array (elle-cli). */
@@ -126,7 +126,8 @@ final class JsonSource implements OperationSource {
                     name,
                     location.getLineNr(),
                     location.getColumnNr(),
-                    (inArray && !ended ? describe(e) : "invalid JSON: this is not an operation") + "; each operation must be one JSON object, so remove any other text");
+                    (inArray && !ended ? describe(e) : "invalid JSON: this is not an operation")
+                            + "; each operation must be one JSON object, so remove any other text");
         }
         if (isUndecodable(e)) {
             throw MalformedHistoryException.at(name, location.getLineNr(), location.getColumnNr(), describe(e));
@@ -137,8 +138,7 @@ final class JsonSource implements OperationSource {
                         + (location.getLineNr() > start.getLineNr()
                                 ? ", and this one begins at line " + start.getLineNr()
                                 : "");
-        throw MalformedHistoryException.at(
-                name, location.getLineNr(), location.getColumnNr(), describe(e) + hint);
+        throw MalformedHistoryException.at(name, location.getLineNr(), location.getColumnNr(), describe(e) + hint);
     }
 
     /** Describes a partially written last line, for {@link RecordedHistory#dropped}. */

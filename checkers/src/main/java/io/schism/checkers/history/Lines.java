@@ -20,7 +20,11 @@ final class Lines {
             @Override
             public int read(char[] buffer, int offset, int length) throws IOException {
                 if (pending > InputLimit.LINE_LENGTH.value()) {
-                    throw MalformedHistoryException.at(name, number + 1, 1, InputLimit.LINE_LENGTH.exceededBy("the line") + MalformedHistoryException.LIMIT_HINT);
+                    throw MalformedHistoryException.at(
+                            name,
+                            number + 1,
+                            1,
+                            InputLimit.LINE_LENGTH.exceededBy("the line") + MalformedHistoryException.LIMIT_HINT);
                 }
                 int count = super.read(buffer, offset, length);
                 pending += count;

@@ -1,9 +1,9 @@
 package io.schism.checkers.history;
 
 import io.schism.base.InputException;
-import io.schism.base.spi.text.TextFiles;
-import io.schism.base.spi.text.InputLimit;
 import io.schism.base.spi.json.ValueWriter;
+import io.schism.base.spi.text.InputLimit;
+import io.schism.base.spi.text.TextFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;

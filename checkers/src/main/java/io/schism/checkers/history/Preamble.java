@@ -2,7 +2,6 @@ package io.schism.checkers.history;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import shaded.schism.org.apache.commons.io.input.CloseShieldInputStream;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -10,6 +9,7 @@ import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import shaded.schism.org.apache.commons.io.input.CloseShieldInputStream;
 
 /** Skips the prompt, title, comment or code fence above a pasted JSON or EDN history. Stateless. */
 final class Preamble {
@@ -60,6 +60,8 @@ final class Preamble {
     }
 
     private static int count(String text, String characters) {
-        return (int) text.chars().filter(character -> characters.indexOf(character) >= 0).count();
+        return (int) text.chars()
+                .filter(character -> characters.indexOf(character) >= 0)
+                .count();
     }
 }

@@ -19,10 +19,7 @@ public final class RecordedLines {
      */
     public static void read(InputStream in, String name, Predicate<Operation> consumer) throws IOException {
         JsonSource source = new JsonSource(
-                name,
-                in,
-                HistoryOptions.ofDefaults().forOwnRun(),
-                new OperationFields(false, new Processes()));
+                name, in, HistoryOptions.ofDefaults().forOwnRun(), new OperationFields(false, new Processes()));
         Operation operation = source.next();
         while (operation != null && consumer.test(operation)) {
             operation = source.next();

@@ -314,7 +314,8 @@ final class Row {
         boolean complete = READS.contains(f)
                 ? ABSENT.contains(status) || ((plainOutput != null || output.has(VALUE)) && output.has(VERSION))
                 : hasStatus;
-        boolean recorded = complete || (hasOutput && !habits.spellsZeros() && (habits.readsValues() || !READS.contains(f)));
+        boolean recorded =
+                complete || (hasOutput && !habits.spellsZeros() && (habits.readsValues() || !READS.contains(f)));
         Call call;
         if (READS.contains(f)) {
             Object value = plainOutput != null ? plainOutput : output.take(VALUE);

@@ -1,10 +1,10 @@
 package io.schism.checkers.history;
 
-import java.nio.charset.StandardCharsets;
 import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.history.HistoryReader.OperationSource;
 import java.io.IOException;
 import java.io.Reader;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -143,7 +143,8 @@ final class TextSource implements OperationSource {
             Object value = rest.value();
             String problem = rest.problem();
             // A log may hold any bytes, but values that were replaced cannot be compared.
-            boolean replaced = match.group(4).indexOf('\uFFFD') >= 0 && String.valueOf(value).indexOf('\uFFFD') >= 0;
+            boolean replaced = match.group(4).indexOf('\uFFFD') >= 0
+                    && String.valueOf(value).indexOf('\uFFFD') >= 0;
             fields.set("value", value, replaced ? TextFiles.undecodable("the line", StandardCharsets.UTF_8) : problem);
             String error = rest.rest();
             fields.set("error", error.isEmpty() ? null : error, null);

@@ -12,8 +12,21 @@ import org.junit.jupiter.api.Test;
 /** Compares the parser with Jackson on random values that both notations can express. */
 class EdnParserTest {
     private static final List<String> SCALARS = List.of(
-            "true", "0", "-0.0", "2.0", "2e0", "-1.50", "1e400", "1e-400", "1e9999999999", "9223372036854775808",
-            "0.1234567890123456789", "\"\"", "\"a\\\"b\\n\"", "\"é\\u00e9\"", "\"];#\"");
+            "true",
+            "0",
+            "-0.0",
+            "2.0",
+            "2e0",
+            "-1.50",
+            "1e400",
+            "1e-400",
+            "1e9999999999",
+            "9223372036854775808",
+            "0.1234567890123456789",
+            "\"\"",
+            "\"a\\\"b\\n\"",
+            "\"é\\u00e9\"",
+            "\"];#\"");
 
     @Test
     void agreesWithJacksonWhereverTheInputIsSplit() throws IOException {

@@ -68,7 +68,9 @@ class OperationJsonTest {
         }
 
         List<Operation> read = HistoryReader.read(
-                        new ByteArrayInputStream(serialize(operations)), "h.jsonl", HistoryOptions.ofDefaults().forOwnRun())
+                        new ByteArrayInputStream(serialize(operations)),
+                        "h.jsonl",
+                        HistoryOptions.ofDefaults().forOwnRun())
                 .history()
                 .operations();
 

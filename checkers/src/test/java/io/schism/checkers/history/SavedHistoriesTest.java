@@ -29,7 +29,9 @@ class SavedHistoriesTest {
     private static final String TEXT = "0\t:invoke\t:write\t%s\n";
 
     private static List<Operation> read(byte[] bytes, HistoryOptions options) throws IOException {
-        return HistoryReader.read(new ByteArrayInputStream(bytes), "h", options).history().operations();
+        return HistoryReader.read(new ByteArrayInputStream(bytes), "h", options)
+                .history()
+                .operations();
     }
 
     private static List<Operation> read(String text) throws IOException {
@@ -87,7 +89,10 @@ class SavedHistoriesTest {
             List<Operation> streamed = new ArrayList<>();
             new HistoryStream(() -> new ByteArrayInputStream(torn), "h", options).forEachBatch(streamed::addAll);
 
-            assertThat(read(torn, options)).isEqualTo(streamed).extracting(Operation::value).containsExactly(2.0);
+            assertThat(read(torn, options))
+                    .isEqualTo(streamed)
+                    .extracting(Operation::value)
+                    .containsExactly(2.0);
         }
     }
 

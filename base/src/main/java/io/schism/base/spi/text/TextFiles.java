@@ -2,7 +2,6 @@ package io.schism.base.spi.text;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import shaded.schism.org.apache.commons.io.input.ReaderInputStream;
 import io.schism.base.InputException;
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;
@@ -21,6 +20,7 @@ import shaded.schism.org.apache.commons.io.ByteOrderMark;
 import shaded.schism.org.apache.commons.io.IOUtils;
 import shaded.schism.org.apache.commons.io.input.BOMInputStream;
 import shaded.schism.org.apache.commons.io.input.ProxyReader;
+import shaded.schism.org.apache.commons.io.input.ReaderInputStream;
 
 /** Opens a user's text, which may be gzipped, and is UTF-8 unless a byte order mark says otherwise. Stateless. */
 public final class TextFiles {

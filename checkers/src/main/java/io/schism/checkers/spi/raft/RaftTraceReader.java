@@ -36,7 +36,6 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.zip.GZIPInputStream;
 import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
 import shaded.schism.com.fasterxml.jackson.core.JsonParser;
 import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
@@ -96,7 +95,10 @@ public final class RaftTraceReader {
         long line = 1;
         try (InputStream in = Files.newInputStream(file);
                 InputStream text = TextFiles.openUtf8(in, String.valueOf(file.getFileName()));
-                JsonParser json = JsonFactory.builder().streamReadConstraints(new JsonLimits()).build().createParser(text)) {
+                JsonParser json = JsonFactory.builder()
+                        .streamReadConstraints(new JsonLimits())
+                        .build()
+                        .createParser(text)) {
             for (; json.nextToken() != null; line++) {
                 events.accept(Fields.convert(value(json), RaftTraceReader::event));
             }

@@ -5,7 +5,6 @@ import io.schism.base.spi.linkage.Linkage;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.history.GeneratedCall;
 import io.schism.workloads.generate.Task;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -56,8 +55,8 @@ record ModelOperation<C, S, A>(
      */
     A argumentOf(@Nullable Object value) {
         return GeneratedCall.of(value)
-                .flatMap(call ->
-                        draw(call.seed()).filter(argument -> RecordedValues.matches(recorded(argument), call.argument())))
+                .flatMap(call -> draw(call.seed())
+                        .filter(argument -> RecordedValues.matches(recorded(argument), call.argument())))
                 .orElseThrow(
                         () -> new UsageException(
                                 "the generator of " + name

@@ -1,6 +1,5 @@
 package io.schism.api.workload;
 
-import java.util.Objects;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.history.OperationJson;
 import java.lang.reflect.Array;
@@ -14,6 +13,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;

@@ -60,7 +60,8 @@ class ValueSpellingTest {
     void givesOneVerdictForEverySpellingOfANumber(Sample sample) throws IOException {
         for (String two : List.of("2", "2.0", "2e0", "0.200000000000000000000E1")) {
             for (boolean edn : List.of(false, true)) {
-                CommandRun run = check(sample.calls().replace("X", two), sample.model().replace("X", two), edn);
+                CommandRun run =
+                        check(sample.calls().replace("X", two), sample.model().replace("X", two), edn);
 
                 assertThat(run.exit()).as(two + ": " + run.out() + run.err()).isEqualTo(sample.exit());
             }
@@ -70,7 +71,8 @@ class ValueSpellingTest {
     @ParameterizedTest
     @MethodSource("samples")
     void neverGivesTheOtherVerdictForANumberAsText(Sample sample) throws IOException {
-        CommandRun run = check(sample.calls().replace("X", "\"2\""), sample.model().replace("X", "\"2\""), false);
+        CommandRun run =
+                check(sample.calls().replace("X", "\"2\""), sample.model().replace("X", "\"2\""), false);
 
         assertThat(run.exit()).as(run.out() + run.err()).isIn(2, sample.exit());
         assertThat(run.out()).contains("both as numbers", "as text (\"2\"");
@@ -147,7 +149,8 @@ class ValueSpellingTest {
 
     private CommandRun run(String history, String model) throws IOException {
         List<String> arguments = new ArrayList<>(List.of(
-                "check", Files.writeString(directory.resolve("history"), history).toString()));
+                "check",
+                Files.writeString(directory.resolve("history"), history).toString()));
         if (model != null) {
             arguments.addAll(List.of(("--model " + model).split(" ")));
         }

@@ -1,9 +1,9 @@
 package io.schism.etcd.internal.report;
 
-import io.schism.base.InputException;
-import io.schism.base.spi.text.TextFiles;
 import io.schism.api.spi.system.ReportFormat;
+import io.schism.base.InputException;
 import io.schism.base.spi.text.Decompression;
+import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.history.RecordedHistory;
@@ -83,7 +83,8 @@ record EtcdReportFiles(Path path, List<Path> files) implements ReportFormat.Sour
 
     private static boolean hasReportHeader(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
-            return EtcdReport.isReportFile(new String(TextFiles.openUtf8(in, file.toString()).readNBytes(HEADER_BYTES), StandardCharsets.UTF_8));
+            return EtcdReport.isReportFile(new String(
+                    TextFiles.openUtf8(in, file.toString()).readNBytes(HEADER_BYTES), StandardCharsets.UTF_8));
         } catch (InputException unreadable) {
             return false; // The reader of histories reports it.
         } catch (IOException e) {
