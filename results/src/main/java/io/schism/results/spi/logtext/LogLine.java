@@ -1,5 +1,6 @@
 package io.schism.results.spi.logtext;
 
+import io.schism.base.spi.crash.RuntimeMessage;
 import io.schism.results.spi.logtext.TimestampParser.Located;
 import java.time.Instant;
 import java.util.Locale;
@@ -20,7 +21,6 @@ public record LogLine(Optional<Instant> timestamp, Level level, String message) 
     private static final Pattern LEVEL = Pattern.compile(
             "\\[?\\b(TRACE|DEBUG|INFO|WARN|WARNING|ERROR|SEVERE|FATAL|CRITICAL|TRAC|DEBU|ERRO|FATA|PANI)\\b[]:]? *"
                     + "|\\blevel\"?[=:]\"?(\\w+)");
-    private static final Pattern CRASH = Pattern.compile("panic: |fatal error: |Exception in thread |Traceback \\(");
 
     /** The severity of a line, in ascending order. */
     public enum Level {
@@ -47,7 +47,7 @@ public record LogLine(Optional<Instant> timestamp, Level level, String message) 
         String message = found.filter(first -> first.start() == 0)
                 .map(first -> line.substring(first.end()).stripLeading())
                 .orElse(line);
-        if (CRASH.matcher(message).lookingAt()) {
+        if (RuntimeMessage.TRACE_START.matches(message)) {
             return new LogLine(timestamp, Level.ERROR, message);
         }
         Matcher level = LEVEL.matcher(message).region(0, Math.min(message.length(), HEADER_LENGTH));

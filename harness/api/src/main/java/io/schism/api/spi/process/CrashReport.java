@@ -1,5 +1,8 @@
 package io.schism.api.spi.process;
 
+import static io.schism.base.spi.crash.RuntimeMessage.CAUSED_BY;
+
+import io.schism.base.spi.crash.RuntimeMessage;
 import io.schism.base.spi.text.Texts;
 import io.schism.checkers.SystemFailure;
 import java.util.List;
@@ -28,35 +31,15 @@ public record CrashReport(Severity severity, String message, String frame, List<
     }
 
     private static final int MAX_MESSAGES_AFTER_ERROR = 20;
-    private static final String CAUSED_BY = "Caused by: ";
+
     private static final int LINES_BEFORE = 3;
     private static final int LINES_AFTER = 25;
     private static final int MAX_LINE_LENGTH = 1_000;
     private static final int MAX_MESSAGE_LENGTH = 300;
     private static final int MAX_SIGNATURE_LENGTH = 100;
 
-    /** Matches the prefix of a Go panic, a JVM crash, or a fatal log entry of klog or capnslog. */
-    private static final Pattern FATAL_START =
-            Pattern.compile("panic: |fatal error: |Terminating due to |# A fatal error |F\\d{4} |\\S++ \\S++ C \\| ");
-
     /** Finds the fatal levels of zap and logrus. */
     private static final Pattern FATAL_LEVEL = Pattern.compile("\"level\":\"(fatal|panic)\"|\\blevel=(fatal|panic)\\b");
-
-    /** Matches the line in which a language runtime reports a fatal error. */
-    private static final Pattern REASON = Pattern.compile(
-            // Go, Rust, Zig
-            "panic: .*|fatal error: .*|thread .* panicked at .*|thread \\d+ panic: .*"
-                    // Java, Kotlin, Scala, Clojure
-                    + "|Exception in thread .*|Error: (Could not find or load|Unable to access|LinkageError).*"
-                    // Python, JavaScript, Dart: NameError: …, Uncaught TypeError: …, json.decoder.JSONDecodeError: …
-                    + "|(Uncaught )?(\\w+\\.)*\\w*(Error|Exception|Interrupt|Exit)( \\[\\w+])?(: .*)?"
-                    // C#, Swift, OCaml, C++, C, PHP
-                    + "|Unhandled exception.*|Fatal error: .*|terminate called .*|.*: Assertion .* failed\\.?|PHP"
-                    + " Fatal error: .*"
-                    // Elixir, Erlang, Ruby, Haskell
-                    + "|\\*\\* \\(.*|.*\\((\\w+::)*\\w*(Error|Exception)\\)|.*: (Prelude|user error).*"
-                    // A shell or env that cannot find or execute the program
-                    + "|env: .*|.*: (command )?not found|.*: cannot execute.*");
 
     /** Matches uninformative lines that runtimes print after the error. */
     private static final Pattern NOISE = Pattern.compile(
@@ -100,7 +83,7 @@ public record CrashReport(Severity severity, String message, String frame, List<
             if (error >= 0 || messages > MAX_MESSAGES_AFTER_ERROR) {
                 continue;
             }
-            if (REASON.matcher(line).matches()) {
+            if (RuntimeMessage.ERROR.matches(line)) {
                 error = i;
             } else if (!NOISE.matcher(line).matches()) {
                 last = Math.max(last, i);
@@ -115,14 +98,14 @@ public record CrashReport(Severity severity, String message, String frame, List<
 
     /** This sees every line of a log, so it avoids searching most of them with a regular expression. */
     private static boolean isFatal(String line) {
-        return FATAL_START.matcher(line).lookingAt()
+        return RuntimeMessage.FATAL.matches(line)
                 || ((line.contains("fatal") || line.contains("panic"))
                         && FATAL_LEVEL.matcher(line).find());
     }
 
     /** Returns whether a line of a log is the one in which a language runtime names an error or an exception. */
     public static boolean namesError(String line) {
-        return REASON.matcher(Texts.fit(line, MAX_LINE_LENGTH).stripTrailing()).matches();
+        return RuntimeMessage.ERROR.matches(Texts.fit(line, MAX_LINE_LENGTH).stripTrailing());
     }
 
     private static CrashReport at(int index, Severity severity, List<String> log) {
@@ -185,8 +168,7 @@ public record CrashReport(Severity severity, String message, String frame, List<
      * error message on a line of its own.
      */
     private static String withContinuation(String text, List<String> lines, int index) {
-        boolean continues = (text.startsWith("thread ") && text.endsWith(":")) || text.startsWith("terminate called ");
-        return continues && index + 1 < lines.size()
+        return RuntimeMessage.continuesBelow(text) && index + 1 < lines.size()
                 ? text + " " + lines.get(index + 1).strip()
                 : text;
     }

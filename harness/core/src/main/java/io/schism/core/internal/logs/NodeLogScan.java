@@ -1,5 +1,6 @@
 package io.schism.core.internal.logs;
 
+import io.schism.base.spi.crash.CrashParser;
 import io.schism.base.spi.file.DirectoryTree;
 import io.schism.base.spi.text.Formats;
 import io.schism.base.spi.text.Texts;

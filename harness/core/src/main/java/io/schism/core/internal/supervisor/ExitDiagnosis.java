@@ -2,12 +2,14 @@ package io.schism.core.internal.supervisor;
 
 import io.schism.api.spi.process.CrashReport;
 import io.schism.api.spi.process.CrashReport.Severity;
+import io.schism.base.spi.crash.RuntimeMessage;
 import io.schism.base.spi.text.Formats;
 import io.schism.nemesis.control.ProcessExit;
 import io.schism.results.spi.run.Incident.LoggedError;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -18,16 +20,6 @@ record ExitDiagnosis(ProcessExit exit, Optional<CrashReport> report) {
 
     /** The statuses after SIGILL, SIGFPE and SIGSEGV. */
     private static final Set<Integer> TRAPPED = Set.of(132, 136, 139);
-
-    /** Finds a panic of Go, Rust or Zig, a fatal error of the Go runtime or the JVM, and a failed assertion of C. */
-    private static final Pattern PANIC =
-            Pattern.compile("^(panic: |fatal error: |# A fatal error |thread .* panic)|: Assertion .* failed");
-
-    /** Finds an error in the program's own logic: a runtime error of Go, or its uncaught counterpart on the JVM. */
-    private static final Pattern PROGRAMMING_ERROR = Pattern.compile("^panic: (runtime error|interface conversion): "
-            + "|^fatal error: concurrent map "
-            + "|^(Exception in thread .*|Terminating due to) java\\.lang\\.(AssertionError|"
-            + "(NullPointer|\\w*IndexOutOfBounds|ClassCast|Arithmetic)Exception)");
 
     private static final Pattern PORT_TAKEN = Pattern.compile("(?i)address (already )?in use|EADDRINUSE");
     private static final Pattern EXHAUSTED = Pattern.compile(
@@ -67,12 +59,14 @@ record ExitDiagnosis(ProcessExit exit, Optional<CrashReport> report) {
     /** Returns whether the process ended in a panic or a trap, as opposed to reporting an error and exiting. */
     boolean panicked() {
         Integer status = exit.status();
-        return (status != null && TRAPPED.contains(status)) || mentions(PANIC) || hitProgrammingError();
+        return (status != null && TRAPPED.contains(status))
+                || mentions(RuntimeMessage.PANIC::matches)
+                || hitProgrammingError();
     }
 
     /** Returns whether a bug, such as a nil dereference, ended the process. A JVM may also survive one in a thread. */
     boolean hitProgrammingError() {
-        return (failed() || severity() == Severity.FATAL) && mentions(PROGRAMMING_ERROR);
+        return (failed() || severity() == Severity.FATAL) && mentions(RuntimeMessage.PROGRAMMING_ERROR::matches);
     }
 
     private boolean failed() {
@@ -119,12 +113,16 @@ record ExitDiagnosis(ProcessExit exit, Optional<CrashReport> report) {
         return mentions(TIMEOUT);
     }
 
-    /** Searches the error and its causes, but no unrelated line of the log. */
     private boolean mentions(Pattern pattern) {
+        return mentions(pattern.asPredicate());
+    }
+
+    /** Searches the error and its causes, but no unrelated line of the log. */
+    private boolean mentions(Predicate<String> sought) {
         return Stream.concat(
                         report.map(CrashReport::message).stream(),
-                        lines().stream().filter(line -> line.startsWith("Caused by: ")))
-                .anyMatch(pattern.asPredicate());
+                        lines().stream().filter(line -> line.startsWith(RuntimeMessage.CAUSED_BY)))
+                .anyMatch(sought);
     }
 
     /** Returns what identifies this kind of exit across runs. */

@@ -1,13 +1,13 @@
 package io.schism.lockstep.spi.engine;
 
 import io.schism.api.spi.process.CrashReport;
+import io.schism.base.spi.crash.RuntimeMessage;
 import io.schism.results.spi.run.Incident.LoggedError;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 /** Selects the exceptions that a node of a stalled cluster has logged, which often name the cause. */
 final class StallLog {
     private static final int MAX_EXCEPTIONS = 5;
-    private static final Pattern EXCEPTION = Pattern.compile("\\b[A-Z]\\w*+(?<=Exception|Error): .*");
 
     private StallLog() {}
 
@@ -37,26 +36,24 @@ final class StallLog {
     /** Like {@link #exceptions}, for those whose message has the ID of a node as a whole word. */
     static List<String> exceptionsNaming(String id, String log) {
         Pattern naming = Pattern.compile("(?:Exception|Error): .*(?<!\\w)" + Pattern.quote(id) + "(?!\\w)");
-        String lines = linesWithExceptions(log).filter(naming.asPredicate()).collect(Collectors.joining("\n"));
+        String lines = exceptionsIn(log).filter(naming.asPredicate()).collect(Collectors.joining("\n"));
         return exceptions("", lines).stream().map(LoggedError::text).toList();
     }
 
     /** Returns the first exception in a log, in one line. */
     static Optional<String> firstException(String log) {
-        return EXCEPTION.matcher(log).results().findFirst().map(found -> CrashReport.printable(found.group()));
+        return exceptionsIn(log).findFirst().map(CrashReport::printable);
     }
 
-    /** A stalled node can log megabytes, on which a pattern alone is slow. */
-    private static Stream<String> linesWithExceptions(String log) {
-        return log.lines().filter(line -> line.contains("Exception: ") || line.contains("Error: "));
+    private static Stream<String> exceptionsIn(String log) {
+        return log.lines().flatMap(line -> RuntimeMessage.exceptionIn(line).stream());
     }
 
     private static void collect(String log, boolean duringHeal, Map<String, LoggedError> latest) {
-        String candidates = linesWithExceptions(log).collect(Collectors.joining("\n"));
-        for (Matcher exception = EXCEPTION.matcher(candidates); exception.find(); ) {
-            String kind = exception.group().replaceAll("\\w*\\d\\w*", "");
+        for (String exception : exceptionsIn(log).toList()) {
+            String kind = exception.replaceAll("\\w*\\d\\w*", "");
             latest.remove(kind);
-            latest.put(kind, new LoggedError(CrashReport.printable(exception.group()), duringHeal));
+            latest.put(kind, new LoggedError(CrashReport.printable(exception), duringHeal));
         }
     }
 }

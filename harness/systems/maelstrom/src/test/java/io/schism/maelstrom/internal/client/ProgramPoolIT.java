@@ -40,7 +40,7 @@ class ProgramPoolIT {
             echo oops >&2; exit 3 | exited with status 3 during write (oops)
             sleep 120             | did not respond to write
             echo hello            | responded to write with `hello`
-            cat /dev/zero         | one JSON object per line
+            cat /dev/zero         | exceeds the limit of 16,777,216 characters
             id=1; reply write_ok  | "in_reply_to" must be
             reply error           |
             """)

@@ -1,4 +1,4 @@
-package io.schism.core.internal.logs;
+package io.schism.base.spi.crash;
 
 import java.util.List;
 import java.util.function.ObjLongConsumer;
@@ -10,26 +10,7 @@ import org.jspecify.annotations.Nullable;
  * alone does not count, because systems log many handled exceptions during faults. Python tracebacks do count, because
  * they look the same for handled and uncaught exceptions. Not thread-safe.
  */
-final class CrashParser {
-    /** Matches the start of a crash line that includes the error message. */
-    private static final Pattern ERROR = Pattern.compile(String.join(
-            "|",
-            "Exception in thread \".*\" \\S|Terminating due to java\\.lang\\.", // JVM
-            "panic: |fatal error: ", // Go
-            "thread '.*' .*has overflowed its stack|thread \\d+ panic: ", // Rust, Zig
-            "FATAL ERROR: |Unhandled [Ee]xception[.:] |(PHP )?Fatal error: ", // Node.js, .NET, PHP, Swift, OCaml
-            "\\S+: \\S+:\\d+: .*Assertion .* failed|==\\d+==ERROR: \\w+Sanitizer", // C
-            "\\S+:\\d+:in .*\\([A-Z][\\w:]*\\)$")); // Ruby
-
-    /** Matches the start of a crash header, a line that is followed by the error message. */
-    private static final Pattern HEADER = Pattern.compile(String.join(
-            "|",
-            "thread '.*' .*panicked at .*:$", // Rust
-            "terminate called after ", // C++
-            "# A fatal error has been detected by the Java Runtime"));
-
-    /** Matches the single-line crash messages of Rust before 1.73, and of C++ without an exception object. */
-    private static final Pattern SINGLE_LINE = Pattern.compile("thread '.*' panicked at |terminate called without ");
+public final class CrashParser {
 
     /**
      * Phrases that the uncaught-exception handlers of Ratis, Kafka, Go's HTTP server and Kubernetes log. They can
@@ -67,12 +48,12 @@ final class CrashParser {
     private record Crash(String text, long line) {}
 
     /** Creates a parser that passes the text and line number of each crash to {@code listener}. */
-    CrashParser(ObjLongConsumer<String> listener) {
+    public CrashParser(ObjLongConsumer<String> listener) {
         this.listener = listener;
     }
 
     /** Parses the next line of the log. */
-    void accept(String raw, long number) {
+    public void accept(String raw, long number) {
         String line = raw.stripTrailing();
         if (line.isEmpty() || line.equals("#") || continues(line, number)) {
             return;
@@ -81,11 +62,11 @@ final class CrashParser {
             python = null;
         }
         flushPython();
-        if (line.endsWith("Traceback (most recent call last):") && !line.startsWith(" ")) {
+        if (RuntimeMessage.TRACEBACK.matches(line)) {
             await(State.IN_TRACEBACK, line, number);
-        } else if (starts(HEADER, line)) {
+        } else if (RuntimeMessage.HEADER.matches(line)) {
             await(State.AFTER_HEADER, line, number);
-        } else if (starts(ERROR, line) || starts(SINGLE_LINE, line)) {
+        } else if (RuntimeMessage.UNCAUGHT.matches(line)) {
             listener.accept(line, number);
         } else if (LOGGED.stream().anyMatch(line::contains)) {
             await(State.AFTER_LOGGED, line, number);
@@ -98,7 +79,7 @@ final class CrashParser {
     }
 
     /** Reports any crash that is still pending at the end of the log. */
-    void finish() {
+    public void finish() {
         flushPython();
         if (state != State.IDLE && state != State.AFTER_CARET) {
             listener.accept(pending, pendingLine);
@@ -115,7 +96,7 @@ final class CrashParser {
             }
             case AFTER_HEADER -> listener.accept(pending + " " + line.strip(), pendingLine);
             case AFTER_LOGGED -> {
-                boolean exception = starts(JAVA_EXCEPTION, line);
+                boolean exception = JAVA_EXCEPTION.matcher(line).lookingAt();
                 listener.accept(exception ? line : pending, pendingLine);
                 return exception;
             }
@@ -145,9 +126,5 @@ final class CrashParser {
             listener.accept(python.text(), python.line());
             python = null;
         }
-    }
-
-    private static boolean starts(Pattern pattern, String line) {
-        return pattern.matcher(line).lookingAt();
     }
 }
