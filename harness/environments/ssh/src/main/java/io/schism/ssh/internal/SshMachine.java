@@ -169,9 +169,7 @@ final class SshMachine implements Machine, AutoCloseable {
     private void release(SshSession session) {
         try {
             session.send("end\n");
-            while (!session.readLine("end").equals("clean")) {
-                // Skip the output of earlier commands.
-            }
+            session.readUntil("end", "clean"::equals, outputOfEarlierCommands -> {});
         } catch (FaultException e) {
             run("clean_up"); // the reaper is gone; use the control shell if the host is still reachable
         }

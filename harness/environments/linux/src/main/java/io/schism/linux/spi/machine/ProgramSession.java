@@ -4,6 +4,7 @@ import io.schism.base.spi.text.InputLimit;
 import io.schism.base.spi.text.LimitExceededException;
 import io.schism.base.spi.text.LineSplitter;
 import io.schism.base.spi.text.Texts;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.nemesis.FaultException;
 import java.io.IOException;
 import java.util.concurrent.BlockingQueue;
@@ -123,7 +124,7 @@ public abstract class ProgramSession implements AutoCloseable {
      * @throws FaultException as {@link #readLine} does, or if the response is too long or takes too long
      */
     public final String readUntil(String command, Predicate<String> isLast, Consumer<String> output) {
-        long start = System.nanoTime();
+        Deadline deadline = Deadline.after(InputLimit.SHELL_TIME.duration());
         long size = 0;
         String line = readLine(command);
         for (; !isLast.test(line); line = readLine(command)) {
@@ -132,7 +133,7 @@ public abstract class ProgramSession implements AutoCloseable {
                 throw new FaultException(
                         InputLimit.PROGRAM_OUTPUT.exceededBy("the output of " + location) + ": " + abbreviate(command));
             }
-            if (System.nanoTime() - start > InputLimit.SHELL_TIME.duration().toNanos()) {
+            if (deadline.passed()) {
                 throw new FaultException(
                         InputLimit.SHELL_TIME.exceededBy("a command in " + location) + ": " + abbreviate(command));
             }

@@ -177,19 +177,14 @@ final class PacketFilter {
         private synchronized String execute(String statements) {
             String end = "list table inet " + END_MARKER + ++sequence;
             nft.send(statements + "\n" + end + "\n");
-            StringBuilder errors = new StringBuilder();
-            String previous = "";
-            while (true) {
-                String line = nft.readLine(statements);
-                if (line.equals(end)) {
-                    return errors.toString(); // drop the previous line: it is the marker's error
-                }
+            List<String> errors = new ArrayList<>();
+            nft.readUntil(statements, end::equals, line -> {
                 if (!line.chars().allMatch(c -> c == '^' || c == '~' || Character.isWhitespace(c))) {
-                    errors.append(errors.isEmpty() || previous.isEmpty() ? "" : "; ")
-                            .append(previous);
-                    previous = line;
+                    errors.add(line);
                 }
-            }
+            });
+            // The last line is the marker's error.
+            return String.join("; ", errors.subList(0, Math.max(0, errors.size() - 1)));
         }
 
         void close() {

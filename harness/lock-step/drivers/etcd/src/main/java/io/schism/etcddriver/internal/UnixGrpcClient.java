@@ -1,5 +1,6 @@
 package io.schism.etcddriver.internal;
 
+import io.schism.base.spi.text.InputLimit;
 import io.schism.etcddriver.internal.SteppedEtcdStore.Receiver;
 import io.schism.etcddriver.internal.SteppedEtcdStore.Sender;
 import io.schism.etcddriver.internal.UnixSockets.Connection;
@@ -143,8 +144,15 @@ final class UnixGrpcClient implements UnixSockets.Receiver {
             Call call = calls.get(stream);
             if (call != null) {
                 ByteBuf unread = call.unread().writeBytes(data);
+                if (unread.readableBytes() >= PREFIX_BYTES
+                        && unread.getUnsignedInt(1) > InputLimit.FRAME_SIZE.value()) {
+                    end(
+                            stream,
+                            Status.RESOURCE_EXHAUSTED.withDescription(InputLimit.FRAME_SIZE.exceededBy("a response")));
+                    return consumed;
+                }
                 while (unread.readableBytes() >= PREFIX_BYTES
-                        && unread.readableBytes() - PREFIX_BYTES >= unread.getInt(1)) {
+                        && unread.readableBytes() - PREFIX_BYTES >= unread.getUnsignedInt(1)) {
                     byte[] message = new byte[unread.skipBytes(1).readInt()];
                     unread.readBytes(message).discardReadBytes();
                     deliveries.add(() -> call.receiver().received(message));
