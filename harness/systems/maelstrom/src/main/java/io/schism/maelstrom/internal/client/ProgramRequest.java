@@ -1,11 +1,11 @@
 package io.schism.maelstrom.internal.client;
 
+import io.schism.base.spi.json.Json;
 import io.schism.checkers.UsageException;
 import io.schism.maelstrom.internal.bus.ResponseSchema;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import shaded.schism.com.fasterxml.jackson.databind.DeserializationFeature;
 import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
@@ -16,7 +16,7 @@ import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
  * @param workload the workload that sends it; empty for other requests
  */
 record ProgramRequest(ObjectNode body, String workload) {
-    static final ObjectMapper JSON = new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    static final ObjectMapper JSON = Json.plainMapper();
 
     /** The fields that take the arguments of each {@code ClusterClient} operation, in general or in one workload. */
     private static final Map<String, List<String>> FIELDS = Map.ofEntries(

@@ -1,6 +1,7 @@
 package io.schism.maelstrom.internal.client;
 
 import io.schism.api.cluster.NotAppliedException;
+import io.schism.base.spi.json.Json;
 import io.schism.maelstrom.internal.bus.ErrorCodes;
 import io.schism.maelstrom.internal.bus.ProtocolViolations;
 import io.schism.workloads.client.StoreException;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
+import shaded.schism.com.fasterxml.jackson.databind.DeserializationFeature;
 import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
 import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
@@ -63,7 +65,11 @@ sealed interface ProgramResponse {
     static ProgramResponse parse(String line, ProgramRequest request, long messageId) throws ProgramException {
         String problem = "print one JSON object per line, and log to standard error";
         try {
-            if (ProgramRequest.JSON.readTree(line) instanceof ObjectNode body) {
+            if (Json.plainMapper()
+                            .reader()
+                            .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                            .readTree(line)
+                    instanceof ObjectNode body) {
                 require(body.path("in_reply_to").asLong() == messageId, "\"in_reply_to\" must be " + messageId);
                 return body.path("type").asText().equals("error") ? error(body, request) : success(body, request);
             }
