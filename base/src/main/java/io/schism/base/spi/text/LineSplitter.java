@@ -76,11 +76,6 @@ public final class LineSplitter {
         return partial.toString();
     }
 
-    /** Returns the number of characters consumed. */
-    public long offset() {
-        return offset;
-    }
-
     /** Passes on the lines that a piece completes. */
     public void append(String piece, LineSink sink) throws IOException {
         int from = 0;

@@ -1,8 +1,8 @@
 package io.schism.results.spi.logtext;
 
 import io.schism.base.spi.text.InputLimit;
-import io.schism.base.spi.text.LineSplitter;
 import io.schism.base.spi.text.LineSplitter.LineSink;
+import java.io.ByteArrayOutputStream;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,11 +17,17 @@ public final class LogFile {
     private static final int BUFFER_BYTES = 1 << 16;
 
     private final Path path;
-    private final LineSplitter splitter;
+    private final int maxLineBytes;
+
+    /** The current line is kept as bytes, because offsets count bytes, and a read may end within a character. */
+    private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+
+    private long lines;
+    private long offset;
 
     private LogFile(Path path, int maxLineBytes) {
         this.path = path;
-        this.splitter = new LineSplitter(maxLineBytes);
+        this.maxLineBytes = maxLineBytes;
     }
 
     /** Follows a log from its beginning. It need not exist yet. */
@@ -39,7 +45,9 @@ public final class LogFile {
         try (InputStream in = Files.newInputStream(path, LinkOption.NOFOLLOW_LINKS)) {
             log.read(in, Long.MAX_VALUE, sink);
         }
-        log.splitter.finish(decoding(sink));
+        if (log.line.size() > 0) {
+            log.emit(sink);
+        }
     }
 
     /**
@@ -49,11 +57,11 @@ public final class LogFile {
      * @throws IOException if the log is missing or unreadable
      */
     public void poll(long maxBytes, Consumer<String> consumer) throws IOException {
-        long appended = Files.size(path) - splitter.offset();
+        long appended = Files.size(path) - offset;
         if (appended > 0) {
             try (InputStream in = new FileInputStream(path.toFile())) {
-                in.skipNBytes(splitter.offset());
-                read(in, Math.min(appended, maxBytes), (line, number, end) -> consumer.accept(line));
+                in.skipNBytes(offset);
+                read(in, Math.min(appended, maxBytes), (text, number, end) -> consumer.accept(text));
             }
         }
     }
@@ -66,16 +74,31 @@ public final class LogFile {
             if (count < 0) {
                 return;
             }
-            splitter.append(new String(buffer, 0, count, StandardCharsets.ISO_8859_1), decoding(sink));
+            append(buffer, count, sink);
             left -= count;
         }
     }
 
-    /**
-     * Lines are split with one character per byte, so that offsets count bytes and a read may end within a character.
-     */
-    private static LineSink decoding(LineSink sink) {
-        return (bytes, number, end) -> sink.accept(
-                new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8), number, end);
+    private void append(byte[] bytes, int count, LineSink sink) throws IOException {
+        int from = 0;
+        while (from < count) {
+            int end = from;
+            while (end < count && bytes[end] != '\n') {
+                end++;
+            }
+            line.write(bytes, from, Math.min(end - from, maxLineBytes - line.size()));
+            offset += end - from;
+            if (end < count) {
+                offset++;
+                emit(sink);
+            }
+            from = end + 1;
+        }
+    }
+
+    private void emit(LineSink sink) throws IOException {
+        String text = line.toString(StandardCharsets.UTF_8);
+        line.reset();
+        sink.accept(text.endsWith("\r") ? text.substring(0, text.length() - 1) : text, ++lines, offset);
     }
 }
