@@ -15,6 +15,8 @@ public enum InputLimit {
 
     METRICS_LINE_LENGTH(1 << 20, "characters", "A line of a `/metrics` page"),
 
+    METRICS_SAMPLES(10_000_000, "samples", "The metrics that `tune` uses, in one file or from a server"),
+
     LOG_LINE_LENGTH(1 << 16, "characters", "A line of a log that `tune` reads; the rest of a longer line is ignored"),
 
     NESTING(500, "levels", "The nesting of lists, maps and elements"),
@@ -39,6 +41,8 @@ public enum InputLimit {
     REQUEST_SIZE(4_096, "bytes", "The body of a request to Schism's local web server"),
 
     REQUEST_TIME(30, "seconds", "The time for a request to reach that server; the connection is then closed"),
+
+    METRICS_QUERIES_TIME(600, "seconds", "The time for all queries of `tune --from-prometheus`"),
 
     // Nodes and helper programs
     MESSAGE_LENGTH(16 << 20, "characters", "A message of one line from a node, a client program or a helper program"),

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The ways in which etcd is run. Each names the source of its defaults and keys. */
 @SuppressWarnings("ImmutableEnumChecker") // the list is unmodifiable
@@ -128,14 +129,19 @@ enum EtcdDeployment implements DeploymentProfile {
     @Override
     public List<String> logCommands() {
         String journal = "ssh MEMBER journalctl -u " + (this == K3S ? "k3s" : "etcd") + " --since -7d >logs/MEMBER.log";
-        String week = " --prefix --tail=-1 --since=168h >logs/etcd.log";
-        String pods = "kubectl -n kube-system logs -l component=etcd" + week;
+        List<String> pods = podLogs("kubectl -n kube-system logs -l component=etcd");
         return switch (this) {
-            case FLAGS, ENV -> List.of(journal, pods);
+            case FLAGS, ENV -> Stream.concat(Stream.of(journal), pods.stream()).toList();
             case K3S -> List.of(journal);
-            case KUBEADM, RKE2 -> List.of(pods);
+            case KUBEADM, RKE2 -> pods;
             case TALOS -> List.of("talosctl -n MEMBER logs etcd >logs/MEMBER.log");
-            case OPENSHIFT -> List.of("oc -n openshift-etcd logs -l app=etcd -c etcd" + week);
+            case OPENSHIFT -> podLogs("oc -n openshift-etcd logs -l app=etcd -c etcd");
         };
+    }
+
+    /** Adds the previous container, which has what preceded a restart. A pod that has none is an error to kubectl. */
+    private static List<String> podLogs(String command) {
+        String week = command + " --prefix --tail=-1 --since=168h";
+        return List.of(week + " >logs/etcd.log", week + " --previous --ignore-errors >logs/etcd-previous.log");
     }
 }

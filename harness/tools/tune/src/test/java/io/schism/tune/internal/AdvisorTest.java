@@ -142,7 +142,8 @@ class AdvisorTest {
                 0,
                 true,
                 List.of(),
-                new ClusterLogs.OtherFiles(List.of(), List.of(), Map.of()),
+                new ClusterLogs.OtherFiles(List.of(), List.of(), Map.of(), List.of()),
+                new ClusterLogs.Mixed(List.of(), List.of()),
                 List.of(),
                 0);
         return StallProfile.observed(new Observations(Optional.of(logs), Optional.empty()), 3, Optional.empty());

@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +33,8 @@ class PrometheusClientTest {
         server.start();
         try {
             PrometheusClient client = new PrometheusClient(
-                    "http://" + user + "127.0.0.1:" + server.getAddress().getPort() + "/base/", Optional.of("secret"));
+                    "http://" + user + "127.0.0.1:" + server.getAddress().getPort() + "/base/",
+                    Map.of("PROMETHEUS_TOKEN", "secret"));
 
             assertThatThrownBy(() -> client.read(Set.of("up"), "up", "", Duration.ofDays(7)))
                     .hasMessageContaining("HTTP 302")
@@ -52,7 +53,7 @@ class PrometheusClientTest {
         "http://[::1"
     })
     void rejectsAMalformedHostOrPort(String url) {
-        assertThatThrownBy(() -> new PrometheusClient(url, Optional.empty()))
+        assertThatThrownBy(() -> new PrometheusClient(url, Map.of()))
                 .isInstanceOf(IOException.class)
                 .hasMessage("the URL must look like http://prometheus:9090");
     }
@@ -60,6 +61,6 @@ class PrometheusClientTest {
     @ParameterizedTest
     @CsvSource({"http://my_prometheus:65535", "http://[::1]:9090/prefix", "https://prometheus"})
     void acceptsAWellFormedHostAndPort(String url) {
-        assertThatCode(() -> new PrometheusClient(url, Optional.empty())).doesNotThrowAnyException();
+        assertThatCode(() -> new PrometheusClient(url, Map.of())).doesNotThrowAnyException();
     }
 }

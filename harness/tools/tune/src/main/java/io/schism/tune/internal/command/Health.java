@@ -90,7 +90,9 @@ record Health(String status, String summary, List<Problem> problems) {
                         .filter(count -> count > 0)
                         .map(count ->
                                 " Not listed: " + Formats.count(count, "warning") + " that another event explains.")
-                        .orElse("");
+                        .orElse("")
+                + new ClusterDiagnosis(observed)
+                        .reservations().stream().map(sentence -> " " + sentence).collect(Collectors.joining());
         if (serious.stream().anyMatch(problem -> !problem.inconclusive)) {
             return new Health("unhealthy", Formats.count(serious.size(), "problem") + data, problems);
         }
@@ -99,7 +101,7 @@ record Health(String status, String summary, List<Problem> problems) {
         }
         if (observed.membersWithGaps() > 0) {
             String gaps = " The logs of " + Formats.count(observed.membersWithGaps(), "member")
-                    + " are missing or cut; add them, or state a smaller cluster with --nodes.";
+                    + " are missing or cut; add them, one file for each, or state a smaller cluster with --nodes.";
             return new Health("unknown", "No cause was identified" + data + gaps, problems);
         }
         return Objection.toInput(observed).isEmpty()

@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -39,7 +38,9 @@ final class InputOptions {
     @Option(
             names = "--from-prometheus",
             paramLabel = "URL",
-            description = "Query the metrics from this server. Set PROMETHEUS_TOKEN to send a bearer token.")
+            description =
+                    "Query the metrics from this server. Set PROMETHEUS_TOKEN for a bearer token, PROMETHEUS_HEADERS"
+                            + " for a tenant, and PROMETHEUS_CA_FILE for a private authority.")
     private @Nullable String prometheus;
 
     @Option(names = "--since", paramLabel = "TIME", description = "The period to query (default: 7d).")
@@ -83,8 +84,7 @@ final class InputOptions {
             if (prometheus == null) {
                 return ClusterMetrics.read(metrics, names);
             }
-            PrometheusClient server =
-                    new PrometheusClient(prometheus, Optional.ofNullable(System.getenv("PROMETHEUS_TOKEN")));
+            PrometheusClient server = new PrometheusClient(prometheus, System.getenv());
             return ClusterMetrics.query(server, selector.replaceAll("^\\{|\\}$", ""), period(), names);
         } catch (IOException e) {
             throw new UsageException(option + ": " + e.getMessage());

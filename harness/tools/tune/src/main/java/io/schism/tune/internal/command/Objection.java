@@ -141,6 +141,21 @@ record Objection(Reach reach, String text) {
                 .filter(files -> !files.isEmpty())
                 .ifPresent(files -> found.add(incomplete("some files were not understood: "
                         + ClusterDiagnosis.abbreviated(files) + ". Convert them to text, or leave them out.")));
+        observed.logs()
+                .map(logs -> logs.mixed().files())
+                .filter(files -> !files.isEmpty())
+                .ifPresent(files -> found.add(
+                        0,
+                        incomplete("the lines of several members cannot be told apart in "
+                                + ClusterDiagnosis.abbreviated(files) + ". Pass one file for each member.")));
+        observed.metrics()
+                .map(ClusterMetrics::warnings)
+                .filter(warnings -> !warnings.isEmpty())
+                .ifPresent(warnings -> found.add(
+                        0,
+                        incomplete("the metrics may be partial, because their server warned: "
+                                + ClusterDiagnosis.abbreviated(warnings)
+                                + ". Query again when it answers without a warning.")));
         LeaderlessMembers.of(observed).ifPresent(members -> found.add(0, toLeaderless(members)));
         for (ClusterMetrics.Member member : observed.measured()) {
             member.lacking()

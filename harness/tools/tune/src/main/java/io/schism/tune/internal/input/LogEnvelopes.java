@@ -4,16 +4,19 @@ import io.schism.base.InputException;
 import io.schism.base.spi.text.InputLimit;
 import io.schism.base.spi.text.LineSplitter;
 import io.schism.base.spi.text.TextFiles;
+import io.schism.base.spi.text.Texts;
 import io.schism.results.spi.logtext.TimestampParser;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.Reader;
 import java.nio.charset.CodingErrorAction;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -24,6 +27,7 @@ import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
 import shaded.schism.com.fasterxml.jackson.databind.MappingIterator;
 import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+import shaded.schism.org.apache.commons.io.input.ProxyReader;
 
 /** Removes what log collectors wrap around the messages in one file. Envelopes may be nested. Not thread-safe. */
 public final class LogEnvelopes {
@@ -57,8 +61,9 @@ public final class LogEnvelopes {
                     "(?<time>\\d{13})(?<origin>)\\t", // Grafana's text export
                     TIME + "(?<origin>)\\s(?=\\{|(?:raft)?\\d{4}[-/])", // kubectl logs --timestamps
                     // talosctl, Docker Compose
-                    "(?<time>)(?<origin>[a-z\\d][\\w.:-]{0,252})(?::| ++\\|) (?=\\{|(?:raft)?\\d{4}[-/])",
-                    "(?<time>)(?<origin>[a-z][\\w.-]{0,252}[-_]\\d++) ++\\| ", // Docker Compose, before a stack trace
+                    "(?<time>)(?<origin>\\p{Alnum}[\\w.:-]{0,252})(?::| ++\\|) (?=\\{|(?:raft)?\\d{4}[-/])",
+                    "(?<time>)(?<origin>\\p{Alpha}[\\w.-]{0,252}[-_]\\d++) ++\\| ", // Docker Compose, before a stack
+                    // trace
                     // stern: an optional namespace, the pod and the container
                     "(?<time>)(?:[a-z][\\w-]*+ )?(?<origin>[a-z][\\w.-]*+) [a-z][\\w-]*+ "
                             + "(?=\\{\"level\"|(?:raft)?\\d{4}[-/]\\d\\d[-/]\\d\\d[T ])")
@@ -110,11 +115,7 @@ public final class LogEnvelopes {
             int length = Math.max(0, text.read(head));
             text.reset();
             if (DOCUMENT.matcher(new String(head, 0, length)).lookingAt()) {
-                MappingIterator<JsonNode> documents =
-                        Jackson.MAPPER.readerFor(JsonNode.class).readValues(text);
-                while (documents.hasNextValue()) {
-                    envelopes.document(documents.nextValue());
-                }
+                envelopes.documents(file, text);
             } else {
                 LineSplitter.split(text, InputLimit.LOG_LINE_LENGTH.value(), envelopes::line);
                 envelopes.unwrap("", "", envelopes.partial.toString(), 0);
@@ -125,6 +126,26 @@ public final class LogEnvelopes {
             throw new IOException(e.getMessage(), e);
         } catch (IOException e) {
             throw new IOException(file + " cannot be read (" + e.getMessage() + ")", e);
+        }
+    }
+
+    /** Reads JSON documents, or the elements of an array. Each is held in memory, so its size has a limit. */
+    private void documents(String file, Reader text) throws IOException {
+        AtomicLong length = new AtomicLong();
+        Reader limited = new ProxyReader(text) {
+            @Override
+            protected void afterRead(int count) {
+                if (length.addAndGet(count) > InputLimit.RESPONSE_SIZE.value()) {
+                    throw InputLimit.RESPONSE_SIZE.exceededBy(
+                            "a JSON document in " + file, "export the log as lines, or in several files");
+                }
+            }
+        };
+        MappingIterator<JsonNode> documents =
+                Jackson.MAPPER.readerFor(JsonNode.class).readValues(limited);
+        while (documents.hasNextValue()) {
+            document(documents.nextValue());
+            length.set(0);
         }
     }
 
@@ -143,7 +164,8 @@ public final class LogEnvelopes {
         }
     }
 
-    private void line(String line) {
+    private void line(String colored) {
+        String line = Texts.withoutColors(colored);
         raw = line;
         number++;
         Matcher part = CRI_PART.matcher(line);
@@ -169,7 +191,8 @@ public final class LogEnvelopes {
         }
     }
 
-    private void unwrap(String origin, String time, String text, int depth) {
+    private void unwrap(String origin, String time, String colored, int depth) {
+        String text = Texts.withoutColors(colored); // an envelope may have escaped the codes
         // Most lines are zap's own records, which need not be searched for an envelope.
         boolean wrapped = depth < MAX_DEPTH && !ZAP_RECORD.matcher(text).lookingAt();
         if (wrapped && text.startsWith("{")) {

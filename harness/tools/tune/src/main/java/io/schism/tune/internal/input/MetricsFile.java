@@ -1,12 +1,13 @@
 package io.schism.tune.internal.input;
 
 import io.schism.base.InputException;
+import io.schism.base.spi.text.InputLimit;
 import io.schism.base.spi.text.TextFiles;
 import java.io.FileInputStream;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.Reader;
-import java.io.StringWriter;
+import java.io.LineNumberReader;
 import java.nio.charset.CodingErrorAction;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,12 +21,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
-import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.MappingIterator;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 
 /**
  * Reads a page in the Prometheus text exposition format, or JSON responses to range queries. See
@@ -42,8 +41,8 @@ public final class MetricsFile {
     public static final Duration PAGE_TIME_ERROR = Duration.ofSeconds(130);
 
     private static final Pattern SAMPLE =
-            Pattern.compile("([a-zA-Z_:][\\w:]*+)(?:\\s*+\\{(.*)\\})?\\s+(\\S+)(?:\\s+(\\S+))?\\s*");
-    private static final Pattern LABEL = Pattern.compile("(\\w++)\\s*+=\\s*+\"((?:[^\"\\\\]++|\\\\.)*+)\"");
+            Pattern.compile("([a-zA-Z_:][\\w:]*+)(?:\\s*+\\{(.*)\\})?\\s++(\\S++)(?:\\s++(\\S++))?\\s*+");
+    private static final Pattern LABEL = Pattern.compile("(?<!\\w)(\\w++)\\s*+=\\s*+\"((?:[^\"\\\\]++|\\\\.)*+)\"");
 
     /**
      * One time series.
@@ -54,50 +53,95 @@ public final class MetricsFile {
     public record Series(
             Optional<Path> page, String name, Map<String, String> labels, NavigableMap<Double, Double> values) {}
 
+    /**
+     * The wanted series of a file or server.
+     *
+     * @param warnings what the server said against their completeness
+     */
+    public record Metrics(List<Series> series, List<String> warnings) {}
+
     private record Sample(String name, Map<String, String> labels, double value, OptionalDouble millis) {}
 
     private MetricsFile() {}
 
     /**
-     * Reads all series of a file or pipe.
+     * Reads a file or pipe.
      *
+     * @param wanted selects the metrics to keep, by name
      * @throws IOException if the file cannot be read, is empty, or is in neither format; the message names it
      */
-    public static List<Series> read(Path path) throws IOException {
-        StringWriter content = new StringWriter();
+    public static Metrics read(Path path, Predicate<String> wanted) throws IOException {
         try (InputStream bytes = new FileInputStream(path.toFile());
-                Reader reader = TextFiles.open(bytes, path.toString(), CodingErrorAction.REPLACE)) {
-            reader.transferTo(content);
+                LineNumberReader text =
+                        new LineNumberReader(TextFiles.open(bytes, path.toString(), CodingErrorAction.REPLACE))) {
+            int first = skipComments(path, text);
+            if (first < 0) {
+                throw new IOException(path + " is empty; save the output of curl http://MEMBER:PORT/metrics");
+            }
+            if (first != '{') {
+                return new Metrics(page(path, text, wanted), List.of());
+            }
+            RangeResponses responses = new RangeResponses(path.toString(), wanted, UnaryOperator.identity());
+            List<Series> series = responses.read(text);
+            if (!responses.foundSeries()) {
+                throw new IOException(path + " has no series" + responses.describeWarnings()
+                        + "; check the query and its time range");
+            }
+            return new Metrics(series, responses.warnings());
+        } catch (FileNotFoundException e) {
+            throw new IOException(path + " cannot be read (" + e.getMessage() + ")", e);
         } catch (InputException e) {
             throw new IOException(e.getMessage(), e);
-        } catch (IOException e) {
-            throw new IOException(path + " cannot be read (" + e.getMessage() + ")", e);
         }
-        String text = content.toString().strip();
-        if (text.isEmpty()) {
-            throw new IOException(path + " is empty; save the output of curl http://MEMBER:PORT/metrics");
-        }
-        List<Series> series = text.startsWith("{") ? range(path.toString(), text) : page(path, text);
-        if (series.isEmpty()) {
-            throw new IOException(path + " has no series; check the query and its time range");
-        }
-        return series;
     }
 
-    private static List<Series> page(Path path, String text) throws IOException {
+    /** Skips white space and comments. Returns the next character without consuming it, or -1 at the end. */
+    private static int skipComments(Path path, LineNumberReader text) throws IOException {
+        while (true) {
+            text.mark(2);
+            int next = text.read();
+            if (next == '#') {
+                restOfLine(path, text);
+            } else if (!Character.isWhitespace(next)) {
+                text.reset();
+                return next;
+            }
+        }
+    }
+
+    private static String restOfLine(Path path, LineNumberReader text) throws IOException {
+        StringBuilder line = new StringBuilder();
+        for (int next = text.read(); next >= 0 && next != '\n'; next = text.read()) {
+            if (line.length() == InputLimit.METRICS_LINE_LENGTH.value()) {
+                throw InputLimit.METRICS_LINE_LENGTH.exceededBy(
+                        "line " + (text.getLineNumber() + 1) + " of " + path, "check that it is a /metrics page");
+            }
+            line.append((char) next);
+        }
+        return line.toString();
+    }
+
+    static void requireFewSamples(String source, long count) throws IOException {
+        if (count > InputLimit.METRICS_SAMPLES.value()) {
+            throw new IOException(InputLimit.METRICS_SAMPLES.exceededBy(source)
+                    + "; select one cluster, or query with a longer step");
+        }
+    }
+
+    private static List<Series> page(Path path, LineNumberReader text, Predicate<String> wanted) throws IOException {
         List<Sample> samples = new ArrayList<>();
         Map<List<Object>, Double> seen = new HashMap<>();
-        int number = 0;
-        for (String line : (Iterable<String>) text.lines()::iterator) {
-            number++;
-            if (line.isBlank() || line.startsWith("#")) {
-                continue;
-            }
+        while (skipComments(path, text) >= 0) {
+            int number = text.getLineNumber() + 1;
+            String line = restOfLine(path, text);
             Matcher found = SAMPLE.matcher(line);
             OptionalDouble value = found.matches() ? number(found.group(3)) : OptionalDouble.empty();
             if (value.isEmpty()) {
-                throw new IOException(path + ":" + number
-                        + " is not a Prometheus sample; save a complete /metrics page, or a range query as JSON");
+                throw new IOException(path + ":" + number + " is not a Prometheus sample; remove that line if it is a"
+                        + " title or a prompt, or save a complete /metrics page, or a range query as JSON");
+            }
+            if (!wanted.test(found.group(1)) && !found.group(1).equals(LAST_GC_TIME)) {
+                continue;
             }
             Sample sample = new Sample(
                     found.group(1),
@@ -108,7 +152,10 @@ public final class MetricsFile {
             if (earlier != null && !earlier.equals(sample.value)) {
                 throw new IOException(path + ":" + number + " repeats a series; save each page in its own file");
             }
-            samples.add(sample);
+            if (earlier == null) {
+                samples.add(sample);
+                requireFewSamples(path.toString(), samples.size());
+            }
         }
         // Copying a file changes its modification time, so trust that only if the page agrees with it.
         double modifiedAt = Files.getLastModifiedTime(path).toMillis() / 1e3;
@@ -120,52 +167,13 @@ public final class MetricsFile {
         boolean plausible = modifiedAt >= collectedAt - 1 && modifiedAt <= collectedAt + PAGE_TIME_ERROR.toSeconds();
         double savedAt = plausible ? modifiedAt : collectedAt;
         return samples.stream()
-                .filter(sample -> Double.isFinite(sample.value))
+                .filter(sample -> wanted.test(sample.name) && Double.isFinite(sample.value))
                 .map(sample -> new Series(
                         Optional.of(path),
                         sample.name,
                         sample.labels,
                         new TreeMap<>(Map.of(sample.millis.orElse(savedAt * 1e3) / 1e3, sample.value))))
                 .toList();
-    }
-
-    /** Parses one response, or several that were concatenated. */
-    static List<Series> range(String source, String text) throws IOException {
-        List<Series> series = new ArrayList<>();
-        try (MappingIterator<JsonNode> responses =
-                new ObjectMapper().readerFor(JsonNode.class).readValues(text)) {
-            for (JsonNode response : responses.readAll()) {
-                if (!response.at("/data/resultType").asText().equals("matrix")) {
-                    throw new IOException(source + " is not the result of a range query; use /api/v1/query_range");
-                }
-                for (JsonNode result : response.at("/data/result")) {
-                    series.add(series(source, result));
-                }
-            }
-        } catch (JsonProcessingException e) {
-            throw new IOException(source + " is not valid JSON; save the complete response of /api/v1/query_range", e);
-        }
-        series.removeIf(each -> each.values.isEmpty());
-        return series;
-    }
-
-    private static Series series(String source, JsonNode result) throws IOException {
-        Map<String, String> labels = new TreeMap<>();
-        for (Map.Entry<String, JsonNode> label : result.path("metric").properties()) {
-            labels.put(label.getKey(), label.getValue().asText());
-        }
-        String name = labels.remove("__name__");
-        if (name == null) {
-            throw new IOException(
-                    source + " has series without a name; query the raw counters, without rate() or sum()");
-        }
-        NavigableMap<Double, Double> values = new TreeMap<>();
-        for (JsonNode point : result.path("values")) {
-            number(point.path(1).asText()).stream()
-                    .filter(Double::isFinite)
-                    .forEach(value -> values.put(point.path(0).asDouble(), value));
-        }
-        return new Series(Optional.empty(), name, labels, values);
     }
 
     static Map<String, String> labels(String text) {

@@ -34,6 +34,7 @@ import java.util.TreeMap;
  * @param verbose whether the logs contain messages of the level at which elections are logged
  * @param unparsed {@code FILE:LINE} of each line that may be about a stall or an election, but could not be parsed
  * @param others the files in which no line was recognized
+ * @param mixed what cannot be attributed to a member
  * @param findings the problems that the logs show
  * @param effects the number of warnings that are no finding, because another event at that time explains them
  */
@@ -51,6 +52,7 @@ public record ClusterLogs(
         boolean verbose,
         List<String> unparsed,
         OtherFiles others,
+        Mixed mixed,
         List<Finding> findings,
         int effects) {
     /** The cause of an election, as far as the logs show it. */
@@ -104,8 +106,17 @@ public record ClusterLogs(
      * @param skipped those of other programs
      * @param unreadable those that may be damaged or compressed logs of a member
      * @param configurations the text of each file that sets timeouts, by its path
+     * @param failures why files among the unreadable ones could not be read
      */
-    public record OtherFiles(List<String> skipped, List<String> unreadable, Map<String, String> configurations) {}
+    public record OtherFiles(
+            List<String> skipped, List<String> unreadable, Map<String, String> configurations, List<String> failures) {}
+
+    /**
+     * The logs in which the lines of several members cannot be told apart.
+     *
+     * @param settings the settings that their members logged last
+     */
+    public record Mixed(List<String> files, List<Setting> settings) {}
 
     /**
      * A logged setting.

@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,8 +27,10 @@ import java.util.stream.Collectors;
  * What the Prometheus metrics of a cluster say about its disks, its network and its elections. Immutable.
  *
  * @param members the members, sorted by name; never empty
+ * @param warnings what the server said against the completeness of its responses
+ * @param asked the period that was queried; empty for files
  */
-public record ClusterMetrics(List<Member> members, MetricNames names) {
+public record ClusterMetrics(List<Member> members, MetricNames names, List<String> warnings, Optional<Duration> asked) {
     /** Targets that differ in these labels belong to different clusters, or were scraped twice. */
     private static final List<String> CLUSTER_LABELS = List.of("cluster", "namespace", "job", "prometheus_replica");
 
@@ -69,6 +72,7 @@ public record ClusterMetrics(List<Member> members, MetricNames names) {
 
     public ClusterMetrics {
         members = List.copyOf(members);
+        warnings = List.copyOf(warnings);
     }
 
     /**
@@ -81,20 +85,22 @@ public record ClusterMetrics(List<Member> members, MetricNames names) {
     public static ClusterMetrics read(List<Path> paths, MetricNames names) throws IOException {
         Set<String> wanted = wanted(names);
         List<Series> series = new ArrayList<>();
+        Set<String> warnings = new LinkedHashSet<>();
         for (Path file : InputFiles.find(paths)) {
-            if (!series.addAll(MetricsFile.read(file).stream()
-                    .filter(each -> wanted.contains(each.name()))
-                    .toList())) {
+            MetricsFile.Metrics found = MetricsFile.read(file, wanted::contains);
+            warnings.addAll(found.warnings());
+            if (!series.addAll(found.series())) {
                 throw new IOException(file + " lacks " + names.logSync() + "_bucket; save the metrics of the members");
             }
         }
-        return of(series, names);
+        return new ClusterMetrics(members(series, names), names, List.copyOf(warnings), Optional.empty());
     }
 
     /** As {@link #read}, for the series of a Prometheus server that match the labels, in the period that ends now. */
     public static ClusterMetrics query(PrometheusClient server, String labels, Duration period, MetricNames names)
             throws IOException {
-        return of(server.read(wanted(names), names.leaderChanges(), labels, period), names);
+        MetricsFile.Metrics found = server.read(wanted(names), names.leaderChanges(), labels, period);
+        return new ClusterMetrics(members(found.series(), names), names, found.warnings(), Optional.of(period));
     }
 
     private static Set<String> wanted(MetricNames names) {
@@ -111,7 +117,7 @@ public record ClusterMetrics(List<Member> members, MetricNames names) {
                 MetricsFile.START_TIME);
     }
 
-    private static ClusterMetrics of(List<Series> series, MetricNames names) throws IOException {
+    private static List<Member> members(List<Series> series, MetricNames names) throws IOException {
         if (series.stream().map(each -> each.page().isPresent()).distinct().count() > 1) {
             throw new IOException("pages and range queries would count the same events twice; pass only one kind");
         }
@@ -156,7 +162,7 @@ public record ClusterMetrics(List<Member> members, MetricNames names) {
             throw new IOException("the members belong to " + byKnownIds.size() + " clusters, " + byKnownIds.values()
                     + "; select one cluster, such as with --selector");
         }
-        return new ClusterMetrics(List.copyOf(members.values()), names);
+        return List.copyOf(members.values());
     }
 
     /** Adds a member to its cluster. Members that know a common ID are in the same one. */

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds the member that wrote each line about one Raft group, and what happened. Single use; not thread-safe. */
@@ -34,13 +35,18 @@ final class LogObserver {
         nameMembers();
         Map<String, List<Period>> periods = new TreeMap<>();
         List<Entry<LogEvent>> entries = new ArrayList<>();
+        List<Source> mixed = new ArrayList<>();
         for (Source source : sources) {
             List<String> writers = writers(source);
+            boolean oneWriter = writers.size() == 1 && !source.interleaving.hasSeveralWriters();
+            if (!oneWriter && isMixed(source, writers)) {
+                mixed.add(source);
+            }
             for (String writer : writers) {
                 source.period.ifPresent(periods.computeIfAbsent(writer, name -> new ArrayList<>())::add);
             }
             for (Entry<LogEvent> entry : source.entries.values()) {
-                String member = writers.size() == 1 ? writers.get(0) : name(entry.member());
+                String member = oneWriter ? writers.get(0) : name(entry.member());
                 entries.add(entry.with(member, entry.time()));
             }
         }
@@ -66,8 +72,36 @@ final class LogObserver {
                 sources.stream().anyMatch(source -> source.verbose),
                 sources.stream().flatMap(source -> source.unparsed.stream()).toList(),
                 others,
+                new ClusterLogs.Mixed(
+                        mixed.stream().map(source -> source.file).distinct().toList(),
+                        mixed.stream()
+                                .flatMap(source -> lastSettings(source, timeline))
+                                .distinct()
+                                .toList()),
                 findings.find(elections.reconnections()),
                 findings.effects());
+    }
+
+    /** Returns whether a source with several writers has lines that belong to none of them in particular. */
+    private boolean isMixed(Source source, List<String> writers) {
+        // A member that was replaced keeps its name, and gets a new ID.
+        boolean replaced =
+                source.aliases().stream().filter(alias -> !ids.contains(alias)).count() == 1;
+        return source.interleaving.hasSeveralWriters()
+                || (!replaced
+                        && source.entries.values().stream().anyMatch(entry -> !writers.contains(name(entry.member()))));
+    }
+
+    /** Returns the last setting under each name in a mixed source. Of those without a name, takes one per writer. */
+    private Stream<ClusterLogs.Setting> lastSettings(Source source, LogTimeline timeline) {
+        Map<String, List<Entry<LogEvent>>> byName = source.entries.values().stream()
+                .filter(entry -> entry.event() instanceof LogEvent.ElectionTimeout)
+                .sorted(Comparator.comparing(Entry<LogEvent>::time).reversed())
+                .collect(Collectors.groupingBy(entry -> name(entry.member()), TreeMap::new, Collectors.toList()));
+        return byName.entrySet().stream()
+                .flatMap(named -> named.getValue().stream()
+                        .limit(named.getKey().isEmpty() ? writers(source).size() : 1)
+                        .flatMap(entry -> timeline.setting(named.getKey(), entry.time()).stream()));
     }
 
     /** Returns the deployment that most lines name. */
@@ -109,6 +143,9 @@ final class LogObserver {
             List<String> names = source.aliases().stream()
                     .filter(alias -> !ids.contains(alias))
                     .toList();
+            if (source.interleaving.hasSeveralWriters()) {
+                continue;
+            }
             if (own.size() == 1 && names.size() == 1) {
                 namesById.putIfAbsent(own.get(0), names.get(0));
             } else if (own.size() == 1) {

@@ -4,7 +4,9 @@ import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.LogEvent;
 import io.schism.api.system.timeouts.LogEvent.Symptom;
 import io.schism.api.system.timeouts.TimeoutModel;
+import io.schism.base.InputException;
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.TextFiles;
 import io.schism.tune.internal.configuration.Configuration;
 import io.schism.tune.internal.input.InputFiles;
 import io.schism.tune.internal.input.LogEnvelopes;
@@ -12,7 +14,8 @@ import io.schism.tune.internal.observation.LogTimeline.Entry;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import java.io.StringWriter;
+import java.nio.charset.CodingErrorAction;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,6 +39,8 @@ import java.util.function.BinaryOperator;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import shaded.schism.org.apache.commons.io.IOUtils;
 
 /** Lets the systems interpret log files, and sets aside those of other programs. Single use; not thread-safe. */
 final class LogSources {
@@ -51,7 +56,7 @@ final class LogSources {
             Pattern.compile("[^\\x00-\\x08\\x{FFFD}]*+.|\\{(?!.*\\}$)(?!.*\"msg\":\"[^\"]*\")|[^{]*\":\"");
 
     private static final Pattern CONFIGURATION = Pattern.compile("(?:\\.(?:ya?ml|xml|properties|conf|env)|/config)$");
-    private static final int MAX_CONFIGURATION_BYTES = 1 << 20;
+    private static final int MAX_CONFIGURATION_LENGTH = 1 << 20;
     private static final int MAX_FOREIGN_LINES = 200;
     private static final List<String> HINTS = List.of("raft", "Raft", "group-", "pause", "\"caller", " | ");
 
@@ -69,6 +74,8 @@ final class LogSources {
     /** Related messages in one file. */
     static final class Source {
         final Key key;
+        final String file;
+        final Interleaving interleaving = new Interleaving();
 
         /** The IDs and names by which its writers call themselves. */
         final Set<LogEvent.Identity> identities = new LinkedHashSet<>();
@@ -82,7 +89,8 @@ final class LogSources {
         Optional<Period> period = Optional.empty();
         boolean verbose;
 
-        Source(Key key) {
+        Source(Key key, String file) {
+            this.file = file;
             this.key = key;
         }
 
@@ -132,7 +140,7 @@ final class LogSources {
     private final List<String> skipped = new ArrayList<>();
     private final List<String> damaged = new ArrayList<>();
     private final List<String> unreadable = new ArrayList<>();
-    private final List<IOException> failures = new ArrayList<>();
+    private final Map<String, IOException> failures = new LinkedHashMap<>();
     private final Map<String, String> configurations = new TreeMap<>();
 
     /** The time of the last dated line of the current file. */
@@ -166,13 +174,13 @@ final class LogSources {
             } catch (FileNotFoundException e) {
                 throw e;
             } catch (IOException e) {
-                failures.add(e);
+                failures.put(file.toString(), e);
                 unreadable.add(file.toString());
             }
         }
         if (sources.isEmpty()) {
             throw !failures.isEmpty()
-                    ? failures.get(0)
+                    ? failures.values().iterator().next()
                     : new IOException("no line in " + Formats.count(files.size(), "file") + " looks like a log of "
                             + String.join(" or ", systems.keySet())
                             + "; pass the logs of the members, or set --pause instead");
@@ -199,7 +207,11 @@ final class LogSources {
                 skipped.add(0, file + " (not understood)");
             }
         }
-        ClusterLogs.OtherFiles others = new ClusterLogs.OtherFiles(skipped, unreadable, configurations);
+        List<String> causes = unreadable.stream()
+                .flatMap(file -> Stream.ofNullable(failures.get(file)))
+                .map(failure -> String.valueOf(failure.getMessage()))
+                .toList();
+        ClusterLogs.OtherFiles others = new ClusterLogs.OtherFiles(skipped, unreadable, configurations, causes);
         Map<String, Set<String>> familiesByGroup = new TreeMap<>();
         sources.forEach(source -> familiesByGroup
                 .computeIfAbsent(source.key.group, group -> new HashSet<>())
@@ -222,12 +234,7 @@ final class LogSources {
 
     private void readFile(String file, InputStream content) throws IOException {
         if (CONFIGURATION.matcher(file).find()) {
-            String text = new String(content.readNBytes(MAX_CONFIGURATION_BYTES), StandardCharsets.UTF_8);
-            if (Configuration.setsTimeouts(file, text, systems.values())) {
-                configurations.put(file, text);
-            } else {
-                skipped.add(file);
-            }
+            readConfiguration(file, content);
             return;
         }
         Map<Key, Source> found = new LinkedHashMap<>();
@@ -238,7 +245,7 @@ final class LogSources {
         try {
             LogEnvelopes.read(file, content, this::mayBeOwn, message -> accept(found, file, stem, message));
         } catch (IOException e) {
-            failures.add(e);
+            failures.put(file, e);
             (recognized(found.values()).isEmpty() ? damaged : unreadable).add(file);
             return;
         }
@@ -256,8 +263,25 @@ final class LogSources {
                     .filter(deployment -> deployment.isNamedIn(file))
                     .forEach(deployment ->
                             own.forEach(source -> source.linesByDeployment.put(deployment, (long) Integer.MAX_VALUE)));
-        } else if (!file.endsWith("/")) { // an archive also has entries for its directories
+        } else {
             (unparsed.isEmpty() ? skipped : damaged).add(file);
+        }
+    }
+
+    private void readConfiguration(String file, InputStream content) throws IOException {
+        StringWriter text = new StringWriter();
+        try {
+            IOUtils.copyLarge(
+                    TextFiles.open(content, file, CodingErrorAction.REPLACE), text, 0, MAX_CONFIGURATION_LENGTH);
+        } catch (InputException e) {
+            failures.put(file, new IOException(e.getMessage(), e));
+            damaged.add(file);
+            return;
+        }
+        if (Configuration.setsTimeouts(file, text.toString(), systems.values())) {
+            configurations.put(file, text.toString());
+        } else {
+            skipped.add(file);
         }
     }
 
@@ -300,7 +324,7 @@ final class LogSources {
         List<LogEvent> events =
                 traces.computeIfAbsent(family, any -> new StackTraceContext()).complete(message.text(), reading.events);
         Key key = new Key(family, group(family, events, time), message.guessedYear());
-        Source source = found.computeIfAbsent(key, Source::new);
+        Source source = found.computeIfAbsent(key, any -> new Source(key, file));
         String location = file + ":" + message.number();
         if (events.contains(new LogEvent.Malformed()) || isUnread(message, reading.system.isPresent())) {
             source.unparsed.add(location);
@@ -333,6 +357,11 @@ final class LogSources {
                         location,
                         message.text()));
             }
+        }
+        if (reading.system.isPresent()) {
+            source.interleaving.add(message, writer);
+        } else {
+            source.interleaving.addOther(message);
         }
     }
 

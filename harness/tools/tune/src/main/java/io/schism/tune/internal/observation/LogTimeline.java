@@ -213,7 +213,7 @@ final class LogTimeline {
     }
 
     /** Returns the setting of a member at some time. An unlogged timeout keeps its default ratio to the heartbeat. */
-    private Optional<Setting> setting(String member, Instant time) {
+    Optional<Setting> setting(String member, Instant time) {
         Optional<Duration> heartbeat =
                 last(member, LogEvent.Heartbeat.class, time).map(entry -> entry.event.interval());
         Optional<Duration> election =

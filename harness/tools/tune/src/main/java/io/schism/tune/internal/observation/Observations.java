@@ -118,8 +118,9 @@ public record Observations(Optional<ClusterLogs> logs, Optional<ClusterMetrics> 
 
     /** Returns the distinct settings that the members logged last: complete ones first, then the shortest. */
     public List<ClusterLogs.Setting> settings() {
-        return logged().stream()
-                .flatMap(member -> member.setting().stream())
+        return Stream.concat(
+                        logged().stream().flatMap(member -> member.setting().stream()),
+                        logs.stream().flatMap(log -> log.mixed().settings().stream()))
                 .distinct()
                 .sorted(Comparator.comparing((ClusterLogs.Setting setting) -> !setting.complete())
                         .thenComparing(setting -> setting.timeouts().election()))

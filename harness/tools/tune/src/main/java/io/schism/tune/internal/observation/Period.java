@@ -18,6 +18,11 @@ public record Period(Instant from, Instant to) {
         return !time.isBefore(from) && !time.isAfter(to);
     }
 
+    /** Returns whether each starts before the other ends. */
+    boolean overlaps(Period other) {
+        return from.isBefore(other.to) && other.from.isBefore(to);
+    }
+
     /** Returns the shortest period that contains both. */
     public Period with(Period other) {
         return new Period(from.isBefore(other.from) ? from : other.from, to.isAfter(other.to) ? to : other.to);
