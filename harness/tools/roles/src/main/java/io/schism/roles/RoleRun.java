@@ -3,6 +3,7 @@ package io.schism.roles;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.text.Formats;
 import io.schism.base.spi.thread.DaemonThread;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
@@ -298,11 +299,11 @@ final class RoleRun {
 
     /** Holds the active fault, while the role makes changes that the target must not miss. */
     void hold(RoleInstance target, Duration duration) {
-        long end = now() + duration.toNanos();
+        Deadline end = Deadline.after(duration);
         do {
             disturb(target);
-            sleep(Duration.ofNanos(Math.min(DISTURB_INTERVAL.toNanos(), end - now())));
-        } while (now() < end);
+            sleep(Duration.ofNanos(Math.min(DISTURB_INTERVAL.toNanos(), end.remainingNanos())));
+        } while (!end.passed());
     }
 
     void disturb(RoleInstance target) {
@@ -377,8 +378,8 @@ final class RoleRun {
 
     /** Waits, and checks the history meanwhile. */
     void sleep(Duration duration) {
-        long end = now() + duration.toNanos();
-        while (now() < end) {
+        Deadline end = Deadline.after(duration);
+        while (!end.passed()) {
             pause();
             var unused = check();
         }

@@ -1,5 +1,6 @@
 package io.schism.nemesis.spi.run;
 
+import io.schism.base.spi.thread.Deadline;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.FaultException;
@@ -80,7 +81,7 @@ final class FaultRun implements Runnable {
      */
     private int measurementErrors;
 
-    private long chosenNanos;
+    private Deadline rolesExpire = Deadline.after(Duration.ZERO);
     private Duration held = Duration.ZERO;
     /** When the injection should start, relative to the start of the run. */
     private volatile Duration due;
@@ -234,7 +235,7 @@ final class FaultRun implements Runnable {
                     options.injectTimeout(),
                     () -> variant.create(resolved, controls, random),
                     tooLate -> {});
-            chosenNanos = System.nanoTime();
+            rolesExpire = Deadline.after(ROLE_VALIDITY);
             if (draw == 0 && controls.assumesLeader(planned)) {
                 awaitTurn();
             }
@@ -271,7 +272,7 @@ final class FaultRun implements Runnable {
 
     private void execute(Fault fault) {
         Before before = TargetStates.capture(fault, controls, options.verifyTimeout());
-        if (System.nanoTime() - chosenNanos > ROLE_VALIDITY.toNanos()) {
+        if (rolesExpire.passed()) {
             requireSameLeader();
         }
         // Arm before injecting, because the fault may cause the event before the injection returns.

@@ -8,6 +8,7 @@ import io.schism.api.system.Lifecycle;
 import io.schism.api.system.LogPatterns;
 import io.schism.base.spi.linkage.Linkage;
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.history.Exemption;
 import io.schism.checkers.spi.history.FaultPeriod;
@@ -145,7 +146,7 @@ public final class RecoveryCheck {
     private record NotReady(String reason, Duration waited) {}
 
     private Optional<NotReady> await(Duration timeout) {
-        long deadline = supervisor.now() + timeout.toNanos();
+        Deadline deadline = Deadline.after(timeout);
         while (true) {
             long restarts = supervisor.restarts();
             long start = supervisor.now();
@@ -157,7 +158,7 @@ public final class RecoveryCheck {
                 Duration waited = Duration.ofNanos(supervisor.now() - start);
                 supervisor.restartDeadNodes();
                 boolean restarted = supervisor.restarts() != restarts;
-                if (!restarted || supervisor.now() > deadline || !Polling.sleep(RETRY_INTERVAL)) {
+                if (!restarted || !deadline.sleepBeforeRetry(RETRY_INTERVAL)) {
                     // The other lines are a log tail, and the full log is in the run directory.
                     String reason =
                             String.valueOf(e.getMessage()).lines().findFirst().orElse("");

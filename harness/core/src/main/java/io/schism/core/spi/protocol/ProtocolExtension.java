@@ -13,6 +13,7 @@ import io.schism.api.system.ElectionTimeout;
 import io.schism.api.system.NodeRequirements;
 import io.schism.api.system.RaftProtocol;
 import io.schism.base.spi.thread.DaemonThread;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.spi.raft.ProtocolMode;
@@ -263,7 +264,7 @@ public final class ProtocolExtension implements RunExtension {
     }
 
     private void follow(DecodingTap tap, TraceAssembler assembler, RaftGroups groups, BypassGuard guard) {
-        long reported = System.nanoTime();
+        Deadline nextReport = Deadline.after(INTERVAL);
         boolean last;
         do {
             tap.awaitTraffic(INTERVAL);
@@ -272,13 +273,13 @@ public final class ProtocolExtension implements RunExtension {
             if (last) {
                 assembler.flush();
             }
-            if (last || System.nanoTime() - reported >= INTERVAL.toNanos()) {
+            if (last || nextReport.passed()) {
                 groupCount = groups.count();
                 report = guard.filter(
                         traffic.library().isPresent()
                                 ? assembler.encrypted.filter(excuse(groups.report()))
                                 : ProtocolReport.notChecked(assembler.failure().orElseGet(this::whyUnrecognized)));
-                reported = System.nanoTime();
+                nextReport = Deadline.after(INTERVAL);
             }
         } while (!last);
     }

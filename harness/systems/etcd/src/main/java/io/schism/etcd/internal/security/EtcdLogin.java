@@ -1,8 +1,10 @@
 package io.schism.etcd.internal.security;
 
+import io.schism.base.spi.thread.Deadline;
 import io.schism.checkers.UsageException;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.workloads.client.StoreException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -30,11 +32,11 @@ public final class EtcdLogin implements ClientInterceptor {
     static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
     /** The minimum time between logins, each of which costs the member a bcrypt hash. */
-    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private final Optional<AuthenticateRequest> user;
     private final Lock renewal = new ReentrantLock();
-    private long lastLoginNanos = System.nanoTime();
+    private Deadline nextLogin = Deadline.after(INTERVAL);
     private volatile String token = "";
     private volatile boolean rejected;
 
@@ -111,8 +113,8 @@ public final class EtcdLogin implements ClientInterceptor {
             return;
         }
         try {
-            if (rejected && System.nanoTime() - lastLoginNanos >= INTERVAL_NANOS) {
-                lastLoginNanos = System.nanoTime();
+            if (rejected && nextLogin.passed()) {
+                nextLogin = Deadline.after(INTERVAL);
                 CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(2, TimeUnit.SECONDS);
                 token = ClientCalls.blockingUnaryCall(channel, AuthGrpc.getAuthenticateMethod(), options, request)
                         .getToken();

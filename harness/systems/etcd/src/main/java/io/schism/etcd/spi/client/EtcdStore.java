@@ -1,5 +1,6 @@
 package io.schism.etcd.spi.client;
 
+import io.schism.base.spi.thread.Deadline;
 import io.schism.checkers.store.KeyRange;
 import io.schism.checkers.store.StoreRequest;
 import io.schism.checkers.store.StoreRequest.Acquire;
@@ -77,7 +78,7 @@ public final class EtcdStore implements MultiVersionStore, FilteredWatchStore, L
             Feature.EARLY_PROGRESS);
 
     /** Interval between a watch's progress requests. */
-    private static final long PROGRESS_INTERVAL_NANOS = 20_000_000;
+    private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(20);
 
     private final PinnedChannel channel;
     private final EtcdLeases leases;
@@ -190,12 +191,12 @@ public final class EtcdStore implements MultiVersionStore, FilteredWatchStore, L
     private WatchStream toWatchStream(WatchSource stream) {
         boolean requestsProgress = checkedIssues.contains(EtcdIssue.PROGRESS);
         return new WatchStream() {
-            private long lastRequestNanos = System.nanoTime();
+            private Deadline nextRequest = Deadline.after(PROGRESS_INTERVAL);
 
             @Override
             public Optional<WatchResponse> next(Duration timeout) {
-                if (requestsProgress && System.nanoTime() - lastRequestNanos > PROGRESS_INTERVAL_NANOS) {
-                    lastRequestNanos = System.nanoTime();
+                if (requestsProgress && nextRequest.passed()) {
+                    nextRequest = Deadline.after(PROGRESS_INTERVAL);
                     stream.requestProgress();
                 }
                 return stream.next(timeout).map(message -> StoreRpcs.toWatchResponse(message, requestsProgress));
