@@ -1,23 +1,21 @@
 package io.schism.base.spi.input;
 
+import static io.schism.base.spi.input.YamlText.lineOf;
+import static io.schism.base.spi.input.YamlText.prefix;
+
 import io.schism.base.InputException;
-import java.io.StringReader;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.org.yaml.snakeyaml.LoaderOptions;
-import shaded.schism.org.yaml.snakeyaml.Yaml;
 import shaded.schism.org.yaml.snakeyaml.error.Mark;
-import shaded.schism.org.yaml.snakeyaml.error.MarkedYAMLException;
-import shaded.schism.org.yaml.snakeyaml.error.YAMLException;
 import shaded.schism.org.yaml.snakeyaml.nodes.MappingNode;
 import shaded.schism.org.yaml.snakeyaml.nodes.Node;
 import shaded.schism.org.yaml.snakeyaml.nodes.NodeTuple;
@@ -34,9 +32,6 @@ import shaded.schism.org.yaml.snakeyaml.nodes.Tag;
  * key and, for YAML, the line.
  */
 public final class InputValue {
-    /** The length of the longest text that is parsed, in code points. */
-    public static final int MAX_LENGTH = 16 << 20;
-
     private final String key;
     private final int line;
     private final int lastLine;
@@ -80,22 +75,9 @@ public final class InputValue {
 
     /** Parses a stream of YAML documents, and returns those that are not empty. */
     public static List<InputValue> parseAll(String yaml) {
-        LoaderOptions options = new LoaderOptions();
-        options.setMaxAliasesForCollections(0); // they can form cycles
-        options.setCodePointLimit(MAX_LENGTH);
-        List<InputValue> documents = new ArrayList<>();
-        try {
-            for (Node root : new Yaml(options).composeAll(new StringReader(yaml))) {
-                if (!root.getTag().equals(Tag.NULL)) {
-                    documents.add(convert("the file", root, root));
-                }
-            }
-        } catch (MarkedYAMLException e) {
-            throw new InputException(prefix(lineOf(e.getProblemMark())) + "invalid YAML: " + e.getProblem(), e);
-        } catch (YAMLException e) {
-            throw new InputException("unsupported YAML: " + e.getMessage(), e);
-        }
-        return documents;
+        return YamlText.compose(yaml).stream()
+                .map(root -> convert("the file", root, root))
+                .toList();
     }
 
     /** Converts a node. Errors refer to the line of {@code start}. */
@@ -126,16 +108,8 @@ public final class InputValue {
         return new InputValue(key, line, lineOf(end) - (end.getColumn() == 0 ? 1 : 0), ((ScalarNode) node).getValue());
     }
 
-    private static int lineOf(@Nullable Mark mark) {
-        return mark == null ? 0 : mark.getLine() + 1;
-    }
-
     private static int lastLineOf(Collection<InputValue> values, int first) {
         return values.stream().mapToInt(InputValue::lastLine).reduce(first, Math::max);
-    }
-
-    private static String prefix(int line) {
-        return line == 0 ? "" : "line " + line + ": ";
     }
 
     /** Returns how errors refer to this value, such as {@code --nodes} or {@code line 3: nodes}. */
@@ -202,9 +176,9 @@ public final class InputValue {
         }
     }
 
-    /** Parses {@code true} or {@code false}. */
+    /** Parses {@code true} or {@code false}, in any case. */
     public boolean isTrue() {
-        return switch (text()) {
+        return switch (text().toLowerCase(Locale.ROOT)) {
             case "true" -> true;
             case "false" -> false;
             default -> throw invalid("must be true or false");

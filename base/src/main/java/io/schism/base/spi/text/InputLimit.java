@@ -11,6 +11,14 @@ public enum InputLimit {
     // Users' files
     FILE_LENGTH(16 << 20, "characters", "A file that is read whole, such as a configuration or a test file"),
 
+    CONFIGURATION_LENGTH(1 << 20, "characters", "A server's configuration that `tune` reads"),
+
+    CONFIGURATION_KEYS(20_000, "keys", "The keys in such a configuration, over all members"),
+
+    CONFIGURATION_PARTS(1_000, "parts", "The processes, hosts and documents in such a configuration"),
+
+    ALIASED_LENGTH(1 << 20, "characters", "The text that the aliases or variables of a file repeat"),
+
     LINE_LENGTH(64 << 20, "characters", "A line of a file that is read line by line, such as a history"),
 
     METRICS_LINE_LENGTH(1 << 20, "characters", "A line of a `/metrics` page"),
