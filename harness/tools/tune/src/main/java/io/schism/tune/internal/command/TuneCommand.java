@@ -33,6 +33,7 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -222,10 +223,10 @@ public final class TuneCommand extends Subcommand {
         }
         Optional<ClusterLogs> log = groups.stream().findFirst();
         String name = Optional.ofNullable(system)
-
                 // For a session timeout, the logs describe the pauses of clients, which can be any software.
                 .or(() -> log.map(ClusterLogs::system)
                         .filter(logged -> check == null || !check.contains("session-timeout")))
+                .or(() -> systemsOfDeployment(systems).findFirst())
                 .orElse(DEFAULT_SYSTEM);
         if (cluster.overSsh()) {
             rejectOptions(
@@ -435,11 +436,21 @@ public final class TuneCommand extends Subcommand {
         return CommandLine.of(words);
     }
 
+    /** Returns the systems that know the value of {@code --deployment}, the default one first. */
+    private Stream<String> systemsOfDeployment(Map<String, TimeoutModel> systems) {
+        return systems.entrySet().stream()
+                .filter(each -> each.getValue().deployments().stream()
+                        .anyMatch(known -> known.id().equals(format)))
+                .map(Map.Entry::getKey)
+                .sorted(Comparator.comparing(name -> !name.equals(DEFAULT_SYSTEM)));
+    }
+
     private Optional<DeploymentProfile> deployment(TimeoutModel model) {
         List<String> ids =
                 model.deployments().stream().map(DeploymentProfile::id).toList();
         if (format != null && !ids.contains(format)) {
-            throw new UsageException("--deployment (" + format + ") must be one of " + String.join(", ", ids));
+            throw new UsageException("--deployment (" + format + ") must be one of " + String.join(", ", ids) + " for "
+                    + model.displayName() + "; see --system");
         }
         return Optional.ofNullable(format).map(id -> model.deployments().get(ids.indexOf(id)));
     }

@@ -1,7 +1,9 @@
 package io.schism.tune.internal.configuration;
 
+import io.schism.base.spi.text.InputLimit;
 import io.schism.tune.internal.configuration.Section.Kind;
 import io.schism.tune.internal.configuration.Section.Overrides;
+import io.schism.tune.internal.configuration.Section.Syntax;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -18,9 +20,11 @@ final class CommandParser {
     private static final Pattern VARIABLE = Pattern.compile("\\$(?:(\\w+)|[{(](\\w+)[})])");
     private static final Pattern MORE_FLAGS = Pattern.compile("(?i)\\$.*(?:opts|options|args|flags|extra|@)\\W*");
     private static final Pattern LOADS_VARIABLES = Pattern.compile("(?s)(?:source |\\. |(?:eval|export) [$`]).*");
+    private static final Pattern EXPORTS_ALL = Pattern.compile("set .*(?:-[a-z]*a|allexport).*");
 
     private final ConfigurationParser parser;
     private final String program;
+    private long expanded;
 
     CommandParser(ConfigurationParser parser, String program) {
         this.parser = parser;
@@ -31,7 +35,12 @@ final class CommandParser {
     void readScript(String text, Section section) {
         int conditions = 0;
         boolean afterTest = false;
-        for (List<String> words : ShellWords.commands(text)) {
+        List<List<String>> commands = ShellWords.commands(text);
+        boolean needsExport = commands.stream().anyMatch(words -> start(words).isPresent())
+                && commands.stream()
+                        .noneMatch(words ->
+                                EXPORTS_ALL.matcher(String.join(" ", words)).matches());
+        for (List<String> words : commands) {
             String first = words.get(0);
             conditions += first.matches("if|case") ? 1 : first.matches("fi|esac") ? -1 : 0;
             if (words.size() > 1
@@ -41,7 +50,11 @@ final class CommandParser {
                 words.stream()
                         .map(ASSIGNMENT::matcher)
                         .filter(Matcher::matches)
-                        .forEach(maybe -> parser.add(section, maybe.group(1), "$" + maybe.group(1), false));
+                        .forEach(maybe -> parser.add(section, maybe.group(1), "$" + maybe.group(1), Syntax.VARIABLE));
+            } else if (needsExport && words.stream().allMatch(word -> word.matches("(?s)\\w+=.*"))) {
+                int earlier = section.entries.size();
+                readArguments(words, section);
+                section.declare(earlier, Syntax.UNEXPORTED);
             } else {
                 run(words, section);
             }
@@ -66,6 +79,7 @@ final class CommandParser {
             return;
         }
         Section server = parser.open(section.kind == Kind.KEYS ? nameIn(words) : section.name, Kind.SERVER);
+        parser.count(section.entries.size());
         server.include(section);
         server.replicas = section.replicas;
         section.replicas = 0; // another start in the same script is the same member
@@ -91,15 +105,19 @@ final class CommandParser {
             Matcher assignment = ASSIGNMENT.matcher(word);
             Matcher flag = FLAG.matcher(word);
             if (assignment.matches()) {
-                parser.add(section, assignment.group(1), expand(assignment.group(2), section), word.startsWith("-"));
+                parser.add(
+                        section,
+                        assignment.group(1),
+                        expand(assignment.group(2), section),
+                        word.startsWith("-") ? Syntax.FLAG : Syntax.VARIABLE);
             } else if (flag.matches()) {
                 boolean hasValue = next < words.size()
                         && !words.get(next).startsWith("-")
                         && !MORE_FLAGS.matcher(words.get(next)).matches();
-                parser.add(section, flag.group(1), hasValue ? expand(words.get(next++), section) : "true", true);
+                parser.add(section, flag.group(1), hasValue ? expand(words.get(next++), section) : "true", Syntax.FLAG);
             } else if (ConfigurationParser.TIMEOUT.matcher(word).find()) {
                 // A variable that is passed on from elsewhere, or a key in an unknown syntax.
-                parser.add(section, word, "$" + word, false);
+                parser.add(section, word, "$" + word, Syntax.VARIABLE);
             } else {
                 others.add(word);
             }
@@ -115,6 +133,7 @@ final class CommandParser {
                 .filter(i -> !words.contains("--version") && !words.contains("--help"))
                 .filter(i -> i == 0
                         || isLauncher(words.get(0), words.get(i - 1))
+                        || (i + 1 < words.size() && isListing(words.subList(0, i)))
                         || (words.get(i).endsWith("bin/" + program) && i + 1 < words.size()))
                 .boxed()
                 .findFirst();
@@ -126,22 +145,32 @@ final class CommandParser {
                 && !previous.matches("--(?:name|hostname|network|net)|-[uh]|mkdir|-p|start|enable|restart|stop|rm");
     }
 
+    /** Returns whether the words before a command are a prompt, or the columns of {@code ps} or {@code pgrep}. */
+    private static boolean isListing(List<String> before) {
+        return before.get(before.size() - 1).matches("[\\d-]+:[\\d:.]+|.*[$#]")
+                || (before.size() == 1 && before.get(0).matches("\\d+"));
+    }
+
     private static String nameIn(List<String> words) {
         Matcher name = Pattern.compile("--name[= ](\\S+)").matcher(String.join(" ", words));
         return name.find() ? name.group(1) : "a member";
     }
 
     /** The flags in a variable were read with its assignment. */
-    private static boolean isKnown(String variable, Section section) {
+    private boolean isKnown(String variable, Section section) {
         return !Section.PLACEHOLDER.matcher(expand(variable, section)).lookingAt();
     }
 
     /** Replaces the variables that the section sets. */
-    private static String expand(String value, Section section) {
-        return VARIABLE.matcher(value)
-                .replaceAll(variable -> Matcher.quoteReplacement(section.value(nameOf(variable))
-                        .filter(any -> isFinal(section))
-                        .orElse(variable.group())));
+    private String expand(String value, Section section) {
+        return VARIABLE.matcher(value).replaceAll(variable -> {
+            String text = section.value(nameOf(variable))
+                    .filter(any -> isFinal(section))
+                    .orElse(variable.group());
+            expanded += text.length();
+            ConfigurationParser.require(InputLimit.ALIASED_LENGTH, expanded);
+            return Matcher.quoteReplacement(text);
+        });
     }
 
     private static boolean isFinal(Section section) {

@@ -1,15 +1,19 @@
 package io.schism.tune.internal.configuration;
 
 import io.schism.base.InputException;
+import io.schism.base.spi.input.YamlText;
+import io.schism.base.spi.text.InputLimit;
 import io.schism.checkers.UsageException;
 import io.schism.tune.internal.configuration.Section.Kind;
 import io.schism.tune.internal.configuration.Section.Overrides;
+import io.schism.tune.internal.configuration.Section.Syntax;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,6 +25,7 @@ import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 import org.xml.sax.InputSource;
 import org.xml.sax.SAXException;
+import org.xml.sax.SAXParseException;
 import org.xml.sax.helpers.DefaultHandler;
 
 /**
@@ -33,9 +38,7 @@ final class ConfigurationParser {
             Pattern.compile("(?i)(?<!first.)election[\\w.-]{0,20}timeout|heartbeat.?interval|rpc.timeout.m(?:in|ax)"
                     + "|ratis.minimum.timeout|HardwareSpeed");
 
-    private static final Pattern DOCUMENT =
-            Pattern.compile("---.*|%YAML.*|\\{.*|\\[(?![\\w:. -]+]$).*|-(?: .*)?|[\"']?[\\w./+-]+[\"']? *:(?:\\s.*)?");
-    private static final Pattern PROPERTY = Pattern.compile("!.*|[\\w-]+\\.[\\w.-]+(?:=\\S*| +[^- ].*)|[\\w.-]+ +=.*");
+    static final Pattern PROPERTY = Pattern.compile("!.*|[\\w-]+\\.[\\w.-]+(?:=\\S*| +[^- ].*)|[\\w.-]+ +=.*");
     private static final Pattern UNIT = Pattern.compile("(?m)^\\s*\\[(?:Service|Container)]\\s*$");
 
     /** A line of a Jinja or Go template that holds nothing but a statement. */
@@ -62,9 +65,12 @@ final class ConfigurationParser {
     private final List<Section> sections = new ArrayList<>();
     private final CommandParser commands;
     private final DocumentParser documents;
+    private final String program;
     private int nesting;
+    private int keys;
 
     private ConfigurationParser(String program) {
+        this.program = program;
         commands = new CommandParser(this, program);
         documents = new DocumentParser(this, commands, program);
     }
@@ -77,19 +83,45 @@ final class ConfigurationParser {
      */
     static List<Section> parse(String text, String program) {
         ConfigurationParser parser = new ConfigurationParser(program);
-        parser.read(text.replace("\r\n", "\n").replace("\uFEFF", ""), parser.open("the top level", Kind.KEYS));
+        require(InputLimit.CONFIGURATION_LENGTH, text.length());
+        if (text.contains("\0")) {
+            throw new UsageException("has zero bytes, as UTF-16 and binary files do; save it as UTF-8");
+        }
+        parser.read(Preamble.skip(text, program), parser.open("the top level", Kind.KEYS));
         parser.sections.removeAll(parser.documents.resolve(parser.sections));
         return parser.sections;
     }
 
+    /** Throws if an amount exceeds a limit. */
+    static void require(InputLimit limit, long amount) {
+        if (amount > limit.value()) {
+            throw new UsageException("exceeds the limit of " + limit);
+        }
+    }
+
+    /** Counts keys that are about to be added to a section. */
+    void count(int more) {
+        keys += more;
+        require(InputLimit.CONFIGURATION_KEYS, keys);
+    }
+
+    /** Returns the syntax of the keys that a {@link #CARRIER} holds, if its name tells. */
+    static Optional<Syntax> syntaxIn(String carrier) {
+        if (carrier.matches("(?i)e|.*(?:env|envs|envvars|environment)")) {
+            return Optional.of(Syntax.VARIABLE);
+        }
+        return Optional.of(Syntax.FLAG).filter(any -> carrier.matches("(?i).*(?:args?\\+?|flags)"));
+    }
+
     Section open(String name, Kind kind) {
+        require(InputLimit.CONFIGURATION_PARTS, sections.size());
         Section section = new Section(name, kind);
         sections.add(section);
         return section;
     }
 
     /** Adds a key to a section, along with the flags, variables or file that its value holds. */
-    void add(Section section, String key, String value, boolean flag) {
+    void add(Section section, String key, String value, Syntax syntax) {
         String text = value.strip();
         for (Map.Entry<Overrides, Pattern> keys : REFERENCES.entrySet()) {
             if (!text.isEmpty() && keys.getValue().matcher(key).matches()) {
@@ -105,14 +137,17 @@ final class ConfigurationParser {
         if (holdsKeys && nesting < MAX_NESTING) {
             nesting++;
             try {
+                int earlier = section.entries.size();
                 read(text.contains("\n") ? value : text, section);
+                syntaxIn(key).ifPresent(carried -> section.declare(earlier, carried));
                 text = "";
             } catch (InputException prose) {
                 // The text stays a value, and is declined if it mentions a timeout.
             }
             nesting--;
         }
-        section.entries.add(new Section.Entry(key, text, flag));
+        count(1);
+        section.entries.add(new Section.Entry(key, text, syntax));
     }
 
     private void read(String template, Section section) {
@@ -126,14 +161,18 @@ final class ConfigurationParser {
                 .orElse("");
         if (first.startsWith("<")) {
             readXml(text, section);
-        } else if (DOCUMENT.matcher(first).matches()) {
+        } else if (YamlText.canStartWith(first)) {
             documents.read(text, section);
         } else if (UNIT.matcher(text).find()) {
             readUnits(text, section);
-        } else if (PROPERTY.matcher(first).matches()) {
-            readProperties(text, section);
         } else {
-            commands.readScript(text, section);
+            Inventory.ofIni(text, program).ifPresentOrElse(documents::readHosts, () -> {
+                if (PROPERTY.matcher(first).matches()) {
+                    readProperties(text, section);
+                } else {
+                    commands.readScript(text.replaceAll("(?m)^[ \\t]*(?:;|//).*", ""), section);
+                }
+            });
         }
         if (!statements.isEmpty()) {
             Stream.concat(Stream.of(section), sections.stream().skip(earlier))
@@ -172,8 +211,10 @@ final class ConfigurationParser {
     private void readUnit(String text, Section section) {
         List<String> command = List.of();
         Map<String, String> variables = new LinkedHashMap<>(); // the last assignment wins
+        boolean service = false; // systemd ignores these keys in other parts of a unit
         for (String line : text.lines().toList()) {
-            String[] sides = line.split("=", 2);
+            service = line.strip().startsWith("[") ? UNIT.matcher(line).matches() : service;
+            String[] sides = (service ? line : "").split("=", 2);
             String value = sides.length == 2 ? sides[1].strip() : "";
             switch (sides[0].strip()) {
                 case "Environment" -> {
@@ -182,7 +223,7 @@ final class ConfigurationParser {
                     }
                     ShellWords.words(value).forEach(word -> variables.put(word.replaceFirst("=.*", ""), word));
                 }
-                case "EnvironmentFile" -> add(section, "EnvironmentFile", value.replaceFirst("^-", ""), false);
+                case "EnvironmentFile" -> add(section, "EnvironmentFile", value.replaceFirst("^-", ""), Syntax.KEY);
                 case "ExecStart", "Exec" -> command = ShellWords.words(value.replaceFirst("^[-@+!:]+", ""));
                 default -> {}
             }
@@ -205,7 +246,7 @@ final class ConfigurationParser {
             for (String line : text.split("(?<!\\\\)\n", -1)) {
                 Properties property = new Properties();
                 property.load(new StringReader(line));
-                property.forEach((key, value) -> add(section, key.toString(), value.toString(), false));
+                property.forEach((key, value) -> add(section, key.toString(), value.toString(), Syntax.KEY));
             }
         } catch (IllegalArgumentException | IOException e) {
             throw new UsageException("is not a valid properties file", e);
@@ -216,18 +257,27 @@ final class ConfigurationParser {
     private void readXml(String text, Section section) {
         NodeList elements;
         try {
-            DocumentBuilderFactory factory = DocumentBuilderFactory.newInstance();
+            DocumentBuilderFactory factory = DocumentBuilderFactory.newDefaultInstance();
             factory.setFeature("http://apache.org/xml/features/disallow-doctype-decl", true);
+            factory.setAttribute("jdk.xml.maxElementDepth", InputLimit.NESTING.value());
             DocumentBuilder builder = factory.newDocumentBuilder();
             builder.setErrorHandler(new DefaultHandler()); // the default one prints to the console
             String rooted = "<root>" + text.replaceFirst("<\\?xml [^>]*>", "") + "</root>";
             elements = builder.parse(new InputSource(new StringReader(rooted))).getElementsByTagName("*");
+        } catch (SAXParseException e) {
+            throw new UsageException(
+                    String.valueOf(e.getMessage()).contains("maxElementDepth")
+                            ? "is nested beyond the limit of " + InputLimit.NESTING
+                            : "is not valid XML in line " + e.getLineNumber(),
+                    e);
         } catch (SAXException | IOException e) {
             throw new UsageException("is not valid XML", e);
         } catch (ParserConfigurationException e) {
             throw new IllegalStateException("every Java platform has a parser with this feature", e);
         }
-        for (int i = 0; i < elements.getLength(); i++) {
+        int length = elements.getLength();
+        require(InputLimit.CONFIGURATION_KEYS, length);
+        for (int i = 0; i < length; i++) {
             Element element = (Element) elements.item(i);
             if (element.getTagName().endsWith("include")) {
                 section.refer(element.getAttribute("href"), Overrides.EVERYTHING);
@@ -238,12 +288,12 @@ final class ConfigurationParser {
                             section,
                             element.getTextContent().strip(),
                             values.item(value).getTextContent(),
-                            false);
+                            Syntax.KEY);
                 }
             } else if (element.hasAttribute("name")) {
-                add(section, element.getAttribute("name"), element.getAttribute("value"), false);
+                add(section, element.getAttribute("name"), element.getAttribute("value"), Syntax.KEY);
             } else if (TIMEOUT.matcher(element.getTagName()).find()) {
-                add(section, element.getTagName(), element.getTextContent(), false);
+                add(section, element.getTagName(), element.getTextContent(), Syntax.KEY);
             }
         }
     }

@@ -8,11 +8,13 @@ import io.schism.checkers.UsageException;
 import io.schism.tune.internal.configuration.Section.Entry;
 import io.schism.tune.internal.configuration.Section.Kind;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -21,11 +23,6 @@ import java.util.stream.Stream;
 /** Finds the members among the sections of a configuration, and checks that nothing else decides their timeouts. */
 final class ConfigurationReader {
     private static final Pattern PRE_VOTE = Pattern.compile("(?i).*pre[-_]?vote");
-
-    /** Keys by which a server's own file is recognized, as opposed to the variables of its installer. */
-    private static final Pattern SERVER_KEY = Pattern.compile("ETCD_(?:NAME|DATA_DIR|(?:LISTEN|INITIAL|ADVERTISE)_\\w+"
-            + "|ELECTION_TIMEOUT|HEARTBEAT_INTERVAL)|(?:listen|advertise)-\\w+-urls|initial-cluster.*|election-timeout"
-            + "|heartbeat-interval|snapshot-count|quota-backend-bytes|raft\\..*|rpc\\.timeout\\..*");
 
     /** Keys that only a member has, and not its clients. */
     private static final Pattern MEMBER_KEY = Pattern.compile(
@@ -37,6 +34,8 @@ final class ConfigurationReader {
     private final DeploymentProfile plain;
     private final String program;
     private final List<Section> sections;
+    private final Optional<ServerKeys> serverKeys;
+    private final Map<DeploymentProfile, List<Entry>> samples = new HashMap<>();
 
     ConfigurationReader(String path, String text, TimeoutModel system, Optional<DeploymentProfile> known) {
         this.path = path;
@@ -44,6 +43,9 @@ final class ConfigurationReader {
         this.known = known;
         plain = system.deployments().get(0);
         program = system.displayName().replaceFirst(".* ", "").toLowerCase(Locale.ROOT);
+        serverKeys = Stream.of(ServerKeys.values())
+                .filter(keys -> sample(plain).stream().anyMatch(entry -> keys.identifies(entry.key())))
+                .findFirst();
         try {
             sections = ConfigurationParser.parse(text, program);
         } catch (InputException e) {
@@ -60,25 +62,36 @@ final class ConfigurationReader {
                 ? deployment
                 : plain;
         boolean stated = entries(members).anyMatch(entry -> isTimeout(entry, spelling));
-        boolean unknownDefaults = members.stream().anyMatch(member -> hasUnknownDefaults(member, named));
-        boolean recognized = stated
-                || unknownDefaults
-                || !named.isEmpty()
-                || known.isPresent()
-                || members.stream().anyMatch(member -> isOfServer(member) || !member.references.isEmpty());
-        if (!recognized) {
-            throw new UsageException("is no configuration of " + system.displayName()
-                    + " that tune knows; pass that of a member, or add --system or --deployment");
+        // A path, in the file or of the file, can also be that of a client or of another part of the product.
+        boolean ofProduct = named.stream()
+                .flatMap(each -> each.markers().stream())
+                .filter(marker -> !marker.contains("/"))
+                .anyMatch(marker ->
+                        entries(sections).anyMatch(entry -> (entry.key() + ": " + entry.value()).contains(marker)));
+        boolean ofServer = members.stream().anyMatch(this::isOfServer);
+        boolean unknownDefaults = members.stream().anyMatch(member -> hasUnknownDefaults(member, ofProduct))
+                || (!stated
+                        && !ofServer
+                        && !ofProduct
+                        && deployment.isNamedIn(path)
+                        && entries(members).findAny().isPresent());
+        if (!stated
+                && !unknownDefaults
+                && !ofProduct
+                && !ofServer
+                && members.stream().allMatch(member -> member.references.isEmpty())) {
+            throw incomplete("is no configuration of " + system.displayName() + " that tune knows (see --system)");
         }
-        Map<Timeouts, List<String>> settings = new LinkedHashMap<>();
+        Map<Timeouts, List<Section>> settings = new LinkedHashMap<>();
         for (Section member : members) {
+            requireInForce(member, members, ofProduct);
             requireComplete(member, spelling);
             settings.computeIfAbsent(timeouts(member, spelling).orElse(spelling.defaults()), any -> new ArrayList<>())
-                    .add(member.name);
+                    .add(member);
         }
         if (settings.size() > 1) {
             throw differing(settings.entrySet().stream()
-                    .map(each -> String.join(", ", each.getValue()) + ": " + system.describe(each.getKey()))
+                    .map(each -> describe(each.getValue(), each.getKey(), ofProduct))
                     .collect(Collectors.joining("; ")));
         }
         Map<String, String> otherKeys = new LinkedHashMap<>();
@@ -96,12 +109,29 @@ final class ConfigurationReader {
                 otherKeys);
     }
 
+    /** Describes members with the same setting. The default of an installer is unknown, so it is not stated. */
+    private String describe(List<Section> members, Timeouts timeouts, boolean ofProduct) {
+        boolean unset = members.stream()
+                .allMatch(member -> hasUnknownDefaults(member, ofProduct)
+                        && member.entries.stream().noneMatch(this::isTimeout));
+        return members.stream()
+                        .map(member -> member.value("name")
+                                .or(() -> member.value("ETCD_NAME"))
+                                .filter(name ->
+                                        !Section.PLACEHOLDER.matcher(name).find())
+                                .orElse(member.name))
+                        .collect(Collectors.joining(", "))
+                + ": " + (unset ? "not set" : system.describe(timeouts));
+    }
+
     /** Returns the servers and whatever else sets a timeout, or else the sections that could. Never empty. */
     private List<Section> members() {
         List<Section> servers =
                 sections.stream().filter(section -> section.kind == Kind.SERVER).toList();
-        List<Section> evident =
-                sections.stream().filter(section -> isMember(section, servers)).toList();
+        Set<Entry> inherited = entries(servers).collect(Collectors.toSet());
+        List<Section> evident = sections.stream()
+                .filter(section -> section.kind == Kind.HOST || isMember(section, servers, inherited))
+                .toList();
         List<Section> found = sections.stream()
                 .filter(section -> evident.contains(section)
                         || (servers.isEmpty() && evident.stream().anyMatch(section::isSiblingOf)))
@@ -119,13 +149,13 @@ final class ConfigurationReader {
         return List.of(whole);
     }
 
-    private boolean isMember(Section section, List<Section> servers) {
+    private boolean isMember(Section section, List<Section> servers, Set<Entry> inherited) {
         if (servers.isEmpty() || section.kind == Kind.SERVER) {
             return isOfServer(section) || mentionsTimeout(section.entries);
         }
         // A server inherits the variables of the script or the container that starts it.
         List<Entry> own = section.entries.stream()
-                .filter(entry -> servers.stream().noneMatch(server -> server.entries.contains(entry)))
+                .filter(entry -> !inherited.contains(entry))
                 .toList();
         return section.kind == Kind.OTHER
                 ? own.stream().anyMatch(entry -> MEMBER_KEY.matcher(entry.key()).matches())
@@ -170,6 +200,31 @@ final class ConfigurationReader {
                     + candidates.stream().map(DeploymentProfile::id).collect(Collectors.joining("|")));
         }
         return candidates.isEmpty() ? plain : candidates.get(0);
+    }
+
+    /** Throws if a member has a timeout under a key that its server does not read, and under no key that it reads. */
+    private void requireInForce(Section member, List<Section> members, boolean embedded) {
+        // The top of a script or a ConfigMap passes its values on to servers.
+        List<Section> receivers = member.kind == Kind.KEYS ? members : List.of(member);
+        for (Entry entry :
+                member.entries.stream().filter(this::isTimeout).distinct().toList()) {
+            Optional<String> correction = correction(entry, member, embedded);
+            if (correction.isPresent()
+                    && receivers.stream()
+                            .noneMatch(receiver -> receiver.entries.stream()
+                                    .anyMatch(other -> other.value().equals(entry.value())
+                                            && isTimeout(other)
+                                            && correction(other, receiver, embedded)
+                                                    .isEmpty()))) {
+                throw new UsageException("has " + entry.key() + ", which " + system.displayName()
+                        + (entry.flag() ? " does not accept" : " ignores there") + "; write " + correction.get()
+                        + ", or pass the timeouts that are in force");
+            }
+        }
+    }
+
+    private Optional<String> correction(Entry timeout, Section member, boolean embedded) {
+        return serverKeys.flatMap(keys -> keys.correction(timeout, member, embedded));
     }
 
     /** Throws if something that the file does not contain, or that tune does not understand, could set a timeout. */
@@ -220,10 +275,15 @@ final class ConfigurationReader {
                 .filter(entry -> entry.isResolved() && isTimeout(entry, spelling))
                 .toList();
         long names = member.entries.stream()
-                .filter(entry -> entry.key().equals("ETCD_NAME"))
+                .filter(entry -> entry.key().equals("ETCD_NAME")
+                        || (entry.flag() && entry.key().matches("name|listen-peer-urls")))
                 .distinct()
-                .count();
-        if (member.kind == Kind.KEYS && names > 1 && entries.size() % names != 0) {
+                .collect(Collectors.groupingBy(Entry::key, Collectors.counting()))
+                .values()
+                .stream()
+                .reduce(0L, Math::max);
+        Map<String, Long> repeats = entries.stream().collect(Collectors.groupingBy(Entry::key, Collectors.counting()));
+        if (member.kind == Kind.KEYS && repeats.values().stream().anyMatch(count -> count < names)) {
             throw differing("only some of the " + names + " set a timeout");
         }
         Map<String, String> values = new LinkedHashMap<>();
@@ -242,7 +302,7 @@ final class ConfigurationReader {
 
     /** Returns whether some entries of a member set as many timeouts as its deployment has. */
     private boolean setsAll(Section member, DeploymentProfile spelling, Predicate<Entry> counted) {
-        long keys = entries(ConfigurationParser.parse(spelling.configuration(spelling.defaults()), program))
+        long keys = sample(spelling).stream()
                 .filter(entry -> isTimeout(entry, spelling))
                 .count();
         return member.entries.stream()
@@ -252,6 +312,14 @@ final class ConfigurationReader {
                         .distinct()
                         .count()
                 >= keys;
+    }
+
+    /** Returns the entries of the configuration that a deployment suggests. */
+    private List<Entry> sample(DeploymentProfile deployment) {
+        return samples.computeIfAbsent(
+                deployment,
+                any -> entries(ConfigurationParser.parse(deployment.configuration(deployment.defaults()), program))
+                        .toList());
     }
 
     private boolean isTimeout(Entry entry) {
@@ -281,15 +349,17 @@ final class ConfigurationReader {
         return section.kind == Kind.SERVER
                 || (section.kind != Kind.VALUES
                         && section.entries.stream()
-                                .anyMatch(
-                                        entry -> SERVER_KEY.matcher(entry.key()).matches()));
+                                .anyMatch(entry -> serverKeys
+                                        .filter(keys -> keys.identifies(entry.key()))
+                                        .isPresent()));
     }
 
     /** Returns whether an installer, a chart or an unknown image comes between a member and its server. */
-    private boolean hasUnknownDefaults(Section member, List<DeploymentProfile> named) {
+    private boolean hasUnknownDefaults(Section member, boolean ofProduct) {
         return switch (member.kind) {
             case SERVER -> false;
-            case VALUES, OTHER -> named.isEmpty() || hasInstallerVariables(member);
+            case HOST -> true;
+            case VALUES, OTHER -> !ofProduct || hasInstallerVariables(member);
             case KEYS -> hasInstallerVariables(member);
         };
     }
@@ -302,6 +372,10 @@ final class ConfigurationReader {
     private static Optional<Integer> size(List<Section> members, DeploymentProfile deployment) {
         return entries(members)
                 .filter(entry -> listsMembers(entry, deployment))
+                // A variable in the place of a whole item can stand for any number of members.
+                .filter(entry -> Stream.of(entry.value().split(",", -1))
+                        .allMatch(item -> item.contains("=")
+                                || !Section.PLACEHOLDER.matcher(item).find()))
                 .map(entry -> Stream.of(entry.value().split(",", -1))
                         .map(member -> member.replaceFirst("(?s)=.*", "").strip())
                         .filter(name -> !name.isEmpty())

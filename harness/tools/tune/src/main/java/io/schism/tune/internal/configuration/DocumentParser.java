@@ -1,24 +1,29 @@
 package io.schism.tune.internal.configuration;
 
+import io.schism.base.InputException;
+import io.schism.base.spi.input.YamlText;
+import io.schism.base.spi.text.InputLimit;
 import io.schism.checkers.UsageException;
 import io.schism.tune.internal.configuration.Section.Kind;
 import io.schism.tune.internal.configuration.Section.Overrides;
+import io.schism.tune.internal.configuration.Section.Syntax;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.core.JsonParser;
+import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
+import shaded.schism.com.fasterxml.jackson.core.StreamReadConstraints;
+import shaded.schism.com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
-import shaded.schism.org.yaml.snakeyaml.LoaderOptions;
-import shaded.schism.org.yaml.snakeyaml.Yaml;
-import shaded.schism.org.yaml.snakeyaml.constructor.SafeConstructor;
-import shaded.schism.org.yaml.snakeyaml.error.MarkedYAMLException;
-import shaded.schism.org.yaml.snakeyaml.error.YAMLException;
 
 /**
  * Parses YAML and JSON: a server's own file, Compose files, Kubernetes objects, and the values of charts and
@@ -27,15 +32,19 @@ import shaded.schism.org.yaml.snakeyaml.error.YAMLException;
 final class DocumentParser {
     /** The keys that describe no running server. Compose's {@code x-} keys count where an alias uses them. */
     private static final Pattern SKIPPED = Pattern.compile(
-            "x-.*|metadata|status|initContainers|\\w+Probe|lifecycle|healthcheck|depends_on|labels|networks");
+            "x-.*|PreviousSpec|metadata|status|initContainers|\\w+Probe|lifecycle|healthcheck|depends_on|labels|networks");
 
     private static final List<String> COMMAND = List.of("entrypoint", "command", "args");
     private static final Set<String> PROCESS = Set.of("image", "entrypoint", "command", "extends", "build");
 
-    /** Aliases can make a short document endless. */
-    private static final int MAX_VALUES = 200_000;
-
-    private static final int MAX_DEPTH = 100;
+    /** The keys of {@code docker inspect} for a container or a service, and their names in a Compose file. */
+    private static final Map<String, String> INSPECTED = Map.of(
+            "Image", "image",
+            "Entrypoint", "entrypoint",
+            "Command", "entrypoint",
+            "Cmd", "command",
+            "Args", "command",
+            "Env", "environment");
 
     private final ConfigurationParser parser;
     private final CommandParser commands;
@@ -43,9 +52,6 @@ final class DocumentParser {
 
     /** The ConfigMaps by name, and the files in them by key. */
     private final Map<String, List<Section>> provided = new HashMap<>();
-
-    private int values;
-    private int depth;
 
     DocumentParser(ConfigurationParser parser, CommandParser commands, String program) {
         this.parser = parser;
@@ -56,10 +62,24 @@ final class DocumentParser {
     void read(String text, Section section) {
         List<Object> documents = load(text);
         for (int i = 0; i < documents.size(); i++) {
+            Optional<Inventory> inventory = Inventory.ofYaml(documents.get(i));
+            if (inventory.isPresent()) {
+                readHosts(inventory.get());
+                continue;
+            }
             // Objects with a kind complement each other, whereas other documents are one member's file each.
             boolean separate = i > 0 && text(documents.get(i), "kind").isEmpty();
             walk("", documents.get(i), separate ? parser.open("document " + (i + 1), Kind.KEYS) : section, 1);
         }
+    }
+
+    /** Makes a section of each host that runs the system. */
+    void readHosts(Inventory inventory) {
+        inventory.members(program).forEach((name, variables) -> {
+            Section host = parser.open(name, Kind.HOST);
+            host.replicas = Inventory.count(name);
+            walkMembers("", variables, host, 1);
+        });
     }
 
     /** Replaces the references to ConfigMaps of the same file with their keys, and returns those ConfigMaps. */
@@ -73,6 +93,7 @@ final class DocumentParser {
                     if (reference.overrides() == Overrides.EVERYTHING) {
                         section.entries.clear();
                     }
+                    parser.count(targets.get(0).entries.size());
                     section.include(targets.get(0));
                     used.addAll(targets);
                 }
@@ -82,60 +103,78 @@ final class DocumentParser {
     }
 
     private static List<Object> load(String text) {
-        List<Object> documents = new ArrayList<>();
         try {
-            if (text.matches("(?s)\\s*\\{\\s*\".*")) { // YAML forbids the tabs that JSON allows
-                documents.addAll(new ObjectMapper()
-                        .readerFor(Object.class)
-                        .readValues(text)
-                        .readAll());
-            } else {
-                LoaderOptions options = new LoaderOptions();
-                options.setAllowDuplicateKeys(false);
-                options.setMaxAliasesForCollections(MAX_VALUES);
-                new Yaml(new SafeConstructor(options)).loadAll(text).forEach(documents::add);
+            if (!text.matches("(?s)[\\s\\[]*+\\{\\s*+\".*")) {
+                return YamlText.load(text);
+            }
+            // YAML forbids the tabs that JSON allows.
+            ObjectMapper json = new ObjectMapper();
+            json.getFactory()
+                    .setStreamReadConstraints(StreamReadConstraints.builder()
+                            .maxNestingDepth(InputLimit.NESTING.value())
+                            .build());
+            List<Object> documents = new ArrayList<>();
+            try (JsonParser values = json.createParser(text)) {
+                while (values.nextToken() != null) {
+                    documents.add(values.readValueAs(Object.class));
+                }
             }
             return documents;
-        } catch (MarkedYAMLException e) {
+        } catch (InputException e) {
+            throw new UsageException("cannot be parsed (" + e.getMessage() + ")", e);
+        } catch (StreamConstraintsException e) {
             throw new UsageException(
-                    "is not plain YAML in line " + (e.getProblemMark().getLine() + 1) + " (" + e.getProblem() + ")", e);
-        } catch (YAMLException | IOException | NumberFormatException e) {
-            throw new UsageException("is not valid YAML or JSON", e);
+                    "is nested beyond the limit of " + InputLimit.NESTING + ", or has a number of more than "
+                            + InputLimit.NUMBER_LENGTH,
+                    e);
+        } catch (JsonProcessingException e) {
+            throw new UsageException(
+                    "is not valid JSON in line " + e.getLocation().getLineNr(), e);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
     private void walk(String path, @Nullable Object node, Section section, int replicas) {
-        if (++values > MAX_VALUES || ++depth > MAX_DEPTH) {
-            throw new UsageException("is too large once its aliases are expanded");
-        }
+        int earlier = section.entries.size();
         if (node instanceof Map<?, ?> map) {
             walkMap(path, map, section, replicas);
-        } else if (node instanceof List<?> list
-                && isCarrier(path)
-                && list.stream().allMatch(String.class::isInstance)) {
-            parser.add(section, lastKey(path), "", false); // the key can reveal the deployment
+        } else if (node instanceof List<?> list && isCarrier(path) && areScalars(list)) {
+            parser.add(section, lastKey(path), "", Syntax.KEY); // the key can reveal the deployment
             commands.readFlags(words(list), section);
+        } else if (node instanceof List<?> list
+                && areScalars(list)
+                && list.stream().anyMatch(item -> item.toString().matches("--[\\w.-]+"))) {
+            commands.run(words(list), section); // the value of a flag is the next item
         } else if (node instanceof List<?> list) {
             list.forEach(item -> walk(path, item, section, replicas));
         } else if (node != null) {
-            parser.add(section, isCarrier(path) ? lastKey(path) : path, node.toString(), false);
+            parser.add(section, isCarrier(path) ? lastKey(path) : path, node.toString(), Syntax.KEY);
         } else if (ConfigurationParser.TIMEOUT.matcher(path).find()) {
-            parser.add(section, path, "$" + path, false); // Compose takes it from the shell
+            parser.add(section, path, "$" + path, Syntax.KEY); // Compose takes it from the shell
         }
-        depth--;
+        ConfigurationParser.syntaxIn(lastKey(path)).ifPresent(syntax -> section.declare(earlier, syntax));
+    }
+
+    private static boolean areScalars(List<?> list) {
+        return list.stream().allMatch(item -> item instanceof String || item instanceof Number);
     }
 
     private void walkMap(String path, Map<?, ?> map, Section section, int replicas) {
         String key = lastKey(path);
         if (map.keySet().stream().anyMatch(Map.class::isInstance)) {
-            parser.add(section, path, "{{ … }}", false);
+            parser.add(section, path, "{{ … }}", Syntax.KEY);
         } else if (map.get("name") instanceof String name
                 && (map.containsKey("value") || map.containsKey("valueFrom"))) {
-            parser.add(section, name, Objects.toString(map.get("value"), valueFrom(map)), false);
+            parser.add(section, name, Objects.toString(map.get("value"), valueFrom(map)), Syntax.KEY);
         } else if (map.containsKey("op") && map.get("path") instanceof String target) { // a JSON patch
             walk(target.replaceFirst("^/", "").replace('/', '.'), map.get("value"), section, replicas);
         } else if ("ConfigMap".equals(map.get("kind")) && map.get("data") instanceof Map<?, ?> data) {
             readConfigMap(text(map.get("metadata"), "name"), data);
+        } else if (map.get("Config") instanceof Map<?, ?> container && container.containsKey("Image")) {
+            readInspected(text(map, "Name").replaceFirst("^/", ""), container, replicas);
+        } else if (map.containsKey("Image") && (map.containsKey("Cmd") || key.equals("ContainerSpec"))) {
+            readInspected("", map, replicas);
         } else if (key.equals(program)
                 || (path.isEmpty() && map.containsKey("replicaCount"))
                 || path.matches("services\\.[^.]+|(?:.*\\.)?hosts\\.[^.]+")
@@ -154,6 +193,13 @@ final class DocumentParser {
         });
     }
 
+    private void readInspected(String name, Map<?, ?> container, int replicas) {
+        Map<String, Object> service = new HashMap<>();
+        INSPECTED.forEach((inspected, key) ->
+                Optional.ofNullable(container.get(inspected)).ifPresent(value -> service.put(key, value)));
+        readProcess(name.isEmpty() ? "a container" : name, false, service, replicas);
+    }
+
     private void readConfigMap(String name, Map<?, ?> data) {
         Section variables = provide(name);
         data.forEach((key, value) -> {
@@ -162,7 +208,7 @@ final class DocumentParser {
                     text.strip().contains("\n") ? provide(String.valueOf(key)) : variables,
                     String.valueOf(key),
                     text,
-                    false);
+                    Syntax.VARIABLE);
         });
     }
 
@@ -205,6 +251,7 @@ final class DocumentParser {
 
         List<String> command =
                 COMMAND.stream().flatMap(key -> words(map.get(key)).stream()).toList();
+        section.launch = repository.isEmpty() ? "" : repository + command;
         boolean own = ownImage || name.matches(program + "[-_]?\\d*");
         if (own && Boolean.FALSE.equals(map.get("enabled"))) {
             section.refer("another cluster, because " + name + " is not enabled", Overrides.EVERYTHING);

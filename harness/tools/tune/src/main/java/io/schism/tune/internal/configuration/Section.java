@@ -18,8 +18,20 @@ final class Section {
         VALUES,
         /** A process of the system. */
         SERVER,
+        /** A host of an installer's inventory that runs the system. */
+        HOST,
         /** A process of another program. */
         OTHER
+    }
+
+    /** How a key reaches its program. */
+    enum Syntax {
+        FLAG,
+        VARIABLE,
+        /** A variable of a script, which the programs that it starts do not see. */
+        UNEXPORTED,
+        /** A key of YAML, JSON, XML or properties. */
+        KEY
     }
 
     /**
@@ -27,7 +39,11 @@ final class Section {
      *
      * @param key the name of a flag or a variable, or the path to a value, with dots
      */
-    record Entry(String key, String value, boolean flag) {
+    record Entry(String key, String value, Syntax syntax) {
+        boolean flag() {
+            return syntax == Syntax.FLAG;
+        }
+
         boolean isResolved() {
             return !PLACEHOLDER.matcher(value).find();
         }
@@ -51,6 +67,9 @@ final class Section {
     /** The number of processes; 0 if unknown. */
     int replicas;
 
+    /** The image and the command of a container; empty if unknown. */
+    String launch = "";
+
     Section(String name, Kind kind) {
         this.name = name;
         this.kind = kind;
@@ -66,11 +85,18 @@ final class Section {
         return values.size() == 1 ? Optional.of(values.get(0)) : Optional.empty();
     }
 
-    /** Returns whether both are processes whose names differ only in a number, such as {@code om1} and {@code om2}. */
+    /** Returns whether both are processes that start alike, or have names such as {@code om1} and {@code om2}. */
     boolean isSiblingOf(Section other) {
         return kind == Kind.OTHER
                 && other.kind == Kind.OTHER
-                && name.replaceAll("\\d+", "0").equals(other.name.replaceAll("\\d+", "0"));
+                && (name.replaceAll("\\d+", "0").equals(other.name.replaceAll("\\d+", "0"))
+                        || (!launch.isEmpty() && launch.equals(other.launch)));
+    }
+
+    /** Gives a syntax to the entries from an index on, apart from flags. */
+    void declare(int from, Syntax syntax) {
+        entries.subList(from, entries.size())
+                .replaceAll(entry -> entry.flag() ? entry : new Entry(entry.key, entry.value, syntax));
     }
 
     void refer(String target, Overrides overrides) {

@@ -30,7 +30,8 @@ final class ShellWords {
         Matcher token = TOKEN.matcher(script);
         for (int start = 0; start < script.length(); start = token.end()) {
             if (!token.region(start, script.length()).useTransparentBounds(true).lookingAt()) {
-                throw new UsageException("has a quote that is not closed");
+                throw new UsageException("has a quote that is not closed in line "
+                        + script.substring(0, start + 1).lines().count());
             }
             if (token.group("space") == null && token.group("end") == null) {
                 word.append(unquoted(token));

@@ -3,8 +3,10 @@ package io.schism.tune.internal.configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.base.InputException;
+import io.schism.base.spi.text.InputLimit;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.tune.internal.Conditions;
 import java.io.IOException;
@@ -13,6 +15,9 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,6 +67,27 @@ class ConfigurationTest {
             etcd | etcd_cert_dir: /etc/kubernetes/pki/etcd/ | kubeadm: 100 ms/1 s by default (assumed)
             etcd | etcd_version: 3.6.0~etcd_env: {ETCD_NAME: a} | flags: 100 ms/1 s by default (assumed)
             etcd | services: {a: {environment: {ETCD_HEARTBEAT_INTERVAL: 200}}} | flags: 200 ms/1 s (assumed)
+            etcd | root@cp1:/# cat /etc/etcd.yaml~name: cp1~heartbeat-interval: 500~election-timeout: 5000~root@cp1:/# | flags: 500 ms/5 s
+            etcd | [root@cp1 etc]# grep election-timeout etcd.yaml~election-timeout: 5000 | flags: 100 ms/5 s
+            etcd | Bob's etcd.conf.yaml~=====~~```yaml~election-timeout: 5000~``` | flags: 100 ms/5 s
+            etcd | cp1:~```~ETCD_ELECTION_TIMEOUT=5000~``` | flags: 100 ms/5 s
+            etcd | $ kubectl get pod etcd --namespace=a -o json~{"containers": [{"image": "etcd", "args": ["--election-timeout", 5000]}]} | flags: 100 ms/5 s
+            etcd | $ etcd --name a --election-timeout 5000 | flags: 100 ms/5 s
+            etcd | $ ps ax~  PID TTY STAT TIME COMMAND~ 7 ? Ssl 9:01 etcd --name=a --election-timeout=5000~ 9 pts/0 S+ 0:00 grep etcd | flags: 100 ms/5 s
+            etcd | data-dir: /data~Election-Timeout: 5000 | flags: 100 ms/5 s
+            etcd | ETCD_NAME=a~#ETCD_ELECTION_TIMEOUT=5000~;ETCD_HEARTBEAT_INTERVAL=500 | flags: 100 ms/1 s by default
+            etcd | [Unit]~Environment=ETCD_ELECTION_TIMEOUT=5000~[Service]~ExecStart=/bin/etcd | flags: 100 ms/1 s by default
+            etcd | ELECTION_TIMEOUT=5000~etcd --election-timeout $ELECTION_TIMEOUT | flags: 100 ms/5 s
+            etcd | set -a~ETCD_ELECTION_TIMEOUT=5000~etcd | flags: 100 ms/5 s
+            etcd | [{"Path": "/bin/etcd", "Args": ["--election-timeout", "5000"], "Config": {"Cmd": ["/bin/etcd", "--election-timeout", "5000"], "Env": ["ETCD_HEARTBEAT_INTERVAL=500"], "Entrypoint": null, "Image": "quay.io/coreos/etcd:v3.5.15"}}] | flags: 500 ms/5 s
+            etcd | ["--name", "a", "--election-timeout", "5000"] | flags: 100 ms/5 s
+            etcd | services: {a: &m {image: etcd, command: "etcd --initial-cluster ${CLUSTER}"}, b: *m, c: *m} | flags: 100 ms/1 s by default, 3 members
+            etcd | [etcd]~cp[1:3]~[workers]~w1~[all:vars]~etcd_election_timeout=2000~etcd_heartbeat_interval=500~[etcd:vars]~etcd_election_timeout = 5000 | flags: 500 ms/5 s, 3 members
+            etcd | [cp]~a~b~c~[etcd:children]~cp | flags: 100 ms/1 s by default (assumed), 3 members
+            etcd | all: {vars: {etcd_election_timeout: 5000, etcd_heartbeat_interval: 500}, hosts: {w: }, children: {etcd: {hosts: {a: , b: , c: }}}} | flags: 500 ms/5 s, 3 members
+            ratis | $ cat ozone-site.xml~<?xml version="1.0"?>~<property name="ozone.om.ratis.minimum.timeout" value="1s"/> | ozone-om: min 1 s/max 1.2 s
+            ratis | Our settings~raft.server.rpc.timeout.max = 2s | properties: min 150 ms/max 2 s
+            ratis | OZONE-SITE.XML_ozone.om.ratis.minimum.timeout=1s | ozone-om: min 1 s/max 1.2 s
             ratis | <property name="ozone.om.ratis.minimum.timeout" value="1s"/> | ozone-om: min 1 s/max 1.2 s
             ratis | <raft.server.rpc.timeout.max>1s</raft.server.rpc.timeout.max> | properties: min 150 ms/max 1 s
             ratis | OPTS+=" -Draft.server.rpc.timeout.max=2s" | properties: min 150 ms/max 2 s
@@ -133,11 +159,37 @@ class ConfigurationTest {
             etcd | if slow; then~export ETCD_ELECTION_TIMEOUT=5000~fi~etcd | leaves ETCD_ELECTION_TIMEOUT to
             etcd | etcd: {tuning: {leaderElectionTimeout: 5s}} | in tuning.leaderElectionTimeout that tune cannot interpret
             etcd | etcd: {election: {timeout: 5000}} | cannot interpret
-            etcd | election-timeout: 1000~election-timeout: 5000 | line 2 (found duplicate key
-            etcd | name: [m1 | is not plain YAML
+            etcd | election-timeout: 1000~election-timeout: 5000 | line 2: invalid YAML: found duplicate key
+            etcd | name: [m1 | line 2: invalid YAML
             etcd | ETCD_NAME="m1 | a quote that is not closed
-            etcd | a: &a [*a] | too large
+            etcd | a: &a [*a] | the nesting exceeds the limit
             etcd | election-timeout: 2000~pre-vote: false | disables pre-vote
+            etcd | name: a~data-dir: /data~heartbeat_interval: 500~election_timeout: 5000 | has heartbeat_interval, which etcd ignores there; write heartbeat-interval
+            etcd | name: a~electionTimeout: 5000 | etcd ignores there; write election-timeout
+            etcd | initial-cluster: a=http://a~ETCD_ELECTION_TIMEOUT: 5000 | etcd ignores there; write election-timeout
+            etcd | ETCD_NAME=a~etcd_election_timeout=5000 | etcd ignores there; write ETCD_ELECTION_TIMEOUT
+            etcd | ETCD_NAME=a~election-timeout=5000 | etcd ignores there; write ETCD_ELECTION_TIMEOUT
+            etcd | ELECTION_TIMEOUT=5000 | etcd ignores there; write ETCD_ELECTION_TIMEOUT
+            etcd | ETCD_ELECTION_TIMEOUT=5000~etcd --name a | write export ETCD_ELECTION_TIMEOUT
+            etcd | [Service]~Environment=ETCD_ELECTIONTIMEOUT=5000~ExecStart=/bin/etcd | etcd ignores there
+            etcd | services: {a: {image: etcd, environment: {election-timeout: 5000}}} | etcd ignores there
+            etcd | containers: [{image: etcd, env: [{name: ELECTION_TIMEOUT, value: "5000"}]}] | etcd ignores there
+            etcd | etcd: {extraEnvVars: [{name: ELECTION_TIMEOUT, value: "5000"}]} | etcd ignores there
+            etcd | etcd --election_timeout=5000 | etcd does not accept; write --election-timeout
+            etcd | etcd: {local: {extraArgs: {electionTimeout: "5000"}}} | etcd does not accept
+            etcd | cluster-init: true~election-timeout: 8000 | among the arguments for etcd
+            etcd | etcd --config-file=a.yaml --election-timeout=5000 --heartbeat-interval=500 | refers to a.yaml
+            ratis | raft.server.rpc.timeout.Max=1s | ignores there; write raft.server.rpc.timeout.max
+            ratis | ratis.server.rpc.timeout.max=1s | ignores there; write raft.server.rpc.timeout.max
+            ratis | ozone.om.address=a~raft.server.rpc.timeout.max=1s | the product that embeds it
+            etcd | [etcd]~cp1 etcd_heartbeat_interval=500 etcd_election_timeout=5000~cp2~cp3 | differ (cp1: 500 ms/5 s; cp2, cp3: not set)
+            etcd | [etcd]~a~b~[slow]~b~[slow:vars]~etcd_election_timeout=5000 | differ (a: not set; b: 100 ms/5 s)
+            etcd | etcd: {hosts: {a: {etcd_election_timeout: 5000}, b: }} | differ (a: 100 ms/5 s; b: not set)
+            etcd | root 7 0:01 etcd --name=a --election-timeout=5000~root 8 0:01 etcd --name=b | differ (a: 100 ms/5 s; b: 100 ms/1 s)
+            etcd | ETCD_NAME=a~ETCD_ELECTION_TIMEOUT=5000~ETCD_HEARTBEAT_INTERVAL=500~ETCD_NAME=b | members that differ
+            etcd | services: {east: {image: own, environment: [ETCD_ELECTION_TIMEOUT=5000]}, west: {image: own}} | members that differ
+            etcd | [{"Name": "/a", "Config": {"Image": "etcd", "Env": ["ETCD_ELECTION_TIMEOUT=5000"]}}, {"Name": "/b", "Config": {"Image": "etcd"}}] | differ (a: 100 ms/5 s; b: 100 ms/1 s)
+            etcd | Bob's variables~ETCD_NAME=a | not closed in line 1
             etcd | server: {port: 8080} | is no configuration of etcd
             etcd | ozone-site.xml | is no configuration of etcd
             ratis | <configuration><xi:include href="ha.xml"/></configuration> | refers to ha.xml
@@ -151,6 +203,51 @@ class ConfigurationTest {
                 .isInstanceOf(InputException.class)
                 .hasMessageContaining(reason)
                 .hasMessageNotContaining("\n");
+    }
+
+    @ParameterizedTest(name = "{1}")
+    @CsvSource(delimiter = '|', textBlock = """
+            etcd | scope: pg~etcd3: {hosts: "cp1:2379,cp2:2379"}~bootstrap: {dcs: {ttl: 30}}
+            etcd | containers: [{image: kube-apiserver, args: [--etcd-cafile=/etc/kubernetes/pki/etcd/ca.crt]}]
+            etcd | ETCDCTL_ENDPOINTS=cp1:2379
+            etcd | ~#ETCD_ELECTION_TIMEOUT=5000
+            etcd | raft.server.storage.dir=/data
+            ratis | ETCD_NAME=cp1
+            ratis | raft.client.rpc.request.timeout=3s
+            """)
+    void givesNoDefaultsToAFileWithoutAKeyOfTheServer(String system, String text) {
+        Stream.concat(
+                        Stream.of(Optional.<DeploymentProfile>empty()),
+                        model(system).deployments().stream().map(Optional::of))
+                .forEach(known -> assertThatThrownBy(
+                                () -> Configuration.read("file", text.replace('~', '\n'), model(system), known))
+                        .hasMessageContaining("is no configuration of"));
+    }
+
+    @Test
+    void namesTheLimitThatAFileExceeds() {
+        Map<String, InputLimit> texts = Map.of(
+                "<a>".repeat(100_000) + "</a>".repeat(100_000),
+                InputLimit.NESTING,
+                "{\"a\":".repeat(100_000),
+                InputLimit.NESTING,
+                "a: " + "[".repeat(100_000),
+                InputLimit.NESTING,
+                "#".repeat(2 << 20),
+                InputLimit.CONFIGURATION_LENGTH,
+                "a=1\n".repeat(30_000),
+                InputLimit.CONFIGURATION_KEYS,
+                "<name>a</name><value>1</value>".repeat(1_000),
+                InputLimit.CONFIGURATION_KEYS,
+                "etcd\n".repeat(2_000),
+                InputLimit.CONFIGURATION_PARTS,
+                IntStream.range(0, 60)
+                        .mapToObj(i -> "V%d=x${V%d}${V%d}\n".formatted(i + 1, i, i))
+                        .collect(Collectors.joining()),
+                InputLimit.ALIASED_LENGTH);
+        texts.forEach((text, limit) -> assertThatThrownBy(
+                        () -> Configuration.read("file", text, model("etcd"), Optional.empty()))
+                .hasMessageContaining("the limit of " + limit));
     }
 
     @Test

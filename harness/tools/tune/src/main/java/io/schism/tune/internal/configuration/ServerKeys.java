@@ -1,0 +1,95 @@
+package io.schism.tune.internal.configuration;
+
+import io.schism.tune.internal.configuration.Section.Entry;
+import io.schism.tune.internal.configuration.Section.Kind;
+import io.schism.tune.internal.configuration.Section.Syntax;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** How a server spells its own keys, as opposed to the charts and installers that generate its configuration. */
+@SuppressWarnings("ImmutableEnumChecker") // patterns are immutable
+enum ServerKeys {
+    ETCD("ETCD_(?:NAME|DATA_DIR|(?:LISTEN|INITIAL|ADVERTISE)_\\w+|ELECTION_TIMEOUT|HEARTBEAT_INTERVAL)"
+            + "|(?:listen|advertise)-\\w+-urls|initial-(?:cluster|advertise).*|election-timeout|heartbeat-interval"
+            + "|snapshot-count|quota-backend-bytes") {
+        @Override
+        Optional<String> correction(Entry timeout, Section member, boolean embedded) {
+            String key = timeout.key();
+            String lower = key.toLowerCase(Locale.ROOT);
+            if (!lower.matches(".*(?:election|heartbeat).*")) {
+                return Optional.empty();
+            }
+            String flag = lower.contains("election") ? "election-timeout" : "heartbeat-interval";
+            String variable = "ETCD_" + flag.toUpperCase(Locale.ROOT).replace('-', '_');
+            boolean ofInstaller = member.kind != Kind.SERVER && lower.contains("etcd");
+            return switch (timeout.syntax()) {
+                case FLAG -> Optional.of("--" + flag).filter(any -> !key.equals(flag) && !ofInstaller);
+                case UNEXPORTED -> Optional.of("export " + variable);
+                case VARIABLE ->
+                    Optional.of(variable)
+                            .filter(any -> !key.equals(variable))
+                            .filter(any -> member.kind != Kind.KEYS
+                                    || key.equals(key.toUpperCase(Locale.ROOT))
+                                    || keys(member, Syntax.VARIABLE).anyMatch(each -> each.startsWith("ETCD_")));
+                case KEY -> {
+                    boolean ownFile = keys(member, Syntax.KEY)
+                            .anyMatch(each -> each.contains("-")
+                                    && !ConfigurationParser.TIMEOUT
+                                            .matcher(each)
+                                            .find()
+                                    && (identifies(each) || (!embedded && each.equals("data-dir"))));
+                    if (embedded && !ownFile && !ofInstaller) {
+                        yield Optional.of(flag + " among the arguments for etcd");
+                    }
+                    boolean topLevel = member.kind == Kind.KEYS && member.replicas == 0 && !ofInstaller;
+                    // The decoder of etcd's file ignores the case of keys.
+                    yield Optional.of(flag).filter(any -> (ownFile || topLevel) && !lower.equals(flag));
+                }
+            };
+        }
+    },
+    RATIS("raft\\.server\\..*|rpc\\.timeout\\..*") {
+        @Override
+        Optional<String> correction(Entry timeout, Section member, boolean embedded) {
+            // Ozone's images take variables such as OZONE-SITE.XML_ozone.om.address.
+            String key = timeout.key().replaceFirst("^[A-Z0-9.-]+\\.[A-Z]+_", "");
+            Matcher own = Pattern.compile("(?i)(?!.*raft\\.server\\.).+(rpc\\.timeout\\.m..)")
+                    .matcher(key);
+            if (own.matches()) {
+                return Optional.of("raft.server." + own.group(1).toLowerCase(Locale.ROOT));
+            }
+            if (embedded && key.matches("raft\\..*")) {
+                return Optional.of("the key of the product that embeds it");
+            }
+            String property = key.replaceFirst("(?i)^-D|.*\\.(?=raft\\.server\\.)", "");
+            return Optional.of(property.toLowerCase(Locale.ROOT)).filter(lower -> !lower.equals(property));
+        }
+    };
+
+    private final Pattern identifying;
+
+    ServerKeys(String identifying) {
+        this.identifying = Pattern.compile(identifying);
+    }
+
+    /** Returns whether a key occurs in the server's own configuration, and not in that of a client or an installer. */
+    boolean identifies(String key) {
+        return identifying.matcher(key).matches();
+    }
+
+    /**
+     * Returns what to write instead of a key for a timeout, if the server would not read that key where it stands.
+     *
+     * @param embedded whether the file is that of a product that starts the server
+     */
+    abstract Optional<String> correction(Entry timeout, Section member, boolean embedded);
+
+    static Stream<String> keys(Section section, Syntax syntax) {
+        return section.entries.stream()
+                .filter(entry -> entry.syntax() == syntax)
+                .map(Entry::key);
+    }
+}
