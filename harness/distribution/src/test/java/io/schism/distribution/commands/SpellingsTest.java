@@ -46,7 +46,7 @@ class SpellingsTest {
             test --duration=60s              | did you mean --time-limit?
             nightly --duration 1h            | did you mean --budget?
             test --test-count 3              | did you mean --repeat?
-            test --faults kill missing.yaml  | is not a readable test file
+            test --faults kill missing.yaml  | cannot read missing.yaml
             test --node 3                    | did you mean --nodes
             test --node=n1                   | did you mean --nodes
             test --node                      | did you mean --nodes

@@ -162,7 +162,7 @@ class TestFileTest {
             system: etcd                           | line 2: system (etcd) is set twice
             set: read=stale                        | line 2: set (read=stale) must be a mapping
             set: {read                             | line 2: invalid YAML
-            arg: &a [*a]                           | unsupported YAML
+            arg: &a [*a]                           | the nesting exceeds the limit
             """)
     void reportsAMistakeInOneLine(String line, String message) throws IOException {
         Path file = write("here", "system: ratis\n" + line);

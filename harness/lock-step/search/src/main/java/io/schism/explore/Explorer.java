@@ -3,6 +3,7 @@ package io.schism.explore;
 import io.schism.api.application.Application;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.options.Jobs;
@@ -23,7 +24,6 @@ import io.schism.results.spi.report.StepTimes;
 import io.schism.results.spi.verdict.Decision;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -208,11 +208,12 @@ public final class Explorer {
      *
      * @throws AssertionError unless the verdict is valid
      * @throws UsageException if the file is not a schedule of this system
-     * @throws UncheckedIOException if it cannot be read, or the run cannot be stored
+     * @throws io.schism.base.InputException if it cannot be read
+     * @throws UncheckedIOException if the run cannot be stored
      */
     public Path replay(Path schedule) {
         try {
-            ScheduleFile steps = ScheduleFile.parse(Files.readString(schedule));
+            ScheduleFile steps = ScheduleFile.parse(TextFiles.read(schedule));
             if (!steps.system().equals(system.name())) {
                 throw new UsageException(
                         schedule + " is a schedule of " + steps.system() + ", not of " + system.name());

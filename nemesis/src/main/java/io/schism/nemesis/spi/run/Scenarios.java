@@ -1,5 +1,6 @@
 package io.schism.nemesis.spi.run;
 
+import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.plan.PlannedFault;
@@ -11,7 +12,6 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -60,14 +60,10 @@ public record Scenarios(List<FaultScenario> all) {
     /**
      * Reads a user's scenarios.
      *
-     * @throws UsageException if the file is unreadable or invalid; the message names the line
+     * @throws io.schism.base.InputException if the file is unreadable or invalid; the message names the line
      */
     public static Scenarios read(Path file, FaultCatalog catalog) {
-        try {
-            return new Scenarios(ScenarioParser.parse(file.toString(), Files.readString(file), catalog));
-        } catch (IOException e) {
-            throw new UsageException("--scenarios " + file + " cannot be read; check the path", e);
-        }
+        return new Scenarios(ScenarioParser.parse(file.toString(), TextFiles.read(file), catalog));
     }
 
     private static List<FaultScenario> read(URL resource, FaultCatalog catalog) {

@@ -2,11 +2,11 @@ package io.schism.results.spi.spec;
 
 import io.schism.base.InputException;
 import io.schism.base.spi.json.Json;
+import io.schism.base.spi.json.TornLine;
+import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.spi.plan.Plan;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,17 +33,22 @@ public sealed interface FaultPlan {
         }
 
         /**
-         * Reads the planned faults of a {@code faults.jsonl}. Those that a run has recorded are optional.
+         * Reads the planned faults of a {@code faults.jsonl}. Those that a run has recorded are optional. Skips a
+         * {@link TornLine}.
          *
-         * @throws UsageException if the file is unreadable or damaged; the message names it and the line
+         * @throws InputException if the file is unreadable or damaged; the message names it and the line
          */
         public static Inline readLog(Path file) {
             ObjectReader json = Json.plainMapper().readerForMapOf(Object.class);
             List<Step> steps = new ArrayList<>();
+            String text = TextFiles.read(file);
             int number = 0;
             try {
-                for (String line : Files.readAllLines(file)) {
+                for (String line : text.split("(?<=\n)", -1)) {
                     number++;
+                    if (line.isBlank() || TornLine.matches(line)) {
+                        continue;
+                    }
                     Map<String, Object> event = json.readValue(line);
                     FaultPlanType.readLogged(Objects.requireNonNullElse(event, Map.of()), number)
                             .ifPresent(steps::add);
@@ -53,8 +58,6 @@ public sealed interface FaultPlan {
                         file + " is not a fault plan: line " + number
                                 + " is not a JSON object; use a .yaml file or the faults.jsonl of a run",
                         e);
-            } catch (IOException e) {
-                throw new UsageException(file + " cannot be read; check the path", e);
             } catch (InputException e) {
                 throw new UsageException(file + ": line " + number + ": " + e.getMessage(), e);
             }

@@ -3,13 +3,10 @@ package io.schism.results.spi.spec;
 import io.schism.base.InputException;
 import io.schism.base.spi.input.InputValue;
 import io.schism.base.spi.secret.Secrets;
+import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.UsageException;
 import io.schism.results.spi.format.TextFormat;
-import java.io.IOException;
-import java.io.InputStream;
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,8 +39,6 @@ public final class TestFile {
     /** The name of the test file in a run directory. */
     public static final String NAME = "test.yaml";
 
-    private static final int MAX_BYTES = InputValue.MAX_LENGTH;
-
     private TestFile() {}
 
     /** Returns whether a file has the extension of a test file. */
@@ -54,7 +49,7 @@ public final class TestFile {
     /**
      * Reads a file. Relative paths in it start in its directory.
      *
-     * @throws UsageException if it is unreadable or malformed; the message names the file and the line
+     * @throws InputException if it is unreadable or malformed; the message names the file and the line
      */
     public static TestSpec read(Path file) {
         return read(file, TestFile::read);
@@ -65,15 +60,10 @@ public final class TestFile {
      * {@link #read(InputValue)}.
      */
     public static TestSpec read(Path file, Function<InputValue, TestSpec> reader) {
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] content = in.readNBytes(MAX_BYTES + 1);
-            if (content.length > MAX_BYTES) {
-                throw new UsageException("it is too large for a test file; check the path");
-            }
-            return reader.apply(InputValue.parse(new String(content, StandardCharsets.UTF_8)))
+        String text = TextFiles.read(file);
+        try {
+            return reader.apply(InputValue.parse(text))
                     .resolvedAgainst(file.toAbsolutePath().resolveSibling(""));
-        } catch (IOException e) {
-            throw new UsageException(file + " is not a readable test file; check the path", e);
         } catch (InputException e) {
             throw new UsageException(file + ": " + e.getMessage(), e);
         }

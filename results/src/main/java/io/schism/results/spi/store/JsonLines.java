@@ -1,6 +1,6 @@
 package io.schism.results.spi.store;
 
-import io.schism.base.spi.json.Json;
+import io.schism.base.spi.json.TornLine;
 import io.schism.base.spi.secret.Secrets;
 import io.schism.results.spi.format.StoredFormat;
 import java.io.BufferedInputStream;
@@ -79,7 +79,7 @@ public final class JsonLines implements Closeable {
         for (int number = 1; more && records.size() < limit; number++) {
             String line = nextLine(in);
             more = line.endsWith("\n");
-            if (!line.isBlank() && !isTorn(line)) {
+            if (!line.isBlank() && !TornLine.matches(line)) {
                 records.add(parse(file, number, line, parser));
             }
         }
@@ -149,13 +149,6 @@ public final class JsonLines implements Closeable {
         }
     }
 
-    private static boolean isTorn(String line) {
-        // After a power failure, an append that was not synced can read as zeros.
-        return !line.endsWith("\n")
-                && (line.startsWith("{") || line.startsWith("\0"))
-                && Json.read(line, Object.class).isEmpty();
-    }
-
     /** Appends one line to a file that has no other writer. It replaces a torn line, which would become damage. */
     public static void add(Path file, Object line) {
         try {
@@ -187,7 +180,7 @@ public final class JsonLines implements Closeable {
             byte[] last = new byte[Math.toIntExact(length - start)];
             content.seek(start);
             content.readFully(last);
-            if (isTorn(new String(last, StandardCharsets.UTF_8))) {
+            if (TornLine.matches(new String(last, StandardCharsets.UTF_8))) {
                 content.setLength(start);
             } else if (last.length > 0) {
                 content.write('\n');

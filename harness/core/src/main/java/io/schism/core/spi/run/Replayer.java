@@ -2,6 +2,7 @@ package io.schism.core.spi.run;
 
 import io.schism.base.InputException;
 import io.schism.base.spi.input.InputValue;
+import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.core.internal.faults.PlanFile;
@@ -17,7 +18,6 @@ import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.Status;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,13 +33,10 @@ import java.util.ServiceLoader;
  * <p>A recording is untrusted data. Whatever could name a program, a file or a host must come from the {@link Options}.
  */
 public interface Replayer {
-    /** The size of the largest file that is read as a recording. */
-    long MAX_FILE_BYTES = 16 << 20;
-
     /**
      * Reads a recording, without running anything.
      *
-     * @param path {@code builtin:NAME}, a run directory, or a regular file of at most {@link #MAX_FILE_BYTES}
+     * @param path {@code builtin:NAME}, a run directory, or a regular file
      * @return empty if it is of another kind
      * @throws UsageException if it is damaged, or needs something that the options lack
      */
@@ -53,9 +50,7 @@ public interface Replayer {
     static Recording open(Path given, Options options) {
         Path path = RunStore.directoryOf(given);
         try {
-            if (path.toString().startsWith(TestSpec.BUILTIN)
-                    || Files.isDirectory(path)
-                    || (Files.isRegularFile(path) && Files.size(path) <= MAX_FILE_BYTES)) {
+            if (path.toString().startsWith(TestSpec.BUILTIN) || Files.isDirectory(path) || Files.isRegularFile(path)) {
                 for (Replayer replayer : ServiceLoader.load(Replayer.class)) {
                     Optional<Recording> recording = replayer.read(path, options);
                     if (recording.isPresent()) {
@@ -67,7 +62,7 @@ public interface Replayer {
                 }
             }
         } catch (IOException e) {
-            throw new UsageException(path + " cannot be read (" + e + "); check its permissions", e);
+            throw new UsageException(path + " cannot be read (" + e + ")", e);
         } catch (InputException | RunStoreException e) {
             throw new UsageException(path + ": " + e.getMessage(), e);
         }
@@ -80,10 +75,10 @@ public interface Replayer {
      *
      * @throws UsageException if it is not YAML
      */
-    static Optional<InputValue> testAt(Path path) throws IOException {
+    static Optional<InputValue> testAt(Path path) {
         Path file = Files.isDirectory(path) ? path.resolve(TestFile.NAME) : path;
-        return TestFile.hasExtension(file) && Files.isRegularFile(file) && Files.size(file) <= MAX_FILE_BYTES
-                ? Optional.of(InputValue.parse(new String(Files.readAllBytes(file), StandardCharsets.UTF_8)))
+        return TestFile.hasExtension(file) && Files.isRegularFile(file)
+                ? Optional.of(InputValue.parse(TextFiles.read(file)))
                 : Optional.empty();
     }
 

@@ -8,6 +8,7 @@ import io.schism.base.spi.json.Json;
 import io.schism.base.spi.process.SearchPath;
 import io.schism.base.spi.process.Subprocess;
 import io.schism.base.spi.text.Texts;
+import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -109,7 +110,7 @@ final class ComposeCommand {
     /** Returns a file's own YAML, or nothing if only Compose can parse it. */
     static JsonNode asWritten(Path file) throws IOException {
         try {
-            return new YAMLMapper().readTree(file.toFile());
+            return new YAMLMapper().readTree(TextFiles.read(file));
         } catch (JacksonException unsupported) {
             return MissingNode.getInstance();
         }

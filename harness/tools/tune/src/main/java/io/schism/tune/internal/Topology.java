@@ -1,11 +1,13 @@
 package io.schism.tune.internal;
 
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.base.InputException;
 import io.schism.base.spi.input.Durations;
+import io.schism.base.spi.input.InputValue;
+import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.UsageException;
 import io.schism.simulation.ClusterModel;
 import io.schism.simulation.Delay;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +25,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 
 /**
  * The zone of each node, and the round-trip times between zones. Immutable.
@@ -112,11 +114,12 @@ public record Topology(List<String> zones, Map<Set<String>, Duration> roundTrips
      * @throws UsageException if the file cannot be read or is malformed
      */
     public static Topology read(Path file) {
+        String text = TextFiles.read(file);
         JsonNode root;
         try {
-            root = new YAMLMapper().readTree(file.toFile());
-        } catch (IOException e) {
-            throw new UsageException("--topology (" + file + ") is not a readable YAML file", e);
+            root = new ObjectMapper().valueToTree(InputValue.parse(text).toJson());
+        } catch (InputException e) {
+            throw new UsageException("--topology (" + file + "): " + e.getMessage(), e);
         }
         if (!root.path("zones").isArray() || !root.path("rtt").isObject() || root.size() != 2) {
             throw new UsageException("--topology (" + file

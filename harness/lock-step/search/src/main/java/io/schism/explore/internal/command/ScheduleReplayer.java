@@ -4,6 +4,7 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.base.spi.input.InputValue;
+import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.options.TestNames;
@@ -31,7 +32,6 @@ import io.schism.results.spi.verdict.Status;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -43,7 +43,7 @@ import java.util.stream.Stream;
 /** Replays the schedules of {@code explore} in lock-step. */
 public final class ScheduleReplayer implements Replayer {
     @Override
-    public Optional<Recording> read(Path path, Options options) throws IOException {
+    public Optional<Recording> read(Path path, Options options) {
         Optional<InputValue> stepped =
                 Replayer.testAt(path).filter(input -> TestFile.read(input).isSchedule());
         if (stepped.isPresent()) {
@@ -79,7 +79,7 @@ public final class ScheduleReplayer implements Replayer {
     }
 
     /** Returns the text of a file, of the reproducer of a run, or of the schedule of a known bug. */
-    private static Optional<String> text(Path path, Plugins plugins) throws IOException {
+    private static Optional<String> text(Path path, Plugins plugins) {
         if (path.toString().startsWith(TestSpec.BUILTIN)) {
             return plugins.systems().stream()
                     .flatMap(system -> KnownBugs.listedBy(system).stream()
@@ -89,9 +89,7 @@ public final class ScheduleReplayer implements Replayer {
                     .findFirst();
         }
         Path file = Files.isDirectory(path) ? path.resolve("reproducer.schedule") : path;
-        return Files.isRegularFile(file) && Files.size(file) <= MAX_FILE_BYTES
-                ? Optional.of(new String(Files.readAllBytes(file), StandardCharsets.UTF_8))
-                : Optional.empty();
+        return Optional.of(file).filter(Files::isRegularFile).map(TextFiles::read);
     }
 
     private record RecordedSchedule(ScheduleFile schedule, TestSpec test, Options options) implements Recording {

@@ -2,9 +2,8 @@ package io.schism.maelstrom.spi.raft;
 
 import static java.util.stream.Collectors.joining;
 
+import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.UsageException;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -80,14 +79,10 @@ public final class RaftVocabulary {
     /**
      * Reads a mapping file.
      *
-     * @throws UsageException if it cannot be read or has a mistake
+     * @throws io.schism.base.InputException if it cannot be read or has a mistake
      */
     public static RaftVocabulary read(Path file) {
-        try {
-            return parse(file.toString(), Files.readAllLines(file));
-        } catch (IOException e) {
-            throw new UsageException("cannot read the mapping " + file + "; check its path", e);
-        }
+        return parse(file.toString(), TextFiles.read(file).lines().toList());
     }
 
     /** Parses lines such as {@code term = epoch, era}. A {@code #} starts a comment. */

@@ -4,6 +4,7 @@ import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.TestDefaults;
 import io.schism.base.InputException;
+import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.cli.spi.console.ExitCode;
@@ -20,10 +21,8 @@ import io.schism.learn.internal.play.Stage;
 import io.schism.learn.internal.play.SteppedPlay;
 import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.report.ConsoleSummary;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,7 +52,6 @@ public final class PlayCommand extends Subcommand {
     private static final int DEFAULT_NODES = 3;
     private static final int MAX_NODES = 7;
     private static final int MAX_PORT = 65_535;
-    private static final long MAX_SCHEDULE_BYTES = 1 << 20;
 
     @Parameters(
             paramLabel = "SCHEDULE",
@@ -164,14 +162,14 @@ public final class PlayCommand extends Subcommand {
 
     /** Reads a file, or else the schedule of a lesson that has this name. */
     private static String read(Path file) {
+        if (Files.isRegularFile(file)) {
+            return TextFiles.read(file);
+        }
         try {
-            if (Files.isRegularFile(file) && Files.size(file) <= MAX_SCHEDULE_BYTES) {
-                return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
-            }
             if (file.toString().matches("[\\w-]+\\.schedule")) {
                 return LessonCatalog.builtIn().schedule(file.toString());
             }
-        } catch (IOException | InputException missing) {
+        } catch (InputException missing) {
             // Reported below.
         }
         throw new UsageException(file + " is neither a readable schedule nor that of a lesson");

@@ -5,6 +5,7 @@ import io.schism.base.InputException;
 import io.schism.base.spi.input.InputValue;
 import io.schism.base.spi.input.Spelling;
 import io.schism.base.spi.json.Json;
+import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
@@ -18,7 +19,6 @@ import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.JsonLines;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -82,19 +82,11 @@ public final class BaselineFile {
      * @throws UsageException if it is unreadable or malformed
      */
     public static List<KnownBug> read(Path path) {
-        String text = text(path);
+        String text = TextFiles.read(path);
         try {
             return KnownBug.parse(text);
         } catch (InputException e) {
             throw new UsageException(path + ", " + e.getMessage(), e);
-        }
-    }
-
-    private static String text(Path path) {
-        try {
-            return Files.readString(path);
-        } catch (IOException e) {
-            throw new UsageException("--baseline " + path + " cannot be read; check the path and its permissions", e);
         }
     }
 
@@ -120,7 +112,7 @@ public final class BaselineFile {
     public static String selfContained(Path path) {
         List<KnownBug> entries = read(path);
         return entries.stream().allMatch(entry -> entry.reproducerFile().isEmpty())
-                ? text(path)
+                ? TextFiles.read(path)
                 : entries.stream().map(entry -> block(withTest(path, entry))).collect(Collectors.joining());
     }
 
@@ -182,7 +174,7 @@ public final class BaselineFile {
         String text = HEADER;
         if (Files.exists(path)) {
             read(path).forEach(entry -> expected.put(entry.id(), entry));
-            text = text(path).replaceFirst("(?m)^\\[]$", "").stripTrailing() + "\n";
+            text = TextFiles.read(path).replaceFirst("(?m)^\\[]$", "").stripTrailing() + "\n";
         }
 
         List<String> lines =

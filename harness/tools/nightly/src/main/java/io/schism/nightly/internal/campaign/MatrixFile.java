@@ -7,6 +7,7 @@ import io.schism.base.InputException;
 import io.schism.base.spi.input.InputValue;
 import io.schism.base.spi.input.Spelling;
 import io.schism.base.spi.json.Json;
+import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.plugin.Plugins;
@@ -19,7 +20,6 @@ import io.schism.results.spi.format.TextFormat;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,13 +67,10 @@ record MatrixFile(Optional<Path> path, String text, InputValue root, TestSpec ov
      * @throws UsageException if the file is unreadable or invalid; the message names the line
      */
     static Matrix read(Plugins plugins, Optional<Path> file, TestSpec overrides, List<String> switches) {
+        String text = file.map(TextFiles::read).orElse("");
         try {
-            String text = file.isPresent() ? Files.readString(file.get()) : "";
             InputValue root = TextFormat.MATRIX.read(InputValue.parse(text));
             return new MatrixFile(file, text, root, overrides, switches).matrix(plugins);
-        } catch (IOException e) {
-            throw new UsageException(
-                    "--matrix " + file.orElseThrow() + " cannot be read; check the path and its permissions", e);
         } catch (InputException e) {
             throw in(file, e);
         }

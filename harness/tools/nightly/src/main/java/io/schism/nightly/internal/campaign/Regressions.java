@@ -100,7 +100,7 @@ public final class Regressions {
                                     .map(TestFile::read)
                                     .filter(TestSpec::isSchedule)
                                     .isPresent());
-        } catch (IOException | InputException damaged) {
+        } catch (InputException damaged) {
             return false; // opening it reports that
         }
     }
@@ -112,7 +112,7 @@ public final class Regressions {
                     String.valueOf(file.getFileName()),
                     Files.isRegularFile(file) ? Sha256.of(file) : "");
         } catch (IOException e) {
-            throw new UsageException(file + " cannot be read; check its permissions", e);
+            throw new UsageException(file + " cannot be read (" + e + ")", e);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
 import io.schism.base.spi.input.InputValue;
+import io.schism.base.spi.text.TextFiles;
 import io.schism.core.spi.options.TestNames;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
@@ -10,8 +11,6 @@ import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -19,7 +18,7 @@ import java.util.Optional;
 /** Replays real-time runs, test files, plans and known bugs. */
 public final class RunReplayer implements Replayer {
     @Override
-    public Optional<Recording> read(Path path, Options options) throws IOException {
+    public Optional<Recording> read(Path path, Options options) {
         Optional<KnownBug> bug = Optional.of(path.toString())
                 .filter(name -> name.startsWith(TestSpec.BUILTIN))
                 .flatMap(name -> BugCatalog.of(options.plugins()).find(name.substring(TestSpec.BUILTIN.length())));
@@ -49,12 +48,12 @@ public final class RunReplayer implements Replayer {
                 : Optional.of(new RecordedIncident(plugins, run, Optional.empty()).whole());
     }
 
-    private static Optional<TestSpec> readTest(Path path, Options options) throws IOException {
+    private static Optional<TestSpec> readTest(Path path, Options options) {
         Plugins plugins = options.plugins();
         if (path.toString().startsWith(TestSpec.BUILTIN)) {
             return Optional.of(Replayer.testOfPlan(plugins, path));
         }
-        String text = new String(Files.readAllBytes(path), StandardCharsets.UTF_8);
+        String text = TextFiles.read(path);
         if (TestFile.hasExtension(path)) {
             return Optional.of(TestNames.read(InputValue.parse(text), options.overrides(), plugins));
         }

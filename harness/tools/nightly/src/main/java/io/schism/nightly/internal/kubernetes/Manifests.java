@@ -1,10 +1,11 @@
 package io.schism.nightly.internal.kubernetes;
 
+import io.schism.base.InputException;
+import io.schism.base.spi.input.YamlText;
 import io.schism.base.spi.secret.Secrets;
+import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.UsageException;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -395,13 +396,12 @@ public final class Manifests {
     }
 
     private static ObjectNode readPodSpec(Path file) {
+        String text = TextFiles.read(file);
         JsonNode fields;
         try {
-            fields = YAML.readTree(Files.readString(file));
-        } catch (JsonProcessingException e) {
-            fields = YAML.missingNode();
-        } catch (IOException e) {
-            throw new UsageException("--pod-spec " + file + " cannot be read; check the path and its permissions", e);
+            fields = YAML.valueToTree(YamlText.load(text).stream().findFirst().orElse(""));
+        } catch (InputException e) {
+            throw new UsageException("--pod-spec " + file + ": " + e.getMessage(), e);
         }
         if (!(fields instanceof ObjectNode object) || OWN_FIELDS.stream().anyMatch(object::has)) {
             throw new UsageException("--pod-spec " + file + " must be YAML with fields of a pod spec, such as"

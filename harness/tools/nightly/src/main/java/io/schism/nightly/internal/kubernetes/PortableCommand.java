@@ -5,6 +5,7 @@ import io.schism.api.system.BuildFiles;
 import io.schism.base.InputException;
 import io.schism.base.spi.input.InputValue;
 import io.schism.base.spi.secret.Secrets;
+import io.schism.base.spi.text.TextFiles;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.campaign.ShardFiles;
 import io.schism.results.spi.report.PathAliases;
@@ -159,15 +160,14 @@ public final class PortableCommand {
 
     /** Returns the content of a matrix, a test or a schedule, with references in place of its secrets. */
     private static byte[] sealed(Path file) {
-        byte[] content = read(file);
-        String text = new String(content, StandardCharsets.UTF_8);
+        String text = TextFiles.read(file);
         String sealed;
         try {
             sealed = InputValue.parse(text).isScalar() ? Secrets.seal("", text) : TestFile.sealed(text);
         } catch (InputException notYaml) {
             sealed = Secrets.seal("", text);
         }
-        return sealed.equals(text) ? content : sealed.getBytes(StandardCharsets.UTF_8);
+        return sealed.equals(text) ? read(file) : sealed.getBytes(StandardCharsets.UTF_8);
     }
 
     /** Returns the content of a file, or a directory as a jar. */

@@ -141,7 +141,7 @@ class BaselineFileTest {
             - {id: 3fa9c2d1, reason: b, faults: powr}    | fault (powr) is not known
             - {id: 3fa9c2d1, reason: b, faults: kill@al} | variant (al) of fault kill is not known
             - {id: 3fa9c2d1, reason: b, versions: [3.5]} | versions applies only together with match
-            - {id: 3fa9c2d1, reason: b, reproducer: a.yaml} | is not a readable test file
+            - {id: 3fa9c2d1, reason: b, reproducer: a.yaml} | a.yaml (No such file
             - {id: a, reason: b, match: [{anomaly: c}]}  | and a system
             - {id: a, reason: b, system: etcd, match: [{anomaly: c, cause: d}]}   | cause (d) is not known
             - {id: a, reason: b, system: etcd, match: [{anomaly: c, matcher: d}]} | matcher (d) is not known

@@ -3,6 +3,7 @@ package io.schism.tune.internal.command;
 import io.schism.base.InputException;
 import io.schism.base.spi.input.Durations;
 import io.schism.base.spi.input.InputValue;
+import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.UsageException;
 import io.schism.results.spi.format.TextFormat;
 import io.schism.results.spi.spec.TestFile;
@@ -10,9 +11,6 @@ import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.tune.internal.SearchPreferences;
 import io.schism.tune.internal.Spike;
 import io.schism.tune.internal.command.simulate.SimulateCommand;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -80,7 +78,7 @@ final class DeploymentFile {
         try {
             return TestFile.hasExtension(Path.of(argument))
                     && Pattern.compile("(?m)^(?:\\{\\s*)?\"?(?:" + String.join("|", KEYS) + ")\"?:")
-                            .matcher(read(Path.of(argument)))
+                            .matcher(TextFiles.read(Path.of(argument)))
                             .find();
         } catch (InputException | InvalidPathException unreadable) {
             return false;
@@ -95,8 +93,9 @@ final class DeploymentFile {
     static DeploymentFile apply(Path path, CommandSpec command) {
         Predicate<String> given = command.commandLine().getParseResult()::hasMatchedOption;
         Map<String, InputValue> applied = new HashMap<>();
+        String text = TextFiles.read(path);
         try {
-            InputValue root = TextFormat.DEPLOYMENT.read(InputValue.parse(read(path)));
+            InputValue root = TextFormat.DEPLOYMENT.read(InputValue.parse(text));
             if (root.isScalar() || root.isList() || root.members().isEmpty()) {
                 throw new UsageException("it is not a deployment file; write one option per line, such as rtt: 70ms");
             }
@@ -158,14 +157,6 @@ final class DeploymentFile {
             return value.interpret(interpretation);
         } catch (InputException e) {
             throw new UsageException(path + ": " + e.getMessage(), e);
-        }
-    }
-
-    private static String read(Path path) {
-        try (InputStream in = Files.newInputStream(path)) {
-            return new String(in.readNBytes(InputValue.MAX_LENGTH + 1), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UsageException("it is not a readable file; check the path", e);
         }
     }
 

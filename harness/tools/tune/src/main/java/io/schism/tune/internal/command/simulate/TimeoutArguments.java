@@ -5,14 +5,10 @@ import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.base.InputException;
 import io.schism.base.spi.input.Durations;
+import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.UsageException;
 import io.schism.tune.internal.configuration.Configuration;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
-import java.nio.file.NoSuchFileException;
+import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +27,6 @@ public final class TimeoutArguments {
     private static final Pattern SESSION = Pattern.compile("(?:^|,)\\s*session-timeout=([^,]*)");
     private static final Pattern OWN_SPELLING = Pattern.compile("(?:^|,)\\s*heartbeat=");
     private static final Pattern PAIR = Pattern.compile("(\\d[\\d.ms]*[ms])/(\\d[\\d.ms]*[ms])");
-    private static final int MAX_FILE_BYTES = 1 << 20;
 
     private TimeoutArguments() {}
 
@@ -118,22 +113,14 @@ public final class TimeoutArguments {
 
     /** Returns the content of the file that the text names, or empty if the text itself is a configuration. */
     private static Optional<String> read(String option, String text) {
-        try (InputStream in = Files.newInputStream(Path.of(text))) {
-            byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
-            if (bytes.length > MAX_FILE_BYTES) {
-                throw new UsageException(option + " (" + text + ") exceeds 1 MiB; pass only the servers' part");
-            }
-            return Optional.of(new String(bytes, StandardCharsets.UTF_8));
-        } catch (IOException | InvalidPathException e) {
-            if (text.matches("(?s).*[=\\s<].*|\\d[\\d.ms/]*")) {
-                return Optional.empty();
-            }
-            throw new UsageException(
-                    option + " (" + text + "): "
-                            + (e instanceof NoSuchFileException ? "no such file" : "not a readable file")
-                            + "; pass a configuration file, or timeouts such as 100ms/1s",
-                    e);
+        if (new File(text).exists()) {
+            return Optional.of(TextFiles.read(Path.of(text)));
         }
+        if (text.matches("(?s).*[=\\s<].*|\\d[\\d.ms/]*")) {
+            return Optional.empty();
+        }
+        throw new UsageException(
+                option + " (" + text + "): no such file; pass a configuration file, or timeouts such as 100ms/1s");
     }
 
     private static Timeouts ownSpelling(String option, String text, TimeoutModel system) {
