@@ -83,6 +83,16 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .haveFullyQualifiedName("org.testcontainers.DockerClientFactory")),
+        // TextFiles decodes a user's file, limits its length, and names the cause of a failure.
+        PARSERS_OF_USERS_FILES_LEAVE_READING_TO_TEXT_FILES(() -> noClasses()
+                .that(DescribedPredicate.<JavaClass>describe(
+                        "parse a user's file",
+                        type -> type.getMethodCallsFromSelf().stream()
+                                .anyMatch(calls("io\\.schism\\..*\\.((InputValue|KnownBug|ScenarioParser)\\.parse(All)?"
+                                        + "|YamlText\\.load|Configuration\\.read)"))))
+                .should()
+                .accessTargetWhere(
+                        calls("java\\.nio\\.file\\.Files\\.(readString|readAllLines|lines|newBufferedReader)"))),
         ONLY_RAFT_LIBRARIES_NEED_SLF4J(
                 () -> onlyIn(List.of("io.schism.ratis..", "io.schism.sofajraft.."), "org.slf4j..")),
         ONLY_MAIN_EXITS(() -> noClasses()

@@ -3,11 +3,14 @@ package io.schism.lockstep.spi.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.schism.base.InputException;
 import io.schism.lockstep.spi.schedule.ScheduleFile.Line;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,6 +32,40 @@ class ScheduleFileTest {
 
         assertThat(ScheduleFile.parse(written.format(List.of("A comment\nheal"))))
                 .isEqualTo(written);
+    }
+
+    @Test
+    void refusesADamagedScheduleOrReadsOneThatItCanWriteAgain() {
+        long seed = 1;
+        Random random = new Random(seed);
+        List<Line> steps = Stream.of(StepKind.values())
+                .map(kind -> new ScheduleStep(
+                        kind,
+                        ClusterShape.nodes(kind.nodes()),
+                        kind.namesMessage() ? "vote" : kind.example(),
+                        kind.namesMessage() ? 2 : 0))
+                .map(step -> new Line(step, Optional.of("nothing")))
+                .toList();
+        List<String> pieces =
+                List.of("", " ", "\n", "\t", "->", ">", "#", "=", "-1", "0", "99999999999999999999", "n9", "é", "\0");
+        int accepted = 0;
+        for (int trial = 0; trial < 2_000; trial++) {
+            StringBuilder text = new StringBuilder(HEADER + "set a=b\n" + steps.get(random.nextInt(steps.size())));
+            int start = random.nextInt(text.length());
+            text.replace(start, start + random.nextInt(3), pieces.get(random.nextInt(pieces.size())));
+            ScheduleFile schedule;
+            try {
+                schedule = ScheduleFile.parse(text.toString());
+            } catch (InputException refused) {
+                assertThat(refused).as("seed %d: %s", seed, text).hasMessageNotContaining("\n");
+                continue;
+            }
+            accepted++;
+            assertThat(ScheduleFile.parse(schedule.format(List.of())))
+                    .as("seed %d: %s", seed, text)
+                    .isEqualTo(schedule);
+        }
+        assertThat(accepted).isPositive();
     }
 
     @Test

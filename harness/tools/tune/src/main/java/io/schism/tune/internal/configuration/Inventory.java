@@ -51,9 +51,12 @@ final class Inventory {
             if (header.matches()) {
                 group = header.group(1);
                 part = header.group(2);
-            } else if (words.isEmpty()) {
                 continue;
-            } else if ("children".equals(part)) {
+            }
+            if (words.isEmpty()) {
+                continue;
+            }
+            if ("children".equals(part)) {
                 inventory.group(group).children.add(words.get(0));
             } else if ("vars".equals(part)) {
                 inventory.group(group).variables.putAll(assignments(List.of(String.join(" ", words))));

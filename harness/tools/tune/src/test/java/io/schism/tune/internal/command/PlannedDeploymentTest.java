@@ -7,6 +7,7 @@ import io.schism.tune.internal.Conditions;
 import io.schism.tune.internal.SampleConditions;
 import io.schism.tune.internal.configuration.Configuration;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -239,6 +240,31 @@ class PlannedDeploymentTest {
 
     private String file(String yaml) throws IOException {
         return Files.writeString(directory.resolve("deployment.yaml"), yaml).toString();
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            --current | ETCD_ELECTION_TIMEOUT=5000~ETCD_HEARTBEAT_INTERVAL=500
+            --current | heartbeat-interval: 500~election-timeout: 5000
+            --        | current: 500ms/5s
+            """)
+    void readsAFileAsWindowsSavesIt(String option, String content) throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("saved.yaml"), "\uFEFF" + content.replace("~", "\r\n"), StandardCharsets.UTF_16LE);
+
+        assertThat(tune("--rtt=2ms", "--pause=1500ms", option, file.toString()).out())
+                .contains("KEEP", "500 ms/5 s");
+    }
+
+    @Test
+    void takesTheSystemFromTheDeployment() {
+        assertThat(tune(
+                                "--rtt=2ms",
+                                "--pause=8s",
+                                "--deployment=ozone-om",
+                                "--current=ozone.om.ratis.minimum.timeout=20s")
+                        .out())
+                .contains("min 20 s/max 20.2 s");
     }
 
     private CommandRun tune(String... arguments) {
