@@ -18,7 +18,7 @@ final class Section {
         VALUES,
         /** A process of the system. */
         SERVER,
-        /** A host of an installer's inventory that runs the system. */
+        /** A host that runs the system, in an inventory or in a session that visits several. */
         HOST,
         /** A process of another program. */
         OTHER
@@ -77,12 +77,16 @@ final class Section {
 
     /** Returns the value of a key, if it has exactly one. */
     Optional<String> value(String key) {
-        List<String> values = entries.stream()
-                .filter(entry -> entry.key.equals(key))
-                .map(Entry::value)
-                .distinct()
-                .toList();
-        return values.size() == 1 ? Optional.of(values.get(0)) : Optional.empty();
+        String found = null;
+        for (Entry entry : entries) {
+            if (entry.key.equals(key)) {
+                if (found != null && !found.equals(entry.value)) {
+                    return Optional.empty();
+                }
+                found = entry.value;
+            }
+        }
+        return Optional.ofNullable(found);
     }
 
     /** Returns whether both are processes that start alike, or have names such as {@code om1} and {@code om2}. */
