@@ -7,6 +7,7 @@ import io.schism.base.spi.text.TextFiles;
 import io.schism.base.spi.text.Texts;
 import io.schism.results.spi.logtext.TimestampParser;
 import java.io.BufferedReader;
+import java.io.FilterReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
@@ -117,7 +118,7 @@ public final class LogEnvelopes {
             if (DOCUMENT.matcher(new String(head, 0, length)).lookingAt()) {
                 envelopes.documents(file, text);
             } else {
-                LineSplitter.split(text, InputLimit.LOG_LINE_LENGTH.value(), envelopes::line);
+                LineSplitter.split(withLineFeeds(text), InputLimit.LOG_LINE_LENGTH.value(), envelopes::line);
                 envelopes.unwrap("", "", envelopes.partial.toString(), 0);
             }
         } catch (JsonProcessingException e) {
@@ -127,6 +128,27 @@ public final class LogEnvelopes {
         } catch (IOException e) {
             throw new IOException(file + " cannot be read (" + e.getMessage() + ")", e);
         }
+    }
+
+    /** Makes a carriage return that text follows end its line, because a system reads one message in each line. */
+    private static Reader withLineFeeds(BufferedReader text) {
+        return new FilterReader(text) {
+            @Override
+            public int read(char[] buffer, int offset, int length) throws IOException {
+                int count = text.read(buffer, offset, length);
+                text.mark(1);
+                int next = text.read();
+                text.reset();
+                for (int i = offset + count - 1; i >= offset; i--) {
+                    char current = buffer[i];
+                    if (current == '\r' && next != '\r' && next != '\n') {
+                        buffer[i] = '\n';
+                    }
+                    next = current;
+                }
+                return count;
+            }
+        };
     }
 
     /** Reads JSON documents, or the elements of an array. Each is held in memory, so its size has a limit. */
@@ -165,7 +187,7 @@ public final class LogEnvelopes {
     }
 
     private void line(String colored) {
-        String line = Texts.withoutColors(colored);
+        String line = Texts.withoutColors(colored).replace('\u00a0', ' '); // a browser copies spaces as no-break ones
         raw = line;
         number++;
         Matcher part = CRI_PART.matcher(line);

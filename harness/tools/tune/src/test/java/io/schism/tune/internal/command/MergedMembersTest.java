@@ -51,6 +51,16 @@ class MergedMembersTest {
     }
 
     @Test
+    void readsOtherLineEndsAndSpaces() throws IOException {
+        String clean = Files.readString(INPUTS.resolve("members-in-upper-case.log"));
+
+        for (String saved :
+                List.of(clean.replace('\n', '\r'), clean.replace("\n", "\r\r\n"), clean.replace(' ', '\u00a0'))) {
+            assertUnderstood(read(Files.writeString(directory.resolve("all.log"), saved)));
+        }
+    }
+
+    @Test
     void readsColoredStern() throws IOException {
         assertUnderstood(read(write("all.log", "|\033[32mNAME\033[0m \033[36metcd\033[0m ", MEMBERS, line -> true)));
     }
