@@ -19,7 +19,7 @@ public enum InputLimit {
 
     ALIASED_LENGTH(1 << 20, "characters", "The text that the aliases or variables of a file repeat"),
 
-    LINE_LENGTH(64 << 20, "characters", "A line of a file that is read line by line, such as a history"),
+    LINE_LENGTH(24 << 20, "characters", "A line of a history in a text format, such as `history.txt`"),
 
     METRICS_LINE_LENGTH(1 << 20, "characters", "A line of a `/metrics` page"),
 
