@@ -87,7 +87,13 @@ final class ConfigurationParser {
         if (text.contains("\0")) {
             throw new UsageException("has zero bytes, as UTF-16 and binary files do; save it as UTF-8");
         }
-        parser.read(Preamble.skip(text, program), parser.open("the top level", Kind.KEYS));
+        Section top = parser.open("the top level", Kind.KEYS);
+        Map<String, StringBuilder> hosts = PastedText.byHost(text);
+        if (hosts.size() > 1) {
+            hosts.forEach((host, part) -> parser.readHost(host, part.toString()));
+        } else {
+            parser.read(PastedText.skip(text, program), top);
+        }
         parser.sections.removeAll(parser.documents.resolve(parser.sections));
         return parser.sections;
     }
@@ -148,6 +154,18 @@ final class ConfigurationParser {
         }
         count(1);
         section.entries.add(new Section.Entry(key, text, syntax));
+    }
+
+    /** Reads what one of several hosts has printed. It is a member even if that is nothing. */
+    private void readHost(String name, String text) {
+        Section host = open(name, Kind.KEYS);
+        int earlier = sections.size();
+        try {
+            read(PastedText.skip(text, program), host);
+        } catch (InputException e) {
+            throw new UsageException(e.getMessage() + " in the output of " + name, e);
+        }
+        host.kind = sections.size() == earlier ? Kind.HOST : Kind.KEYS;
     }
 
     private void read(String template, Section section) {

@@ -147,6 +147,9 @@ final class DocumentParser {
                 && list.stream().anyMatch(item -> item.toString().matches("--[\\w.-]+"))) {
             commands.run(words(list), section); // the value of a flag is the next item
         } else if (node instanceof List<?> list) {
+            if (lastKey(path).matches("nodes|etcdClusters")) {
+                requireAlike(lastKey(path), list);
+            }
             list.forEach(item -> walk(path, item, section, replicas));
         } else if (node != null) {
             parser.add(section, isCarrier(path) ? lastKey(path) : path, node.toString(), Syntax.KEY);
@@ -154,6 +157,20 @@ final class DocumentParser {
             parser.add(section, path, "$" + path, Syntax.KEY); // Compose takes it from the shell
         }
         ConfigurationParser.syntaxIn(lastKey(path)).ifPresent(syntax -> section.declare(earlier, syntax));
+    }
+
+    /** Throws if only some entries of an installer's list of machines or clusters override a timeout. */
+    private static void requireAlike(String key, List<?> list) {
+        List<Boolean> overrides = list.stream()
+                .filter(item -> !text(item, "role").equals("worker")
+                        && !text(item, "controlPlane").equals("false"))
+                .map(item -> ConfigurationParser.TIMEOUT
+                        .matcher(String.valueOf(item))
+                        .find())
+                .toList();
+        if (overrides.contains(true) && overrides.contains(false)) {
+            throw new UsageException("sets a timeout for only some of its " + key);
+        }
     }
 
     private static boolean areScalars(List<?> list) {

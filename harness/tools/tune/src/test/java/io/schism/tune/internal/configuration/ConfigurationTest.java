@@ -74,6 +74,7 @@ class ConfigurationTest {
             etcd | $ kubectl get pod etcd --namespace=a -o json~{"containers": [{"image": "etcd", "args": ["--election-timeout", 5000]}]} | flags: 100 ms/5 s
             etcd | $ etcd --name a --election-timeout 5000 | flags: 100 ms/5 s
             etcd | $ ps ax~  PID TTY STAT TIME COMMAND~ 7 ? Ssl 9:01 etcd --name=a --election-timeout=5000~ 9 pts/0 S+ 0:00 grep etcd | flags: 100 ms/5 s
+            etcd | root@a:/# cat e.yaml~election-timeout: 5000~heartbeat-interval: 500~root@b:/# ps ax~7 ? 0:01 etcd --election-timeout=5000 --heartbeat-interval=500 | flags: 500 ms/5 s
             etcd | data-dir: /data~Election-Timeout: 5000 | flags: 100 ms/5 s
             etcd | ETCD_NAME=a~#ETCD_ELECTION_TIMEOUT=5000~;ETCD_HEARTBEAT_INTERVAL=500 | flags: 100 ms/1 s by default
             etcd | [Unit]~Environment=ETCD_ELECTION_TIMEOUT=5000~[Service]~ExecStart=/bin/etcd | flags: 100 ms/1 s by default
@@ -189,6 +190,8 @@ class ConfigurationTest {
             etcd | ETCD_NAME=a~ETCD_ELECTION_TIMEOUT=5000~ETCD_HEARTBEAT_INTERVAL=500~ETCD_NAME=b | members that differ
             etcd | services: {east: {image: own, environment: [ETCD_ELECTION_TIMEOUT=5000]}, west: {image: own}} | members that differ
             etcd | [{"Name": "/a", "Config": {"Image": "etcd", "Env": ["ETCD_ELECTION_TIMEOUT=5000"]}}, {"Name": "/b", "Config": {"Image": "etcd"}}] | differ (a: 100 ms/5 s; b: 100 ms/1 s)
+            etcd | root@a:/# grep ELECTION etcd.env~ETCD_ELECTION_TIMEOUT=5000~root@b:/# grep ELECTION etcd.env | differ (a: 100 ms/5 s; b: not set)
+            etcd | nodes: [{patches: [{etcd: {extraArgs: {election-timeout: 5000}}}]}, {hostname: b}] | only some of its nodes
             etcd | Bob's variables~ETCD_NAME=a | not closed in line 1
             etcd | server: {port: 8080} | is no configuration of etcd
             etcd | ozone-site.xml | is no configuration of etcd

@@ -2,13 +2,16 @@ package io.schism.tune.internal.configuration;
 
 import io.schism.base.spi.input.YamlText;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntPredicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** Blanks the titles, prompts and code fences around a pasted configuration. The other lines keep their numbers. */
-final class Preamble {
+final class PastedText {
     private static final Pattern FENCE = Pattern.compile("(?:```|~~~)[`~]*+ ?[\\w.-]*+\\s*");
     private static final Pattern PROMPT = Pattern.compile(
             "(?:\\[?[\\w.-]++@[^$#%=]*+[$#%]|[\\w.-]++:[~/]\\S* ?[$#]|(?:PS )?[A-Z]:\\\\[^>]*+>|\\w*sh-[\\d.]++[$#]|[$%❯])"
@@ -19,17 +22,35 @@ final class Preamble {
 
     private static final Pattern CAPTION = Pattern.compile("[\\w./-]+:(?: .*)?");
 
+    /** A prompt that names its host, with a command that prints something. */
+    private static final Pattern HOST_PROMPT =
+            Pattern.compile("\\[?[\\w.-]++@([\\w.-]++)[^$#%=]*+[$#%] ++(?!ssh |cd |exit|logout|sudo -|su\\b)\\S.*");
+
     private final List<String> lines;
     private final Pattern start;
 
-    private Preamble(String text, String program) {
+    private PastedText(String text, String program) {
         lines = new ArrayList<>(text.lines().toList());
         start = Pattern.compile("[\\s/]" + Pattern.quote(program) + " +--(?!namespace|output|format|no-pager)");
     }
 
     /** @param program the name of the system's executable, whose start is content even behind a prompt */
     static String skip(String text, String program) {
-        return text.startsWith("#!") ? text : new Preamble(text, program).blank();
+        return text.startsWith("#!") ? text : new PastedText(text, program).blank();
+    }
+
+    /** Splits a terminal session by the hosts that its prompts name; empty if it has no such prompt. */
+    static Map<String, StringBuilder> byHost(String text) {
+        Map<String, StringBuilder> parts = new LinkedHashMap<>();
+        StringBuilder part = new StringBuilder();
+        for (String line : text.lines().toList()) {
+            Matcher prompt = HOST_PROMPT.matcher(line);
+            if (prompt.matches()) {
+                part = parts.computeIfAbsent(prompt.group(1), host -> new StringBuilder());
+            }
+            part.append(line).append('\n');
+        }
+        return parts;
     }
 
     private String blank() {
