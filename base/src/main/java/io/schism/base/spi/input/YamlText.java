@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import shaded.schism.org.yaml.snakeyaml.LoaderOptions;
@@ -29,6 +30,9 @@ public final class YamlText {
     /** Excludes the brackets of an INI section, a shell's test and a prompt, and a title between dashes. */
     private static final Pattern START = Pattern.compile("---(?!.*--$).*|%YAML.*|\\{.*|-(?: .*)?"
             + "|\\[(?![\\w:. -]+]$|\\[? +[-$!]|[^\\]]*][$#]).*|[\"']?[\\w./+-]+[\"']? *:(?:\\s.*)?");
+
+    /** One in the place of a space that YAML needs, as in text that was copied from a web page. */
+    private static final Pattern NO_BREAK_SPACE = Pattern.compile("(?m)^ *+(?:-|[\\w.-]++:)?\\xA0");
 
     private final Set<Node> visited = Collections.newSetFromMap(new IdentityHashMap<>());
     private long repeated;
@@ -68,6 +72,12 @@ public final class YamlText {
         try {
             new Yaml(options()).composeAll(new StringReader(text)).forEach(documents::add);
         } catch (YAMLException e) {
+            Matcher space = NO_BREAK_SPACE.matcher(text);
+            if (space.find()) {
+                throw new InputException(
+                        prefix(lineAt(text, space.start())) + "invalid YAML: replace the no-break space with a space",
+                        e);
+            }
             requireNoTitle(text);
             throw explain(e, text);
         }
@@ -134,9 +144,7 @@ public final class YamlText {
             return new InputException(prefix(lineOf(mark)) + "invalid YAML: " + marked.getProblem(), e);
         }
         if (e instanceof ReaderException reader) {
-            long line = text.substring(0, text.indexOf(reader.getCodePoint()) + 1)
-                    .lines()
-                    .count();
+            int line = lineAt(text, text.indexOf(reader.getCodePoint()));
             return new InputException(
                     "line %d: YAML does not allow the character U+%04X; save the file as plain text in UTF-8"
                             .formatted(line, reader.getCodePoint()),
@@ -149,6 +157,10 @@ public final class YamlText {
 
     private static InputException tooDeep() {
         return InputLimit.NESTING.exceededBy("the nesting", "check that it is the right file");
+    }
+
+    private static int lineAt(String text, int index) {
+        return (int) text.substring(0, index + 1).lines().count();
     }
 
     static int lineOf(@Nullable Mark mark) {

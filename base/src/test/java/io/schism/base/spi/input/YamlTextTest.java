@@ -35,6 +35,12 @@ class YamlTextTest {
     }
 
     @Test
+    void namesANoBreakSpace() {
+        assertThatThrownBy(() -> InputValue.parse("nodes: 3\nsystem:\u00A0etcd\nrate: 5\n"))
+                .hasMessageContainingAll("line 2: ", "no-break space");
+    }
+
+    @Test
     void namesAControlCharacter() {
         assertThatThrownBy(() -> InputValue.parse("nodes: 3\ns\0y\0"))
                 .hasMessageContainingAll("line 2: ", "U+0000", "UTF-8");
