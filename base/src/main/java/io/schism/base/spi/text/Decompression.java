@@ -24,7 +24,8 @@ import shaded.schism.org.apache.commons.io.input.ProxyInputStream;
  * archive, and all gzipped files in it.
  */
 public final class Decompression {
-    private static final int BUFFER_BYTES = 1 << 16;
+    /** Small, because bytes that are read ahead count as compressed input. */
+    private static final int BUFFER_BYTES = 8_192;
 
     /** Any input may expand to this size, because a small file of equal lines compresses very well. */
     private static final long GRACE_BYTES = 4 << 20;
@@ -75,7 +76,17 @@ public final class Decompression {
      * @throws InputException if the archive expands beyond the limit, even if the visitor has caught that exception
      */
     public static void forEachEntry(Path file, EntryVisitor visitor) throws IOException {
-        Decompression input = new Decompression(file.toString(), Files.size(file));
+        // Inflating is far faster than parsing, so a first pass refuses a bomb within seconds.
+        Decompression trial = new Decompression(file.toString(), Files.size(file));
+        try {
+            visitEntries(trial, file, (name, content) -> IOUtils.consume(content));
+        } catch (IOException | InputException e) {
+            trial.requireWithinLimit(); // The second pass reports damage, after the entries that precede it.
+        }
+        visitEntries(new Decompression(file.toString(), Files.size(file)), file, visitor);
+    }
+
+    private static void visitEntries(Decompression input, Path file, EntryVisitor visitor) throws IOException {
         boolean zip = file.toString().endsWith(".zip");
         Layer entries = input.new Layer();
         Layer gzippedEntries = input.new Layer();
