@@ -22,7 +22,7 @@ import shaded.schism.org.objectweb.asm.Opcodes;
  * Thread-safe.
  */
 final class ReplicaLoader extends ClassLoader {
-    private static final Pattern SHARED = Pattern.compile("(io\\.schism\\.(api|checkers)|org\\.slf4j|ch\\.qos"
+    private static final Pattern SHARED = Pattern.compile("(io\\.schism\\.(api|base|checkers)|org\\.slf4j|ch\\.qos"
             + "|org\\.apache\\.(logging|log4j)|org\\.rocksdb|org\\.jacoco)\\.");
     private static final String CLOCK = "java/time/Clock";
 

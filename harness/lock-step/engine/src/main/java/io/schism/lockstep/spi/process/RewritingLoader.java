@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class RewritingLoader extends ClassLoader implements AutoCloseable {
     /** Matches the names of the classes that a node exchanges with Schism. */
     private static final Pattern SHARED =
-            Pattern.compile("io\\.schism\\.(api|checkers|nemesis|workloads|results|statemachine"
+            Pattern.compile("io\\.schism\\.(api|base|checkers|nemesis|workloads|results|statemachine"
                     + "|lockstep\\.spi\\.(application|process))\\.|io\\.schism\\.lockstep\\.[A-Z]");
 
     private static final Map<Source, Library> LIBRARIES = new ConcurrentHashMap<>();
