@@ -70,6 +70,8 @@
     <!-- Lock-step can rewrite only the class-file versions that ASM knows. -->
     <asm.version>9.11.1</asm.version>
     <commons-compress.version>1.28.0</commons-compress.version>
+    <commons-io.version>2.20.0</commons-io.version>
+    <commons-lang.version>3.18.0</commons-lang.version>
     <!-- Brings Maven Resolver 1.9, that of Maven 3.9. MIMA 3 has no stable release yet. -->
     <mima.version>2.4.48</mima.version>
     <commons-statistics.version>1.3</commons-statistics.version>
