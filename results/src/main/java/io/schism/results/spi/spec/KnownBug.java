@@ -1,8 +1,8 @@
 package io.schism.results.spi.spec;
 
+import io.schism.base.InputException;
 import io.schism.base.spi.input.InputValue;
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.UsageException;
 import io.schism.results.spi.format.TextFormat;
 import java.time.LocalDate;
 import java.time.format.DateTimeParseException;
@@ -111,7 +111,7 @@ public final class KnownBug {
     /**
      * Parses a YAML list of entries, or several such documents.
      *
-     * @throws UsageException if the text is malformed; the message names the line
+     * @throws InputException if the text is malformed; the message names the line
      */
     public static List<KnownBug> parse(String text) {
         Map<String, KnownBug> bugs = new LinkedHashMap<>();
@@ -134,7 +134,7 @@ public final class KnownBug {
     /**
      * The inverse of {@link #toMap}.
      *
-     * @throws UsageException if a key or a value is invalid
+     * @throws InputException if a key or a value is invalid
      */
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public static KnownBug fromMap(Map<?, ?> json) {
@@ -152,7 +152,7 @@ public final class KnownBug {
     /**
      * Returns a copy in which a key has a JSON value. An empty string removes the key.
      *
-     * @throws UsageException if the key or the value is invalid
+     * @throws InputException if the key or the value is invalid
      */
     public KnownBug with(String key, Object value) {
         Map<String, Object> json = toMap();

@@ -72,7 +72,7 @@ public final class TestFile {
     /**
      * Parses the text of a file, and leaves its paths as they are.
      *
-     * @throws UsageException if it is malformed; the message names the line
+     * @throws InputException if it is malformed; the message names the line
      */
     public static TestSpec parse(String text) {
         return read(InputValue.parse(text));
@@ -81,7 +81,7 @@ public final class TestFile {
     /**
      * Reads a test that may be part of another file, and leaves its paths as they are.
      *
-     * @throws UsageException if it is malformed; the message names the line
+     * @throws InputException if it is malformed; the message names the line
      */
     public static TestSpec read(InputValue input) {
         if (input.isScalar()
@@ -104,7 +104,7 @@ public final class TestFile {
      * Returns YAML that holds tests, such as a matrix, with {@linkplain Secrets references} in place of their secrets.
      * A text without secrets is returned unchanged.
      *
-     * @throws UsageException if it is malformed
+     * @throws InputException if it is malformed
      */
     public static String sealed(String yaml) {
         Object written = InputValue.parse(yaml).toJson();

@@ -1,5 +1,6 @@
 package io.schism.results.spi.spec;
 
+import io.schism.base.InputException;
 import io.schism.base.spi.input.InputValue;
 import io.schism.base.spi.input.Spelling;
 import io.schism.base.spi.secret.Secrets;
@@ -48,7 +49,7 @@ public final class TestSpec {
     /**
      * Parses options of {@code schism test} that are separated by spaces, without quoting.
      *
-     * @throws UsageException if an option is unknown or its value is malformed
+     * @throws InputException if an option is unknown or its value is malformed
      */
     public static TestSpec parse(String options) {
         Map<TestKey<?>, List<String>> arguments = new LinkedHashMap<>();
@@ -84,7 +85,7 @@ public final class TestSpec {
      * Returns the test that a command line describes.
      *
      * @param arguments the argument of each occurrence of each option; {@code true} or {@code false} for a switch
-     * @throws UsageException if a value is malformed; the message names the option
+     * @throws InputException if a value is malformed; the message names the option
      */
     public static TestSpec ofArguments(Map<TestKey<?>, List<String>> arguments) {
         return of(arguments.entrySet().stream().map(option -> Binding.parse(option.getKey(), option.getValue())));
@@ -93,7 +94,7 @@ public final class TestSpec {
     /**
      * The inverse of {@link #toMap}. Ignores members that are null or not keys.
      *
-     * @throws UsageException if a value is malformed
+     * @throws InputException if a value is malformed
      */
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public static TestSpec fromMap(Map<?, ?> json) {
@@ -145,7 +146,7 @@ public final class TestSpec {
     /**
      * Returns a copy in which a key has this value.
      *
-     * @throws UsageException if a test file could not hold the value, such as a negative duration
+     * @throws InputException if a test file could not hold the value, such as a negative duration
      */
     public <T> TestSpec with(TestKey<T> key, T value) {
         Binding<?> copied =
