@@ -2,12 +2,11 @@ package io.schism.base.spi.json;
 
 import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
 import shaded.schism.com.fasterxml.jackson.databind.DeserializationFeature;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 import shaded.schism.com.fasterxml.jackson.databind.ObjectReader;
 
 /** Recognizes the incomplete last line that a killed writer leaves in a file of JSON objects. */
 public final class TornLine {
-    private static final ObjectReader JSON = new ObjectMapper().reader(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    private static final ObjectReader JSON = Json.plainMapper().reader(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
     private TornLine() {}
 

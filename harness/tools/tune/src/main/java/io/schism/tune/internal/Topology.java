@@ -4,6 +4,7 @@ import io.schism.api.system.timeouts.Timeouts;
 import io.schism.base.InputException;
 import io.schism.base.spi.input.Durations;
 import io.schism.base.spi.input.InputValue;
+import io.schism.base.spi.json.Json;
 import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.UsageException;
 import io.schism.simulation.ClusterModel;
@@ -25,7 +26,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 
 /**
  * The zone of each node, and the round-trip times between zones. Immutable.
@@ -117,7 +117,7 @@ public record Topology(List<String> zones, Map<Set<String>, Duration> roundTrips
         String text = TextFiles.read(file);
         JsonNode root;
         try {
-            root = new ObjectMapper().valueToTree(InputValue.parse(text).toJson());
+            root = Json.plainMapper().valueToTree(InputValue.parse(text).toJson());
         } catch (InputException e) {
             throw new UsageException("--topology (" + file + "): " + e.getMessage(), e);
         }

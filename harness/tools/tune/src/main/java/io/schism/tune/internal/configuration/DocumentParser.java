@@ -2,7 +2,8 @@ package io.schism.tune.internal.configuration;
 
 import io.schism.base.InputException;
 import io.schism.base.spi.input.YamlText;
-import io.schism.base.spi.text.InputLimit;
+import io.schism.base.spi.json.Json;
+import io.schism.base.spi.json.JsonLimits;
 import io.schism.checkers.UsageException;
 import io.schism.tune.internal.configuration.Section.Kind;
 import io.schism.tune.internal.configuration.Section.Overrides;
@@ -19,17 +20,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
 import shaded.schism.com.fasterxml.jackson.core.JsonParser;
 import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
-import shaded.schism.com.fasterxml.jackson.core.StreamReadConstraints;
 import shaded.schism.com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 
 /**
  * Parses YAML and JSON: a server's own file, Compose files, Kubernetes objects, and the values of charts and
  * installers. Not thread-safe.
  */
 final class DocumentParser {
+    private static final JsonFactory JSON =
+            JsonFactory.builder().streamReadConstraints(new JsonLimits()).build();
+
     /** The keys that describe no running server. Compose's {@code x-} keys count where an alias uses them. */
     private static final Pattern SKIPPED = Pattern.compile(
             "x-.*|PreviousSpec|metadata|status|initContainers|\\w+Probe|lifecycle|healthcheck|depends_on|labels|networks");
@@ -108,25 +111,17 @@ final class DocumentParser {
                 return YamlText.load(text);
             }
             // YAML forbids the tabs that JSON allows.
-            ObjectMapper json = new ObjectMapper();
-            json.getFactory()
-                    .setStreamReadConstraints(StreamReadConstraints.builder()
-                            .maxNestingDepth(InputLimit.NESTING.value())
-                            .build());
             List<Object> documents = new ArrayList<>();
-            try (JsonParser values = json.createParser(text)) {
+            try (JsonParser values = JSON.createParser(text)) {
                 while (values.nextToken() != null) {
-                    documents.add(values.readValueAs(Object.class));
+                    documents.add(Json.plainMapper().readValue(values, Object.class));
                 }
             }
             return documents;
         } catch (InputException e) {
             throw new UsageException("cannot be parsed (" + e.getMessage() + ")", e);
         } catch (StreamConstraintsException e) {
-            throw new UsageException(
-                    "is nested beyond the limit of " + InputLimit.NESTING + ", or has a number of more than "
-                            + InputLimit.NUMBER_LENGTH,
-                    e);
+            throw new UsageException("cannot be parsed (" + e.getOriginalMessage() + ")", e);
         } catch (JsonProcessingException e) {
             throw new UsageException(
                     "is not valid JSON in line " + e.getLocation().getLineNr(), e);

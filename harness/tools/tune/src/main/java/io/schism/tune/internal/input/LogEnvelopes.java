@@ -1,6 +1,7 @@
 package io.schism.tune.internal.input;
 
 import io.schism.base.InputException;
+import io.schism.base.spi.json.Json;
 import io.schism.base.spi.text.InputLimit;
 import io.schism.base.spi.text.LineSplitter;
 import io.schism.base.spi.text.TextFiles;
@@ -26,17 +27,11 @@ import java.util.stream.Stream;
 import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
 import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
 import shaded.schism.com.fasterxml.jackson.databind.MappingIterator;
-import shaded.schism.com.fasterxml.jackson.databind.ObjectMapper;
 import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 import shaded.schism.org.apache.commons.io.input.ProxyReader;
 
 /** Removes what log collectors wrap around the messages in one file. Envelopes may be nested. Not thread-safe. */
 public final class LogEnvelopes {
-    /** Loading Jackson takes longer than reading a day of plain logs, so it waits for the first JSON envelope. */
-    private static final class Jackson {
-        static final ObjectMapper MAPPER = new ObjectMapper();
-    }
-
     private static final int MAX_DEPTH = 6;
     private static final int HEAD_LENGTH = 256;
 
@@ -164,7 +159,7 @@ public final class LogEnvelopes {
             }
         };
         MappingIterator<JsonNode> documents =
-                Jackson.MAPPER.readerFor(JsonNode.class).readValues(limited);
+                Json.plainMapper().readerFor(JsonNode.class).readValues(limited);
         while (documents.hasNextValue()) {
             document(documents.nextValue());
             length.set(0);
@@ -198,7 +193,7 @@ public final class LogEnvelopes {
                 partial.setLength(0);
             }
         } else if (!columns.isEmpty() && !line.isBlank()) {
-            ObjectNode row = Jackson.MAPPER.createObjectNode();
+            ObjectNode row = Json.plainMapper().createObjectNode();
             List<String> cells = cells(line);
             for (int i = 0; i < Math.min(cells.size(), columns.size()); i++) {
                 row.set(
@@ -238,7 +233,7 @@ public final class LogEnvelopes {
             if (prefix.lookingAt()) {
                 String named = prefix.group("origin");
                 if (named.startsWith("{")) {
-                    named = field(Jackson.MAPPER.valueToTree(MetricsFile.labels(named)), ORIGIN_FIELDS);
+                    named = field(Json.plainMapper().valueToTree(MetricsFile.labels(named)), ORIGIN_FIELDS);
                 }
                 unwrap(
                         or(origin, named),
@@ -269,9 +264,9 @@ public final class LogEnvelopes {
 
     private static JsonNode json(String text) {
         try {
-            return Jackson.MAPPER.readTree(text);
+            return Json.plainMapper().readTree(text);
         } catch (JsonProcessingException notJson) {
-            return Jackson.MAPPER.nullNode();
+            return Json.plainMapper().nullNode();
         }
     }
 
