@@ -136,7 +136,8 @@ final class HistoryChecking {
         if (missing.isPresent() && asWritten.verdict() != Verdict.UNKNOWN && !"liveness".equals(name)) {
             return CheckResult.unknown(asWritten.checker(), missing.get());
         }
-        census.acceptInitial(options.initial());
+        boolean initialByKey = "multi-register".equals(name);
+        census.acceptInitial(options.initial(), initialByKey);
         Optional<String> mixed = census.mixedTypes();
         if (mixed.isEmpty()) {
             return asWritten;
@@ -149,7 +150,7 @@ final class HistoryChecking {
                 Recording.Loaded.of(recorded.withHistory(census.withNumbers(recorded.history()))),
                 request,
                 List.of());
-        converted.options = request.options().withInitial(census.initialWithNumbers(options.initial()));
+        converted.options = request.options().withInitial(census.initialWithNumbers(options.initial(), initialByKey));
         CheckResult asNumbers = converted.result(chosen, keysSplit);
         if (asNumbers.verdict() != asWritten.verdict()) {
             return CheckResult.unknown(

@@ -4,6 +4,7 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationJson;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,9 +24,11 @@ import org.jspecify.annotations.Nullable;
 final class ValueCensus {
     private static final Set<String> WRITES = Set.of("write", "put", "append", "add", "enqueue", "cas", "txn");
     private static final Set<String> READS = Set.of("read", "get");
+    private static final Set<String> STEPS = Set.of("r", "w", "append", "read", "write");
 
-    /** Has no exponent, because {@code 12e4} is more likely a hexadecimal id. */
-    private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9]\\d{0,18})(\\.\\d{1,20})?");
+    /** An exponent needs a point or a sign, because {@code 12e4} is more likely a hexadecimal id. */
+    private static final Pattern NUMBER =
+            Pattern.compile("-?(0|[1-9]\\d{0,18})(\\.\\d{1,20}([eE][+-]?\\d{1,3})?|[eE][+-]\\d{1,3})?");
 
     /** Bounds the memory for maps whose keys are data. Further fields share one place. */
     private static final int MAX_FIELDS = 10_000;
@@ -35,7 +38,7 @@ final class ValueCensus {
     /** A key or value, and the index of its operation or {@link #INITIAL}. */
     private record Sample(Object value, long index) {
         String describe() {
-            return OperationJson.text(value) + (index == INITIAL ? " as the initial value" : " in operation " + index);
+            return OperationJson.text(value) + (index == INITIAL ? " in the initial value" : " in operation " + index);
         }
     }
 
@@ -68,12 +71,13 @@ final class ValueCensus {
     private boolean hasValue;
     private boolean writesValue;
 
-    /** Returns whether the value is a text that spells a number. */
+    /** Returns whether the value is a text that spells a long or a double. Other numbers are always text. */
     static boolean isNumericText(@Nullable Object value) {
         return value instanceof String text
                 && !text.isEmpty()
                 && text.charAt(0) <= '9'
-                && NUMBER.matcher(text).matches();
+                && NUMBER.matcher(text).matches()
+                && OperationJson.number(text) instanceof Number;
     }
 
     void accept(Operation operation) {
@@ -107,10 +111,21 @@ final class ValueCensus {
         }
     }
 
-    /** Counts the initial value of the store like the value of an operation. */
-    void acceptInitial(@Nullable Object initial) {
-        count(initial, values, INITIAL);
-        count(initial, stepValues, INITIAL);
+    /**
+     * Counts the initial value of the store like the value of an operation.
+     *
+     * @param byKey whether it gives each key of the steps its own value, as a map or as a list of pairs
+     */
+    void acceptInitial(@Nullable Object initial, boolean byKey) {
+        if (byKey) {
+            for (List<?> pair : pairs(initial)) {
+                count(pair.get(0), stepKeys, INITIAL);
+                count(pair.get(1), stepValues, INITIAL);
+            }
+        } else {
+            count(initial, values, INITIAL);
+            count(initial, stepValues, INITIAL);
+        }
     }
 
     /** Says that the operations which need values have none, if so. Any system would pass or fail such a history. */
@@ -143,12 +158,31 @@ final class ValueCensus {
     }
 
     /** Converts the initial value as {@link #withNumbers} converts the operations. */
-    @Nullable Object initialWithNumbers(@Nullable Object initial) {
-        return convert(convert(initial, values), stepValues);
+    @Nullable Object initialWithNumbers(@Nullable Object initial, boolean byKey) {
+        if (!byKey || initial == null) {
+            return convert(convert(initial, values), stepValues);
+        }
+        return pairs(initial).stream()
+                .map(pair -> Arrays.asList(convert(pair.get(0), stepKeys), convert(pair.get(1), stepValues)))
+                .toList();
+    }
+
+    private static List<List<?>> pairs(@Nullable Object initial) {
+        List<List<?>> pairs = new ArrayList<>();
+        if (initial instanceof Map<?, ?> map) {
+            map.forEach((key, value) -> pairs.add(Arrays.asList(key, value)));
+        } else if (initial instanceof List<?> list) {
+            for (Object element : list) {
+                if (element instanceof List<?> pair && pair.size() == 2) {
+                    pairs.add(pair);
+                }
+            }
+        }
+        return pairs;
     }
 
     private static boolean isStep(List<?> list) {
-        return list.size() == 3 && list.get(0) instanceof String f && !isNumericText(f);
+        return list.size() == 3 && list.get(0) instanceof String f && STEPS.contains(f);
     }
 
     /** Counts the scalars in a value, and returns whether there are any besides null. */

@@ -36,6 +36,17 @@ class ValueSpellingTest {
                 cas-register | 0 | write - 2 =; cas - [X,3] =; read - null 3
                 kv | 0 | put "k" 2 =; get "k" null X
                 multi-register | 0 | txn - [["w",2,1]] =; txn - [["r",X,null]] [["r",X,1]]
+                multi-register --initial {"a":X} | 0 | txn - [["r","a",null]] [["r","a",2]]
+                multi-register --initial [[X,5]] | 1 | txn - [["r",2,null]] =; txn - [["w",2,1]] =
+                versioned-register | 0 | write - [null,2] [1,2]; read - null [1,X]
+                mutex | 1 | acquire 2 null =; acquire X null =
+                fencing-lock | 1 | acquire - null 2; release - null =; acquire - null X
+                fencing | 1 | acquire - null 2; acquire - null {"token":X}; acquire - null {"token":1}
+                election | 1 | observe - null {"term":2,"leader":"a"}; observe - null {"term":X,"leader":"b"}
+                election | 0 | observe - null {"term":1,"leader":2}; observe - null {"term":1,"leader":X}
+                long-fork | 0 | txn - [["w",1,2]] =; txn - [["w",3,1]] =; txn - [["r",1,null],["r",3,null]] [["r",1,X],["r",3,1]]
+                saga | 1 | place - {"order":2} {"order":2,"end":"whole"}; inspect - null {"orders":[{"order":X,"steps":[true,false]},{"order":1,"steps":[false,false]}]}
+                set-full | 0 | add - ["a",1,2] =; read - null [["a",1,X]]
                 set | 0 | add - 2 =; read - null [X]
                 set-full | 0 | add - 1 =; add - 2 =; read - null [1,X]
                 final-set | 0 | add - 1 =; add - 2 =; read - "final" [1,X]
@@ -89,6 +100,10 @@ class ValueSpellingTest {
             write "7" 7 =; read "7" null 7 | | 0 | valid
             write - {"id":"7","n":7} =; read - null {"id":"7","n":7} | | 0 | valid
             write - [7,"7"] =; read - null [7,"7"] | register | 0 | valid
+            write 1000000 1 =; read "1e+06" null null | | 2 | both as numbers
+            write 10000000 1 =; read "1.0E7" null null | | 2 | both as numbers
+            write 120000 1 =; read "12e4" null null | | 0 | valid
+            txn - [["r",1,null]] =; txn - [["w",1,2]] = | multi-register --initial {"1":5} | 2 | both as numbers
             write - 9007199254740993 =; read - null 9007199254740992.0 | | 1 | invalid
             write - 1e30 =; read - null 1000000000000000000000000000000 | | 0 | valid
             write - 2.5 =; read - null 2.50 | | 0 | valid
@@ -125,6 +140,14 @@ class ValueSpellingTest {
 
         assertThat(run.exit()).as(run.out() + run.err()).isEqualTo(exit);
         assertThat(run.out()).contains(text);
+    }
+
+    @Test
+    void doesNotTakeALargeNumberForText() throws IOException {
+        CommandRun run = check("write - 1 =; write - 9223372036854775808 =; read - null 9223372036854775808", null, false);
+
+        assertThat(run.exit()).isZero();
+        assertThat(run.out()).doesNotContain("as text");
     }
 
     @Test

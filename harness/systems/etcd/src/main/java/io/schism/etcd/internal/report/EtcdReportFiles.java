@@ -7,20 +7,18 @@ import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.history.RecordedHistory;
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import shaded.schism.org.apache.commons.compress.archivers.ArchiveEntry;
-import shaded.schism.org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
 /**
  * A report from etcd's robustness tests: a directory with one subdirectory per client, an archive of it, or a single
@@ -130,11 +128,13 @@ record EtcdReportFiles(Path path, List<Path> files) implements ReportFormat.Sour
     public RecordedHistory read() throws IOException {
         EtcdReport report = new EtcdReport();
         for (Path file : files) {
-            try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
+            try {
                 if (archive(file)) {
-                    unpack(in, report);
+                    unpack(report);
                 } else {
-                    report.read(in, file.toString());
+                    try (InputStream in = Files.newInputStream(file)) {
+                        report.read(in, file.toString());
+                    }
                 }
             } catch (IOException e) {
                 throw new MalformedHistoryException(
@@ -144,20 +144,15 @@ record EtcdReportFiles(Path path, List<Path> files) implements ReportFormat.Sour
         return report.history();
     }
 
-    private void unpack(InputStream in, EtcdReport report) throws IOException {
-        InputStream plain = Decompression.open(in, path.toString());
-        boolean found = false;
-        try (TarArchiveInputStream tar = new TarArchiveInputStream(plain)) {
-            for (ArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
-                if (!entry.isDirectory()
-                        && NAMES.contains(
-                                entry.getName().substring(entry.getName().lastIndexOf('/') + 1))) {
-                    report.read(tar, path + ":" + entry.getName());
-                    found = true;
-                }
+    private void unpack(EtcdReport report) throws IOException {
+        List<String> found = new ArrayList<>();
+        Decompression.forEachEntry(path, (name, content) -> {
+            if (NAMES.contains(name.substring(name.lastIndexOf('/') + 1))) {
+                report.read(content, path + ":" + name);
+                found.add(name);
             }
-        }
-        if (!found) {
+        });
+        if (found.isEmpty()) {
             throw new UsageException(
                     path + " contains no etcd robustness report; extract it and specify the history file");
         }
