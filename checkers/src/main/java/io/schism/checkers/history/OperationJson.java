@@ -3,7 +3,6 @@ package io.schism.checkers.history;
 import io.schism.base.InputException;
 import io.schism.base.spi.json.ValueWriter;
 import io.schism.base.spi.text.InputLimit;
-import io.schism.base.spi.text.TextFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;
@@ -125,7 +124,7 @@ public final class OperationJson {
      */
     public static void readValues(InputStream in, String name, Consumer<@Nullable Object> consumer) throws IOException {
         Values values = new Values(new Interner(), false);
-        try (JsonParser parser = JsonSource.JSON.createParser(TextFiles.openUtf8(in, name))) {
+        try (JsonParser parser = JsonSource.JSON.createParser(HistoryReader.open(in, name))) {
             while (parser.nextToken() != null) {
                 JsonLocation start = parser.currentTokenLocation();
                 try {

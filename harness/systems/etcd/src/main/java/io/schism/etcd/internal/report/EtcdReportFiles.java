@@ -146,12 +146,16 @@ record EtcdReportFiles(Path path, List<Path> files) implements ReportFormat.Sour
 
     private void unpack(EtcdReport report) throws IOException {
         List<String> found = new ArrayList<>();
-        Decompression.forEachEntry(path, (name, content) -> {
-            if (NAMES.contains(name.substring(name.lastIndexOf('/') + 1))) {
-                report.read(content, path + ":" + name);
-                found.add(name);
-            }
-        });
+        try {
+            Decompression.forEachEntry(path, (name, content) -> {
+                if (NAMES.contains(name.substring(name.lastIndexOf('/') + 1))) {
+                    report.read(content, path + ":" + name);
+                    found.add(name);
+                }
+            });
+        } catch (InputException e) {
+            throw new MalformedHistoryException(String.valueOf(e.getMessage()));
+        }
         if (found.isEmpty()) {
             throw new UsageException(
                     path + " contains no etcd robustness report; extract it and specify the history file");

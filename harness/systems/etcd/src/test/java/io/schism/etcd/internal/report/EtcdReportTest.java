@@ -63,6 +63,15 @@ class EtcdReportTest {
                 + String.join(",", responses) + "]}\n";
     }
 
+    @Test
+    void skipsAPromptAboveTheOperations() throws IOException {
+        String operations = put(0, 10, "k", "a", 2) + get(0, 30, 0, 2);
+
+        assertThat(check("[me@host ~]$ cat operations.json\n" + operations).verdict())
+                .isEqualTo(Verdict.INVALID);
+        assertThat(EtcdReport.isReportFile("[\n" + operations)).isFalse();
+    }
+
     private static CheckResult check(String... files) throws IOException {
         EtcdReport report = new EtcdReport();
         for (String file : files) {
