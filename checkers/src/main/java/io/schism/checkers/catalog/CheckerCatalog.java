@@ -217,7 +217,7 @@ public final class CheckerCatalog {
                 throw new UsageException(
                         "the initial balance of account " + account + " (" + balance + ") must be an integer");
             }
-            balances.put(String.valueOf(account), amount);
+            balances.put(Bank.account(account), amount);
         });
         return Optional.of(balances);
     }

@@ -137,6 +137,12 @@ public final class Bank implements IncrementalChecker {
         }
     }
 
+    /** Returns the name of an account. The keys of a map are text, in which {@code "2.0"} spells the account 2. */
+    public static String account(@Nullable Object id) {
+        String name = String.valueOf(id);
+        return name.endsWith(".0") && name.matches("-?\\d+\\.0") ? name.substring(0, name.length() - 2) : name;
+    }
+
     /** Returns the value of a read as a map from accounts to balances, or null if it is neither a map nor a list. */
     private static @Nullable Map<?, ?> accounts(@Nullable Object value) {
         if (value instanceof List<?> balances) {
@@ -182,8 +188,8 @@ public final class Bank implements IncrementalChecker {
             // read may be stale, so it may or may not include any earlier transfer.
             boolean certain = call.outcome() == Operation.Type.OK && afterBaseline;
             if (call.invocation().value() instanceof Map<?, ?> value && value.get("amount") instanceof Long amount) {
-                move(String.valueOf(value.get("from")), -amount, certain);
-                move(String.valueOf(value.get("to")), amount, certain);
+                move(account(value.get("from")), -amount, certain);
+                move(account(value.get("to")), amount, certain);
             } else {
                 unbounded = true; // The amount is unknown, so no balance can be bounded.
             }
@@ -218,7 +224,7 @@ public final class Bank implements IncrementalChecker {
 
         private @Nullable String wrong(Map<?, ?> balances, Baseline start) {
             for (Map.Entry<?, ?> entry : balances.entrySet()) {
-                String account = String.valueOf(entry.getKey());
+                String account = account(entry.getKey());
                 Long before = start.balances().get(account);
                 if (before == null || !(entry.getValue() instanceof Long balance)) {
                     continue;
@@ -292,7 +298,10 @@ public final class Bank implements IncrementalChecker {
             Map<String, Long> balances = new LinkedHashMap<>();
             map.forEach((account, balance) -> {
                 if (balance instanceof Long amount) {
-                    balances.put(String.valueOf(account), amount);
+                    if (balances.put(account(account), amount) != null) {
+                        findings.malformed(
+                                read.get(1), "account " + account + " occurs twice; record each account once");
+                    }
                 } else if (balance == null) {
                     add(
                             Anomaly.of("nil-balance"),

@@ -67,8 +67,8 @@ final class Mismatch {
                     ? new Transfer(
                             invocation,
                             completion,
-                            String.valueOf(value.get("from")),
-                            String.valueOf(value.get("to")),
+                            Bank.account(value.get("from")),
+                            Bank.account(value.get("to")),
                             amount)
                     : null;
         }

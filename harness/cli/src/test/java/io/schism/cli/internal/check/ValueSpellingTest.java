@@ -104,6 +104,8 @@ class ValueSpellingTest {
             write 10000000 1 =; read "1.0E7" null null | | 2 | both as numbers
             write 120000 1 =; read "12e4" null null | | 0 | valid
             txn - [["r",1,null]] =; txn - [["w",1,2]] = | multi-register --initial {"1":5} | 2 | both as numbers
+            read - null {"0.0":5,"1.0":5}; transfer - {"from":0.0,"to":1.0,"amount":2} =; read - null {"0.0":3,"1":7} | | 0 | valid
+            read - null {"0":5,"1":5}; read - null {"0":5,"1":5,"1.0":5} | bank | 2 | occurs twice
             write - 9007199254740993 =; read - null 9007199254740992.0 | | 1 | invalid
             write - 1e30 =; read - null 1000000000000000000000000000000 | | 0 | valid
             write - 2.5 =; read - null 2.50 | | 0 | valid
@@ -143,8 +145,24 @@ class ValueSpellingTest {
     }
 
     @Test
+    void comparesTheValuesOfAWorkload() throws IOException {
+        String calls = "write 7 1 =; read X null null";
+        Path file = directory.resolve("history");
+
+        check(calls.replace("X", "7.0"), null, false);
+        assertThat(CommandRun.of("check", "--workload", "register", file.toString())
+                        .exit())
+                .isEqualTo(1);
+        check(calls.replace("X", "\"7\""), null, false);
+        assertThat(CommandRun.of("check", "--workload", "register", file.toString())
+                        .out())
+                .contains("both as numbers");
+    }
+
+    @Test
     void doesNotTakeALargeNumberForText() throws IOException {
-        CommandRun run = check("write - 1 =; write - 9223372036854775808 =; read - null 9223372036854775808", null, false);
+        CommandRun run =
+                check("write - 1 =; write - 9223372036854775808 =; read - null 9223372036854775808", null, false);
 
         assertThat(run.exit()).isZero();
         assertThat(run.out()).doesNotContain("as text");
