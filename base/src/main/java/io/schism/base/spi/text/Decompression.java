@@ -162,11 +162,11 @@ public final class Decompression {
 
     /** Inflates all members. Reads even the header lazily, so that a corrupt file does not end its archive. */
     private static final class Gzip extends InputStream {
-        private final InputStream compressed;
+        private final Plain compressed;
         private final String name;
-        private @Nullable InputStream members;
+        private @Nullable InputStream member;
 
-        Gzip(InputStream compressed, String name) {
+        Gzip(Plain compressed, String name) {
             this.compressed = compressed;
             this.name = name;
         }
@@ -180,13 +180,13 @@ public final class Decompression {
         @Override
         public int read(byte[] buffer, int offset, int length) {
             try {
-                if (members == null) {
-                    members = GzipCompressorInputStream.builder()
-                            .setInputStream(compressed)
-                            .setDecompressConcatenated(true)
-                            .get();
+                int count = member == null ? -1 : member.read(buffer, offset, length);
+                while (count < 0 && skipPadding()) {
+                    IOUtils.close(member);
+                    member = new GzipCompressorInputStream(CloseShieldInputStream.wrap(compressed));
+                    count = member.read(buffer, offset, length);
                 }
-                return members.read(buffer, offset, length);
+                return count;
             } catch (IOException e) {
                 throw new InputException(
                         name + ": the gzip data is corrupt or truncated ("
@@ -196,9 +196,20 @@ public final class Decompression {
             }
         }
 
+        /** Skips the zeros with which BSD tar fills its last block, and returns whether anything follows. */
+        private boolean skipPadding() throws IOException {
+            int next;
+            do {
+                compressed.mark(1);
+                next = compressed.read();
+            } while (next == 0);
+            compressed.reset();
+            return next > 0;
+        }
+
         @Override
         public void close() throws IOException {
-            IOUtils.close(members, compressed);
+            IOUtils.close(member, compressed);
         }
     }
 }

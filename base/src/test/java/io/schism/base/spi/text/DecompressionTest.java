@@ -67,6 +67,14 @@ class DecompressionTest {
     }
 
     @Test
+    void skipsTheZerosThatPadAMember() throws IOException {
+        byte[] padding = new byte[10_000];
+
+        assertThat(open(List.of(gzip("a".getBytes(UTF_8)), padding, gzip("b".getBytes(UTF_8)), padding)))
+                .hasContent("ab");
+    }
+
+    @Test
     void refusesTruncatedGzipAndTextAppendedToIt() throws IOException {
         byte[] whole = gzip("a line".getBytes(UTF_8));
 

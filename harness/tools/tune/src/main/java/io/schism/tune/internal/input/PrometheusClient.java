@@ -4,6 +4,7 @@ import io.schism.base.InputException;
 import io.schism.base.spi.text.InputLimit;
 import io.schism.base.spi.text.Texts;
 import io.schism.base.spi.thread.DaemonThread;
+import io.schism.base.spi.thread.Deadline;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -51,6 +52,7 @@ public final class PrometheusClient {
     private final String address;
     private final PrometheusAccess access;
     private final Duration responseTime;
+    private final Duration queriesTime;
 
     /**
      * Creates a client.
@@ -60,10 +62,11 @@ public final class PrometheusClient {
      * @throws IOException if the URL or a variable is malformed
      */
     public PrometheusClient(String url, Map<String, String> environment) throws IOException {
-        this(url, environment, InputLimit.RESPONSE_TIME.duration());
+        this(url, environment, InputLimit.RESPONSE_TIME.duration(), InputLimit.METRICS_QUERIES_TIME.duration());
     }
 
-    PrometheusClient(String url, Map<String, String> environment, Duration responseTime) throws IOException {
+    PrometheusClient(String url, Map<String, String> environment, Duration responseTime, Duration queriesTime)
+            throws IOException {
         Matcher parts = Pattern.compile("(https?://)(?:(.*)@)?([\\w.:\\[\\]-]+(?:/[\\w.:~/-]*?)??)/*")
                 .matcher(url);
         if (!parts.matches() || !hasValidHostAndPort(parts.group(1) + parts.group(3))) {
@@ -72,6 +75,7 @@ public final class PrometheusClient {
         address = parts.group(1) + parts.group(3);
         access = new PrometheusAccess(Optional.ofNullable(parts.group(2)), environment);
         this.responseTime = responseTime;
+        this.queriesTime = queriesTime;
     }
 
     private static boolean hasValidHostAndPort(String address) {
@@ -122,7 +126,7 @@ public final class PrometheusClient {
     /** The queries of one reading, which share their warnings and a deadline. */
     private final class Queries {
         private final RangeResponses responses = new RangeResponses(address, name -> true, access::mask);
-        private final Instant deadline = Instant.now().plus(InputLimit.METRICS_QUERIES_TIME.duration());
+        private final Deadline deadline = Deadline.after(queriesTime);
 
         List<MetricsFile.Series> range(String query, long end, long seconds, int steps) throws IOException {
             long step = seconds / steps + 1;
@@ -133,7 +137,7 @@ public final class PrometheusClient {
             // A socket's timeout restarts with each byte, so only another thread can limit the whole response.
             FutureTask<InputStream> response = new FutureTask<>(() -> fetch(uri));
             DaemonThread.start("prometheus", response);
-            Duration left = Duration.between(Instant.now(), deadline);
+            Duration left = deadline.remaining();
             boolean last = left.compareTo(responseTime) < 0;
             try {
                 InputStream body = response.get((last ? left : responseTime).toMillis(), TimeUnit.MILLISECONDS);

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.base.spi.text.InputLimit;
 import java.io.IOException;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,6 +38,20 @@ class MetricsFileTest {
                 .containsExactly(1.0);
         assertThatThrownBy(() -> read(("\r\n\r\n$ curl m1/metrics\r\n" + content).getBytes(UTF_8)))
                 .hasMessageContainingAll("m1:3 is not", "a title or a prompt");
+    }
+
+    @Test
+    void refusesTooManySamples() throws IOException {
+        Path file = directory.resolve("range.json");
+        try (Writer out = Files.newBufferedWriter(file)) {
+            String thousand = RANGE.replace("[5,\"1\"]", "[5,1],".repeat(999) + "[5,1]");
+            for (int samples = 0; samples <= InputLimit.METRICS_SAMPLES.value(); samples += 1_000) {
+                out.write(thousand);
+            }
+        }
+
+        assertThatThrownBy(() -> MetricsFile.read(file, name -> false))
+                .hasMessageContaining("exceeds the limit of " + InputLimit.METRICS_SAMPLES);
     }
 
     @Test

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import io.schism.base.spi.text.InputLimit;
 import io.schism.cli.CommandRun;
 import java.io.IOException;
@@ -14,6 +16,7 @@ import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,6 +26,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -96,12 +101,60 @@ class PrometheusResponsesTest {
     }
 
     @Test
-    void givesUpOnATrickle() {
+    void followsNoRedirect() {
+        String url = serve(exchange -> {
+            requests.add(exchange);
+            exchange.getResponseHeaders().add("Location", "/elsewhere");
+            exchange.sendResponseHeaders(307, -1);
+        });
+
+        assertThatThrownBy(() -> read(url, Map.of("PROMETHEUS_TOKEN", "hunter2")))
+                .hasMessageContaining("HTTP 307");
+        assertThat(requests).hasSize(1);
+    }
+
+    @Test
+    void trustsAPrivateAuthorityOnlyIfItIsNamed() throws Exception {
+        Path store = directory.resolve("server.p12");
+        char[] password = "secret".toCharArray();
+        List<String> keytool = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-keystore", store.toString()));
+        keytool.addAll(List.of(
+                "-genkeypair -alias own -keyalg EC -dname CN=own -ext san=ip:127.0.0.1 -storepass secret".split(" ")));
+        assertThat(new ProcessBuilder(keytool).start().waitFor()).isZero();
+        KeyStore keys = KeyStore.getInstance(store.toFile(), password);
+        Path authority = Files.writeString(
+                directory.resolve("ca.pem"),
+                "-----BEGIN CERTIFICATE-----\n"
+                        + Base64.getMimeEncoder()
+                                .encodeToString(keys.getCertificate("own").getEncoded())
+                        + "\n-----END CERTIFICATE-----\n");
+        KeyManagerFactory managers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        managers.init(keys, password);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(managers.getKeyManagers(), null, null);
+        HttpsServer secure = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        secure.setHttpsConfigurator(new HttpsConfigurator(context));
+        secure.start();
+        try {
+            String url = "https://127.0.0.1:" + secure.getAddress().getPort();
+
+            assertThatThrownBy(() -> read(url, Map.of())).hasMessageContaining("set PROMETHEUS_CA_FILE");
+            assertThatThrownBy(() -> read(url, Map.of("PROMETHEUS_CA_FILE", authority.toString())))
+                    .hasMessageContaining("HTTP 404");
+        } finally {
+            secure.stop(0);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PT0.3S, PT1H, RESPONSE_TIME", "PT1H, PT0.3S, METRICS_QUERIES_TIME"})
+    void givesUpOnATrickle(Duration response, Duration queries, InputLimit limit) {
         String url = serve(endless(1, Duration.ofMillis(10)));
 
-        assertThatThrownBy(() -> new PrometheusClient(url, Map.of(), Duration.ofMillis(300))
+        assertThatThrownBy(() -> new PrometheusClient(url, Map.of(), response, queries)
                         .read(Set.of("up"), "up", "", Duration.ofDays(7)))
-                .hasMessageContaining("exceeds the limit of " + InputLimit.RESPONSE_TIME);
+                .hasMessageContaining("exceeds the limit of " + limit);
     }
 
     @Test
