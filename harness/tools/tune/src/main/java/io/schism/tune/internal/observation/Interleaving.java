@@ -22,9 +22,13 @@ final class Interleaving {
     private static final int MAX_LABELS = 100;
     private static final Pattern ZAP_RECORD = Pattern.compile("\\{\\\\*+\"level");
 
-    /** What differs between the lines of one writer: a time with its date in any language, and a line number. */
-    private static final Pattern VARYING =
-            Pattern.compile("(?:[^\\s:|]{1,20}+\\h++){0,2}[^\\s:|]{0,20}\\d\\d:\\d\\d:\\d\\d\\S*+|(?<![^:])\\d++:");
+    /** A month in any language and a day, or a date in digits. */
+    private static final String DATE = "(?<![^\\s:|])[^\\s:|]{1,20}+\\h++\\d\\d?\\h++|[\\d/.-]{8,10}+[T ]";
+
+    /** What differs between the lines of one writer: the time, the line number and the level. */
+    private static final Pattern VARYING = Pattern.compile("(?:" + DATE + ")?\\d\\d:\\d\\d:\\d\\d(?:[.,]\\d++)?"
+            + "|(?<![^:])\\d++:"
+            + "|(?i:\\b(?:debug|info|notice|warn|warning|err|error)\\b)\\h*+");
 
     private static final int MAX_PREFIX_LENGTH = 400;
 

@@ -40,6 +40,9 @@ class MergedMembersTest {
                 "|дек 20 10:00:00 NAME etcd[7]: ",
                 "|12月 20 10:00:00 NAME etcd[7]: ",
                 "|<NAME> ",
+                "|[NAME] 2026-12-20T10:00:00Z ",
+                "|2026-12-20 10:00:00;NAME;",
+                "|2026-12-20T10:00:00Z LEVEL NAME ",
                 "==> NAME.log <==|",
                 "NAME, CHANGED, rc=0 >>|");
     }
@@ -126,7 +129,8 @@ class MergedMembersTest {
             lines.add(parts[0]);
             Files.readAllLines(INPUTS.resolve("members-in-upper-case.log")).stream()
                     .filter(line -> line.startsWith(member) && kept.test(line))
-                    .forEach(line -> lines.add(parts[1] + line.substring(line.indexOf('{'))));
+                    .forEach(line -> lines.add(parts[1].replace("LEVEL", line.contains("warn") ? "WARN" : "INFO")
+                            + line.substring(line.indexOf('{'))));
         }
         return Files.write(directory.resolve(file), lines);
     }
