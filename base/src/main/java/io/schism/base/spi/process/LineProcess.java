@@ -50,10 +50,10 @@ public final class LineProcess {
     }
 
     /**
-     * Waits up to a minute for the next output line. Returns null once the process has exited.
+     * Waits up to {@link InputLimit#RESPONSE_TIME} for the next output line. Returns null once the process has exited.
      *
-     * @throws IOException if no line arrives in time, or it is too long. The process keeps running, because it may have cleanup to do, but
-     *     every later call fails too, so that a late response is never taken for the next one.
+     * @throws IOException if no line arrives in time, or it is too long. The process keeps running, because it may have
+     *     cleanup to do, but every later call fails too, so that a late response is never taken for the next one.
      */
     public @Nullable String receive() throws IOException {
         return receive(InputLimit.RESPONSE_TIME.duration());

@@ -55,7 +55,7 @@ public enum InputLimit {
     // Nodes and helper programs
     MESSAGE_LENGTH(16 << 20, "characters", "A message of one line from a node, a client program or a helper program"),
 
-    MESSAGE_BACKLOG(64 << 20, "bytes", "The messages that wait for one Maelstrom node; their senders then wait too"),
+    MESSAGE_BACKLOG(128 << 20, "bytes", "The messages that wait for one Maelstrom node"),
 
     FRAME_SIZE(64 << 20, "bytes", "A binary message from a node or a pod"),
 
@@ -63,7 +63,10 @@ public enum InputLimit {
 
     AGENT_MESSAGE(16 << 20, "bytes", "A message from Schism's agent on a node's machine"),
 
-    PROGRAM_OUTPUT(16 << 20, "bytes", "The output of a helper program or a shell command, such as `kubectl get`"),
+    PROGRAM_OUTPUT(
+            16 << 20,
+            "bytes",
+            "The output of a helper program or a shell command, such as `kubectl get`; a container's log is cut there"),
 
     SHELL_TIME(600, "seconds", "The time for a shell command over ssh or in a container that keeps printing"),
 
@@ -74,7 +77,7 @@ public enum InputLimit {
     // Logs
     NODE_LOG_LINE(64 << 10, "characters", "A line that a node or a program logs during a run; the rest is not read"),
 
-    NODE_LOG_READ(64 << 20, "bytes", "What a node logs in one run in lock-step"),
+    NODE_LOG_READ(64 << 20, "bytes", "What a node logs in one episode in lock-step"),
 
     NODE_LOG(50_000_000, "characters", "The log of a Maelstrom node; the rest is not stored"),
 

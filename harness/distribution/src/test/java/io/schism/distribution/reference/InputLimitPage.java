@@ -10,7 +10,9 @@ final class InputLimitPage {
             # Input limits
 
             Schism bounds what it reads from files, nodes and servers. Unless a row says otherwise, it refuses input \
-            beyond a limit, with a message that names the limit.
+            beyond a limit, with a message that names the limit. A Maelstrom node's message beyond a limit ends the \
+            run, which is then *unknown* unless it shows an earlier violation. The lines that the container of your own \
+            application prints have no limit, because Testcontainers collects them.
 
             | Input | Limit |
             | --- | --: |

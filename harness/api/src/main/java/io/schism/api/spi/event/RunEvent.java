@@ -66,6 +66,12 @@ public interface RunEvent {
     /** The resource usage of a node or of the harness was measured. */
     record ResourcesSampled(long time, Resources.Sample sample) implements RunEvent {}
 
+    /**
+     * A node sent more than Schism reads, which a correct one may do. The run ends, and is unknown unless it shows an
+     * earlier violation.
+     */
+    record InputRefused(long time, String message) implements RunEvent {}
+
     /** One sentence for the notes of the verdict and the report. It does not affect the verdict. */
     record Noted(long time, String message) implements RunEvent {}
 }

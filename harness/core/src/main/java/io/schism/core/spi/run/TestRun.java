@@ -4,6 +4,7 @@ import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.application.ApplicationProvider;
 import io.schism.api.spi.event.EventStream;
+import io.schism.api.spi.event.RunEvent.InputRefused;
 import io.schism.base.InputException;
 import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.CheckResult;
@@ -35,6 +36,7 @@ import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +51,7 @@ public final class TestRun {
     private final RunContext run;
     private final ClientLoad load;
     private final FailFast failFast;
+    private final AtomicReference<@Nullable InputRefused> firstRefusal = new AtomicReference<>();
     private Baseline baseline = Baseline.EMPTY;
     private Consumer<RaftEvent> raftObserver = event -> {};
     private Optional<Companion> companion = Optional.empty();
@@ -81,6 +84,7 @@ public final class TestRun {
         this.run = RunContext.of(configuration, line -> progressLog.accept(Secrets.mask(line)), interactive);
         this.load = new ClientLoad(run);
         this.failFast = new FailFast(run);
+        run.events().subscribeDirect(InputRefused.class, this::stopAt);
     }
 
     /**
@@ -157,6 +161,7 @@ public final class TestRun {
                 JvmWatchdog.start(() -> progress().phase() == Phase.RUNNING && Heap.nearlyFull(), load::stop);
         BooleanSupplier broken = () -> environment.lossReason().isPresent()
                 || watchdog.threadDied()
+                || firstRefusal.get() != null
                 || linkage.failure().isPresent();
         try (watchdog;
                 ResourceWatch resources = deployment.watchResources();
@@ -221,6 +226,14 @@ public final class TestRun {
             linkage.failure()
                     .ifPresent(failure -> events().publish(new HarnessFailed(
                             failure.time(), failure.message().get())));
+            Optional.ofNullable(firstRefusal.get())
+                    .ifPresent(refusal -> events().publish(new HarnessFailed(refusal.time(), refusal.message())));
+        }
+    }
+
+    private void stopAt(InputRefused refusal) {
+        if (firstRefusal.compareAndSet(null, refusal)) {
+            var unused = load.stop();
         }
     }
 

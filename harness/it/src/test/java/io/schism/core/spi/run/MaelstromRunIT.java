@@ -199,6 +199,24 @@ class MaelstromRunIT {
         return program;
     }
 
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            a large message | response['padding'] = 'x' * (17 << 20) | 16,777,216 characters
+            an endless line | [print('x' * 65536, end='') for _ in iter(int, 1)] | 16,777,216 characters
+            a backlog | [print(json.dumps({'src': 'n0', 'dest': 'n0', 'body': {'type': 'x' * 999999}})) for _ in iter(int, 1)] | 134,217,728 bytes
+            """)
+    void endsTheRunWithoutBlameBeyondALimit(String name, String flood, String limit) throws IOException {
+        // The test times out unless the run ends early.
+        RunOptions options = options(
+                        1, "python3", program("if requests == 5: " + flood).toString(), "broadcast")
+                .timeLimit(Duration.ofHours(1));
+
+        CheckResult result = new TestRun(options.build(), line -> {}).execute().result();
+
+        assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(result.reason()).contains("exceeds the limit of " + limit);
+    }
+
     @Test
     void reportsUnknownWhenNodeStopsResponding() throws IOException {
         RunOutcome outcome =

@@ -1,5 +1,6 @@
 package io.schism.grpc.spi;
 
+import io.schism.base.spi.text.InputLimit;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
@@ -39,7 +40,7 @@ final class SharedConnection {
                     ? NettyChannelBuilder.forAddress(address.getHostString(), address.getPort())
                     : NettyChannelBuilder.forAddress(address);
             builder.eventLoopGroup(IO_THREADS).channelType(NioSocketChannel.class);
-            builder.disableRetry().proxyDetector(target -> null).maxInboundMessageSize(64 << 20);
+            builder.disableRetry().proxyDetector(target -> null).maxInboundMessageSize(InputLimit.FRAME_SIZE.value());
             if (windowBytes > 0) {
                 builder.flowControlWindow(windowBytes);
             }

@@ -5,6 +5,7 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.event.RunEvent.HistoryStarted;
+import io.schism.api.spi.event.RunEvent.InputRefused;
 import io.schism.api.spi.event.RunExtension;
 import io.schism.api.spi.system.FaultControls;
 import io.schism.api.spi.system.Settings;
@@ -318,6 +319,9 @@ final class MaelstromSystem
                 .subscribeDirect(
                         HistoryStarted.class,
                         started -> bus.historyBegins(run.events().nanos()));
+        bus.violations()
+                .onRefusal(message ->
+                        run.events().publish(new InputRefused(run.events().nanos(), message)));
     }
 
     @Override

@@ -90,6 +90,11 @@ record ProtocolChecker(List<Violation> violations, long messages, long lost, Lis
                                     .toList())
                     .withDetails(details);
         }
+        for (Violation violation : violations) {
+            if (violation.severity() == Severity.REFUSAL) {
+                return CheckResult.of(name(), Verdict.UNKNOWN, describe(violation), details);
+            }
+        }
         if (!unresponsiveNodes.isEmpty()) {
             return CheckResult.of(
                     name(),

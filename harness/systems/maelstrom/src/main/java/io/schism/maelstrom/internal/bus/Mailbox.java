@@ -55,25 +55,17 @@ public final class Mailbox implements MessageBus.Recipient, AutoCloseable {
         return !ended && backlog > InputLimit.MESSAGE_BACKLOG.value();
     }
 
-    @Override
-    public synchronized void awaitRoom() throws InterruptedException {
-        while (isFull()) {
-            wait();
-        }
-    }
-
     private synchronized void taken(Envelope message) {
         backlog -= size(message);
-        notifyAll();
     }
 
     private synchronized void end() {
         ended = true;
         queue.clear();
-        notifyAll();
     }
 
-    private static int size(Envelope message) {
+    /** Returns the memory that a waiting message takes. */
+    static int size(Envelope message) {
         return message.body().length() + MESSAGE_OVERHEAD;
     }
 

@@ -84,9 +84,6 @@ public final class MessageBus implements AutoCloseable {
         default boolean isFull() {
             return false;
         }
-
-        /** Waits while the recipient is full. */
-        default void awaitRoom() throws InterruptedException {}
     }
 
     /** Sees the messages from one node to another, in causal order. Called on many threads. */
@@ -277,6 +274,16 @@ public final class MessageBus implements AutoCloseable {
             }
             return;
         }
+        if (recipient.isFull()) {
+            violations.add(
+                    origin,
+                    "backlog",
+                    Severity.REFUSAL,
+                    InputLimit.MESSAGE_BACKLOG.exceededBy(origin + " sent a message to " + dest + ", whose backlog")
+                            + "; send fewer or smaller messages to a node that does not read them");
+            lost(message, "down");
+            return;
+        }
         BusLinks.Delivery delivery = exemptFromFaults(message)
                 ? BusLinks.Delivery.UNAFFECTED
                 : links.delivery(endpoint(origin), endpoint(dest));
@@ -407,27 +414,7 @@ public final class MessageBus implements AutoCloseable {
                             + node + "\": " + ProtocolViolations.excerpt(line));
             src = node;
         }
-        awaitRoom(node, dest);
         send(node, src, dest, body);
-    }
-
-    /** Holds up a node that sends faster than the recipient reads, as TCP would. Dropping could fail a correct node. */
-    private void awaitRoom(String node, String dest) {
-        Recipient recipient = recipients.get(dest);
-        if (recipient != null && recipient.isFull()) {
-            violations.add(
-                    node,
-                    "backlog",
-                    Severity.WARNING,
-                    InputLimit.MESSAGE_BACKLOG.exceededBy(
-                                    node + " has to wait, because the backlog of messages for " + dest)
-                            + "; send fewer messages");
-            try {
-                recipient.awaitRoom();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
     }
 
     /** Marks the run as over and closes the message log. */

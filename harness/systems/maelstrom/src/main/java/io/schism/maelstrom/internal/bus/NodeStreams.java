@@ -43,6 +43,8 @@ public final class NodeStreams implements MessageBus.Recipient {
     private final Mailbox mailbox;
     private final List<Envelope> buffered = new ArrayList<>();
     private volatile boolean ready;
+    /** The size of {@link #buffered}, whose monitor guards writes. */
+    private volatile long bufferedBytes;
     /** Type of the handshake request in progress. */
     private volatile String pendingRequestType = "init";
     /** The error that failed the handshake, or an empty string. */
@@ -124,6 +126,7 @@ public final class NodeStreams implements MessageBus.Recipient {
             ready = true;
             buffered.forEach(message -> mailbox.receive(message, message.sent()));
             buffered.clear();
+            bufferedBytes = 0;
         }
     }
 
@@ -148,6 +151,7 @@ public final class NodeStreams implements MessageBus.Recipient {
             synchronized (buffered) {
                 if (!ready) {
                     buffered.add(message);
+                    bufferedBytes += Mailbox.size(message);
                     return;
                 }
             }
@@ -157,12 +161,7 @@ public final class NodeStreams implements MessageBus.Recipient {
 
     @Override
     public boolean isFull() {
-        return mailbox.isFull();
-    }
-
-    @Override
-    public void awaitRoom() throws InterruptedException {
-        mailbox.awaitRoom();
+        return mailbox.isFull() || bufferedBytes > InputLimit.MESSAGE_BACKLOG.value();
     }
 
     private void readOutput() {
@@ -177,8 +176,9 @@ public final class NodeStreams implements MessageBus.Recipient {
 
     private void handleLongLine(String start) {
         String error = InputLimit.MESSAGE_LENGTH.exceededBy(name + " wrote a line to standard output that") + ": "
-                + ProtocolViolations.excerpt(start) + "; end every message with a newline, and log to standard error";
-        bus.violations().add(name, "long line", Severity.ERROR, error);
+                + ProtocolViolations.excerpt(start)
+                + "; end every message with a newline, split large ones, and log to standard error";
+        bus.violations().add(name, "long line", Severity.REFUSAL, error);
         if (!ready) {
             fatalError = error;
         }

@@ -16,6 +16,7 @@ public final class ProtocolViolations {
 
     private final Map<String, Violation> violations = new LinkedHashMap<>();
     private final Consumer<String> log;
+    private volatile Consumer<String> onRefusal = message -> {};
 
     public ProtocolViolations(Consumer<String> log) {
         this.log = log;
@@ -25,6 +26,8 @@ public final class ProtocolViolations {
     public enum Severity {
         /** Reported to the user, but does not affect the verdict. */
         WARNING,
+        /** Schism dropped a message beyond one of its limits, which makes the run unknown. */
+        REFUSAL,
         /** Makes the run invalid. */
         ERROR
     }
@@ -59,7 +62,15 @@ public final class ProtocolViolations {
                 return;
             }
         }
+        if (severity == Severity.REFUSAL) {
+            onRefusal.accept(message);
+        }
         log.accept(message);
+    }
+
+    /** Sets what learns of the first {@link Severity#REFUSAL} of each kind, on the thread that reports it. */
+    public void onRefusal(Consumer<String> listener) {
+        onRefusal = listener;
     }
 
     /** Returns all violations, in order of first occurrence. */

@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.base.spi.text.InputLimit;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(30)
 class MailboxTest {
     @Test
-    void isFullBeyondTheLimitAndReleasesSendersWhenItCloses() throws InterruptedException {
+    void isFullBeyondTheLimit() {
         Envelope message = new Envelope(1, "n1", "n1", "n2", "x".repeat(InputLimit.MESSAGE_BACKLOG.value() / 64), 0);
         long later = System.nanoTime() + Duration.ofHours(1).toNanos();
         Mailbox mailbox = new Mailbox("n2", delivered -> {});
@@ -21,7 +19,5 @@ class MailboxTest {
             }
             assertThat(mailbox.isFull()).isTrue();
         }
-        mailbox.awaitRoom();
-        assertThat(mailbox.isFull()).isFalse();
     }
 }
