@@ -202,6 +202,7 @@ class MaelstromRunIT {
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
             a large message | response['padding'] = 'x' * (17 << 20) | 16,777,216 characters
+            deep nesting | response['log'] = json.loads('[' * 600 + ']' * 600) | 500 levels
             an endless line | [print('x' * 65536, end='') for _ in iter(int, 1)] | 16,777,216 characters
             a backlog | [print(json.dumps({'src': 'n0', 'dest': 'n0', 'body': {'type': 'x' * 999999}})) for _ in iter(int, 1)] | 134,217,728 bytes
             """)

@@ -1,5 +1,6 @@
 package io.schism.maelstrom.internal.bus;
 
+import io.schism.base.spi.json.JsonLimits;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
@@ -18,7 +19,8 @@ import shaded.schism.com.fasterxml.jackson.core.io.JsonStringEncoder;
  * @param sent the send time, from {@link System#nanoTime()}
  */
 public record Envelope(long id, String origin, String src, String dest, String body, long sent) {
-    private static final JsonFactory JSON = new JsonFactory();
+    private static final JsonFactory JSON =
+            JsonFactory.builder().streamReadConstraints(new JsonLimits()).build();
 
     /** Returns the JSON line to write to the recipient's standard input, without the newline. */
     public String line() {

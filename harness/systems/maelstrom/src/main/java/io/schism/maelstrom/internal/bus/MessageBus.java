@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.core.exc.StreamConstraintsException;
 
 /**
  * Routes all messages of one run. Addresses follow Maelstrom: nodes are {@code n0}, {@code n1}, …, clients are
@@ -364,6 +365,14 @@ public final class MessageBus implements AutoCloseable {
         Envelope.ParsedLine parsed;
         try {
             parsed = Envelope.parse(line);
+        } catch (StreamConstraintsException exceeded) {
+            violations.add(
+                    node,
+                    "JSON beyond a limit",
+                    Severity.REFUSAL,
+                    node + " sent a message in which " + exceeded.getOriginalMessage() + ": "
+                            + ProtocolViolations.excerpt(line));
+            return;
         } catch (IOException stray) {
             boolean looksLikeJson = line.strip().startsWith("{");
             violations.add(
