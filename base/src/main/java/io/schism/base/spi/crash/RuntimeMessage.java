@@ -73,7 +73,7 @@ public enum RuntimeMessage {
                 of("terminate called without ", UNCAUGHT),
                 // Python, JavaScript and Dart: NameError: …, Uncaught TypeError: …, json.decoder.JSONDecodeError: …
                 of("(Uncaught )?(\\w+\\.)*\\w*(Error|Exception|Interrupt|Exit)( \\[\\w+])?(: .*)?$", ERROR),
-                of("(?! ).*Traceback \\(most recent call last\\):$", TRACEBACK),
+                of("(?! )(?s:.*)Traceback \\(most recent call last\\):$", TRACEBACK),
                 of("Traceback \\(", TRACE_START),
                 of("FATAL ERROR: ", UNCAUGHT),
                 // .NET, PHP, Swift and OCaml

@@ -3,10 +3,17 @@ package io.schism.base.spi.crash;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Arrays;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RuntimeMessageTest {
+    @Test
+    void findsATracebackBehindAProgressBar() {
+        assertThat(RuntimeMessage.TRACEBACK.matches("40%\r50%Traceback (most recent call last):"))
+                .isTrue();
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             panic: tocommit(9) is out of range                        | [ERROR, UNCAUGHT, FATAL, PANIC, TRACE_START]

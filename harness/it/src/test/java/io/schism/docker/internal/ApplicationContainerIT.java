@@ -10,8 +10,10 @@ import io.schism.core.TestRecords;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.docker.ApplicationContainer;
 import io.schism.linux.Requires;
+import io.schism.nemesis.Polling;
 import io.schism.results.spi.ApplicationEvents;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -94,6 +96,22 @@ class ApplicationContainerIT {
             assertThat(clean(runs)).hasSize(1);
 
             assertThat(status(borrowed)).isEqualTo("running");
+        }
+    }
+
+    @Test
+    void cutsALogAtTheLimit() {
+        try (GenericContainer<?> loud = script("for i in {1..2000}; do printf '%010000d\\n' $i; done; sleep 60", "")) {
+            loud.start();
+
+            String log = Polling.until(
+                    text -> text.contains("truncated"),
+                    () -> ContainerLogs.all(DockerEngine.connect().client(), loud.getContainerId()),
+                    Duration.ofMillis(200),
+                    Duration.ofSeconds(30));
+
+            assertThat(log.substring(log.lastIndexOf('\n') + 1))
+                    .isEqualTo("… truncated: the log exceeds the limit of 16,777,216 bytes");
         }
     }
 

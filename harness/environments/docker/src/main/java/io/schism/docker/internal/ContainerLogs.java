@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Reads container logs from the engine. A read that times out, or exceeds {@link InputLimit#PROGRAM_OUTPUT}, returns the output received so far. */
+/**
+ * Reads container logs from the engine. A read that times out, or exceeds {@link InputLimit#PROGRAM_OUTPUT}, returns the
+ * output received so far.
+ */
 final class ContainerLogs {
     /** Timeout for reading one log. */
     static final int TIMEOUT_SECONDS = 20;
