@@ -8,6 +8,7 @@ import io.schism.api.spi.image.ImageStore;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
+import io.schism.base.InputException;
 import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.raft.ProtocolMode;
@@ -158,9 +159,17 @@ public final class RunOptions {
         return this;
     }
 
-    /** Sets one key. */
+    /**
+     * Sets one key.
+     *
+     * @throws UsageException if the value is not allowed; the Java API passes this exception on to its callers
+     */
     public <T> RunOptions with(TestKey<T> key, T value) {
-        test = test.with(key, value);
+        try {
+            test = test.with(key, value);
+        } catch (InputException e) {
+            throw new UsageException(String.valueOf(e.getMessage()), e);
+        }
         return this;
     }
 
