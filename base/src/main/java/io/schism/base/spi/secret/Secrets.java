@@ -219,6 +219,13 @@ public final class Secrets {
         return blanked;
     }
 
+    /** Hides a value that this class does not know in a server's message, even if it is an ordinary word. */
+    public static String hide(String value, String message) {
+        return new EchoPattern(value)
+                .replaceIn(message, echo -> ANONYMOUS)
+                .replaceAll("(?<!\\p{Alnum})" + Pattern.quote(value) + "(?!\\p{Alnum})", ANONYMOUS);
+    }
+
     /** Returns a name that depends neither on the secrets in it, nor on the variables that hold them. */
     public static String anonymize(String name) {
         return REFERENCE.matcher(mask(name)).replaceAll(ANONYMOUS);

@@ -3,6 +3,7 @@ package io.schism.tune.internal.input;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.schism.base.InputException;
+import io.schism.base.spi.secret.Secrets;
 import io.schism.base.spi.text.TextFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -110,7 +111,7 @@ final class PrometheusAccess {
     String mask(String text) {
         String masked = text;
         for (String secret : secrets) {
-            masked = masked.replaceAll("(?<!\\p{Alnum})" + Pattern.quote(secret) + "(?!\\p{Alnum})", "***");
+            masked = Secrets.hide(secret, masked);
         }
         return masked;
     }

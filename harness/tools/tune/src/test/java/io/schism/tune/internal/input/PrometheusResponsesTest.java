@@ -83,6 +83,14 @@ class PrometheusResponsesTest {
         assertThat(requests.get(0).getRequestHeaders().get("X-Scope-OrgID")).containsExactly("team-a");
     }
 
+    @Test
+    void hidesASecretThatTheServerEscapes() {
+        String url = serve(401, "{\"message\":\"bad k3y\\/Zq7\\u003d in ?t=k3y%2FZq7%3D\"}");
+
+        assertThatThrownBy(() -> read(url, Map.of("PROMETHEUS_TOKEN", "k3y/Zq7=")))
+                .hasMessageContaining("bad *** in ?t=***");
+    }
+
     @ParameterizedTest
     @CsvSource({"p%40ss, p@ss", "p@ss, p@ss", "a+b%, a+b%"})
     void decodesThePassword(String written, String meant) throws IOException {
