@@ -127,8 +127,8 @@ final class HistoryChecking {
     }
 
     /**
-     * Returns the result, or an unknown one if the history lacks its values, or if the verdict depends on whether a
-     * number equals its text. To tell that, it checks such a history again with the texts as numbers.
+     * Returns the result, or an unknown one if the history lacks its values, or mixes numbers and their texts. Such
+     * a history is invalid only if it also is with the texts as numbers.
      */
     private CheckResult requireComparableValues(CheckResult asWritten, Optional<Checker> chosen, boolean keysSplit) {
         ValueCensus census = history.census();
@@ -152,11 +152,12 @@ final class HistoryChecking {
                 List.of());
         converted.options = request.options().withInitial(census.initialWithNumbers(options.initial(), initialByKey));
         CheckResult asNumbers = converted.result(chosen, keysSplit);
-        if (asNumbers.verdict() != asWritten.verdict()) {
-            return CheckResult.unknown(
-                    asWritten.checker(),
-                    mixed.get() + "; the history is " + asWritten.verdict().id() + " as written, but "
-                            + asNumbers.verdict().id() + " if the texts are numbers; record them with one type");
+        if (asNumbers.verdict() != Verdict.INVALID || asWritten.verdict() != Verdict.INVALID) {
+            String readings = asNumbers.verdict() == asWritten.verdict()
+                    ? ""
+                    : "; the history is " + asWritten.verdict().id() + " as written, but "
+                            + asNumbers.verdict().id() + " if the texts are numbers";
+            return CheckResult.unknown(asWritten.checker(), mixed.get() + readings + "; record them with one type");
         }
         // The violations as written may be mere differences of type.
         notes.add("The " + mixed.get() + "; read the texts as numbers, which does not change the verdict");

@@ -92,6 +92,7 @@ class ValueSpellingTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             write 7 1 =; read "7" null null | | 2 | keys occur both as numbers (7 in operation 0) and as text ("7" in operation 2)
+            write - [7,"7"] =; read - null [7,"7"] | register | 2 | both as numbers
             # The violation does not depend on the types.
             write - 1 =; write - 2 =; read - null "1" | | 1 | Stale read
             write 7 1 =; write "7" 1 =; write 8 1 =; read 8 null null | | 1 | key 8
@@ -99,7 +100,6 @@ class ValueSpellingTest {
             # Numbers and texts in different places.
             write "7" 7 =; read "7" null 7 | | 0 | valid
             write - {"id":"7","n":7} =; read - null {"id":"7","n":7} | | 0 | valid
-            write - [7,"7"] =; read - null [7,"7"] | register | 0 | valid
             write 1000000 1 =; read "1e+06" null null | | 2 | both as numbers
             write 10000000 1 =; read "1.0E7" null null | | 2 | both as numbers
             write 120000 1 =; read "12e4" null null | | 0 | valid
@@ -117,7 +117,7 @@ class ValueSpellingTest {
             write - 1 =; read - null null | | 1 | invalid
             acquire - null =; release - null = | mutex | 0 | valid
             """)
-    void isUnknownOnlyIfTheVerdictDependsOnWhatTheFileLost(String calls, String model, int exit, String text)
+    void isUnknownIfTheFileLostTypesOrValues(String calls, String model, int exit, String text)
             throws IOException {
         CommandRun run = check(calls, model, false);
 
