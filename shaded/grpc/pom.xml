@@ -38,7 +38,7 @@
     </dependency>
     <dependency>
       <groupId>org.bouncycastle</groupId>
-      <artifactId>bcprov-jdk18on</artifactId>
+      <artifactId>bcpkix-jdk18on</artifactId>
       <optional>true</optional>
     </dependency>
   </dependencies>
@@ -92,7 +92,16 @@
               <artifact>org.bouncycastle:*</artifact>
               <includes>
                 <include>org/bouncycastle/asn1/**</include>
+                <include>org/bouncycastle/cert/*</include>
+                <include>org/bouncycastle/cert/jcajce/*</include>
+                <include>org/bouncycastle/cms/CMSException*</include>
                 <include>org/bouncycastle/internal/asn1/**</include>
+                <include>org/bouncycastle/jcajce/*</include>
+                <include>org/bouncycastle/jcajce/io/*</include>
+                <include>org/bouncycastle/jcajce/spec/*</include>
+                <include>org/bouncycastle/jcajce/util/*</include>
+                <include>org/bouncycastle/operator/*</include>
+                <include>org/bouncycastle/operator/jcajce/*</include>
                 <include>org/bouncycastle/util/**</include>
               </includes>
             </filter>

@@ -1,6 +1,5 @@
 package io.schism.etcd.internal.security;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -13,10 +12,8 @@ import java.security.KeyStore;
 import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.SecureRandom;
-import java.security.Signature;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateEncodingException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
@@ -28,25 +25,20 @@ import java.util.regex.Pattern;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
-import shaded.schism.org.bouncycastle.asn1.ASN1Encodable;
-import shaded.schism.org.bouncycastle.asn1.ASN1Integer;
-import shaded.schism.org.bouncycastle.asn1.DERBitString;
-import shaded.schism.org.bouncycastle.asn1.DERSequence;
 import shaded.schism.org.bouncycastle.asn1.x500.X500Name;
-import shaded.schism.org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import shaded.schism.org.bouncycastle.asn1.x509.BasicConstraints;
 import shaded.schism.org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import shaded.schism.org.bouncycastle.asn1.x509.Extension;
-import shaded.schism.org.bouncycastle.asn1.x509.ExtensionsGenerator;
 import shaded.schism.org.bouncycastle.asn1.x509.GeneralName;
 import shaded.schism.org.bouncycastle.asn1.x509.GeneralNames;
 import shaded.schism.org.bouncycastle.asn1.x509.KeyPurposeId;
 import shaded.schism.org.bouncycastle.asn1.x509.KeyUsage;
-import shaded.schism.org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
-import shaded.schism.org.bouncycastle.asn1.x509.TBSCertificate;
-import shaded.schism.org.bouncycastle.asn1.x509.Time;
-import shaded.schism.org.bouncycastle.asn1.x509.V3TBSCertificateGenerator;
-import shaded.schism.org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
+import shaded.schism.org.bouncycastle.cert.X509v3CertificateBuilder;
+import shaded.schism.org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import shaded.schism.org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import shaded.schism.org.bouncycastle.operator.ContentSigner;
+import shaded.schism.org.bouncycastle.operator.OperatorCreationException;
+import shaded.schism.org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import shaded.schism.org.bouncycastle.util.io.pem.PemObject;
 import shaded.schism.org.bouncycastle.util.io.pem.PemWriter;
 
@@ -147,34 +139,23 @@ public final class CertificateAuthority {
             List<String> hosts,
             boolean authority) {
         Instant now = Instant.now();
-        AlgorithmIdentifier algorithm = new AlgorithmIdentifier(X9ObjectIdentifiers.ecdsa_with_SHA256);
-        V3TBSCertificateGenerator fields = new V3TBSCertificateGenerator();
-        fields.setSerialNumber(new ASN1Integer(new BigInteger(120, new SecureRandom())));
-        fields.setSignature(algorithm);
-        fields.setIssuer(issuer);
-        fields.setSubject(subject);
-        fields.setSubjectPublicKeyInfo(
-                SubjectPublicKeyInfo.getInstance(subjectKeys.getPublic().getEncoded()));
-        fields.setStartDate(new Time(Date.from(now.minus(VALIDITY))));
-        fields.setEndDate(new Time(Date.from(now.plus(VALIDITY))));
+        X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
+                issuer,
+                new BigInteger(120, new SecureRandom()),
+                Date.from(now.minus(VALIDITY)),
+                Date.from(now.plus(VALIDITY)),
+                subject,
+                subjectKeys.getPublic());
         try {
-            ExtensionsGenerator extensions = new ExtensionsGenerator();
-            addExtensions(extensions, hosts, authority);
-            fields.setExtensions(extensions.generate());
-            TBSCertificate unsigned = fields.generateTBSCertificate();
-            Signature signature = Signature.getInstance("SHA256withECDSA");
-            signature.initSign(issuerKeys.getPrivate());
-            signature.update(unsigned.getEncoded());
-            // RFC 5280, section 4.1
-            ASN1Encodable[] certificate = {unsigned, algorithm, new DERBitString(signature.sign())};
-            return (X509Certificate) CertificateFactory.getInstance("X.509")
-                    .generateCertificate(new ByteArrayInputStream(new DERSequence(certificate).getEncoded()));
-        } catch (IOException | GeneralSecurityException e) {
+            addExtensions(builder, hosts, authority);
+            ContentSigner signer = new JcaContentSignerBuilder("SHA256withECDSA").build(issuerKeys.getPrivate());
+            return new JcaX509CertificateConverter().getCertificate(builder.build(signer));
+        } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
             throw new IllegalStateException("cannot create a certificate for " + subject, e);
         }
     }
 
-    private static void addExtensions(ExtensionsGenerator builder, List<String> hosts, boolean authority)
+    private static void addExtensions(X509v3CertificateBuilder builder, List<String> hosts, boolean authority)
             throws IOException {
         builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(authority));
         if (authority) {
