@@ -117,8 +117,7 @@ class ValueSpellingTest {
             write - 1 =; read - null null | | 1 | invalid
             acquire - null =; release - null = | mutex | 0 | valid
             """)
-    void isUnknownIfTheFileLostTypesOrValues(String calls, String model, int exit, String text)
-            throws IOException {
+    void isUnknownIfTheFileLostTypesOrValues(String calls, String model, int exit, String text) throws IOException {
         CommandRun run = check(calls, model, false);
 
         assertThat(run.exit()).as(run.out() + run.err()).isEqualTo(exit);
