@@ -61,8 +61,10 @@ public final class YamlText {
         List<Node> documents = compose(text);
         try {
             return documents.stream().map(constructor::construct).toList();
-        } catch (YAMLException | NumberFormatException e) {
+        } catch (YAMLException e) {
             throw explain(e, text);
+        } catch (ClassCastException | IllegalArgumentException e) {
+            throw new InputException("invalid YAML: a value does not have the type of its tag; remove the tag", e);
         }
     }
 
@@ -103,8 +105,8 @@ public final class YamlText {
             throw tooDeep();
         }
         if (!visited.add(node)) {
-            repeated +=
-                    1 + (node instanceof ScalarNode scalar ? scalar.getValue().length() : 0);
+            repeated += 2L * depth // its indentation, were it written out
+                    + (node instanceof ScalarNode scalar ? scalar.getValue().length() : 0);
             if (repeated > InputLimit.ALIASED_LENGTH.value()) {
                 throw InputLimit.ALIASED_LENGTH.exceededBy("the text that aliases repeat", "use fewer aliases");
             }

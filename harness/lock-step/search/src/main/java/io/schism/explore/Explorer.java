@@ -2,6 +2,7 @@ package io.schism.explore;
 
 import io.schism.api.application.Application;
 import io.schism.api.system.DatabaseProvider;
+import io.schism.base.InputException;
 import io.schism.base.spi.text.Formats;
 import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.UsageException;
@@ -208,12 +209,17 @@ public final class Explorer {
      *
      * @throws AssertionError unless the verdict is valid
      * @throws UsageException if the file is not a schedule of this system
-     * @throws io.schism.base.InputException if it cannot be read
-     * @throws UncheckedIOException if the run cannot be stored
+     * @throws UncheckedIOException if it cannot be read, or the run cannot be stored
      */
     public Path replay(Path schedule) {
+        String text;
         try {
-            ScheduleFile steps = ScheduleFile.parse(TextFiles.read(schedule));
+            text = TextFiles.read(schedule);
+        } catch (InputException e) {
+            throw new UncheckedIOException(e.getMessage(), new IOException(e));
+        }
+        try {
+            ScheduleFile steps = ScheduleFile.parse(text);
             if (!steps.system().equals(system.name())) {
                 throw new UsageException(
                         schedule + " is a schedule of " + steps.system() + ", not of " + system.name());

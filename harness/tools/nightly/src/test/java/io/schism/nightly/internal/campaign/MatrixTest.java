@@ -9,6 +9,7 @@ import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,6 +63,17 @@ class MatrixTest {
         assertThat(PlannedRun.exploring(targets.get(1), 1).test().keys())
                 .contains(TestKey.SET, TestKey.NODES)
                 .doesNotContain(TestKey.RATE);
+    }
+
+    @Test
+    void readsAFileInUtf16() throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("wide.yaml"), "\uFEFFsystem: etcd\r\nnodes: 7\r\n", StandardCharsets.UTF_16LE);
+
+        assertThat(MatrixFile.read(Plugins.installed(), file).targets())
+                .isNotEmpty()
+                .allSatisfy(
+                        target -> assertThat(target.test().get(TestKey.NODES)).isEqualTo(7));
     }
 
     @Test

@@ -8,9 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Parses command lines, files of variables, and shell scripts. Not thread-safe. */
@@ -40,6 +42,10 @@ final class CommandParser {
                 && commands.stream()
                         .noneMatch(words ->
                                 EXPORTS_ALL.matcher(String.join(" ", words)).matches());
+        Set<String> exported = commands.stream()
+                .filter(CommandParser::exportsNames)
+                .flatMap(List::stream)
+                .collect(Collectors.toSet());
         for (List<String> words : commands) {
             String first = words.get(0);
             conditions += first.matches("if|case") ? 1 : first.matches("fi|esac") ? -1 : 0;
@@ -51,7 +57,14 @@ final class CommandParser {
                         .map(ASSIGNMENT::matcher)
                         .filter(Matcher::matches)
                         .forEach(maybe -> parser.add(section, maybe.group(1), "$" + maybe.group(1), Syntax.VARIABLE));
-            } else if (needsExport && words.stream().allMatch(word -> word.matches("(?s)\\w+=.*"))) {
+            } else if (exportsNames(words)) {
+                words.stream()
+                        .filter(name -> section.value(name).isEmpty())
+                        .forEach(inherited -> readArguments(List.of(inherited), section));
+            } else if (needsExport
+                    && words.stream()
+                            .allMatch(
+                                    word -> word.matches("(?s)\\w+=.*") && !exported.contains(word.split("=", 2)[0]))) {
                 int earlier = section.entries.size();
                 readArguments(words, section);
                 section.declare(earlier, Syntax.UNEXPORTED);
@@ -60,6 +73,10 @@ final class CommandParser {
             }
             afterTest = first.matches("\\[\\[?|test");
         }
+    }
+
+    private static boolean exportsNames(List<String> words) {
+        return words.get(0).equals("export") && words.stream().allMatch(word -> word.matches("\\w+"));
     }
 
     /** Reads one command, whose variables are in the section. */

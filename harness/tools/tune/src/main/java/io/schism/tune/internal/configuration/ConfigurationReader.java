@@ -68,13 +68,21 @@ final class ConfigurationReader {
                 .filter(marker -> !marker.contains("/"))
                 .anyMatch(marker ->
                         entries(sections).anyMatch(entry -> (entry.key() + ": " + entry.value()).contains(marker)));
-        boolean ofServer = members.stream().anyMatch(this::isOfServer);
+        boolean ofServer = members.stream().anyMatch(this::isOfServer)
+                || ((known.isPresent() || deployment.isNamedIn(path))
+                        && serverKeys.stream()
+                                .anyMatch(
+                                        keys -> entries(members).map(Entry::key).anyMatch(keys::fits)));
+        // The values of a chart need not name the system.
+        boolean ofChart = known.isPresent()
+                && sections.stream().anyMatch(section -> section.kind == Kind.KEYS && section.replicas > 0);
         boolean unknownDefaults = members.stream().anyMatch(member -> hasUnknownDefaults(member, ofProduct))
                 || (!stated
                         && !ofServer
                         && !ofProduct
-                        && deployment.isNamedIn(path)
-                        && entries(members).findAny().isPresent());
+                        && (ofChart
+                                || (deployment.isNamedIn(path)
+                                        && entries(members).findAny().isPresent())));
         if (!stated
                 && !unknownDefaults
                 && !ofProduct
@@ -204,6 +212,14 @@ final class ConfigurationReader {
 
     /** Throws if a member has a timeout under a key that its server does not read, and under no key that it reads. */
     private void requireInForce(Section member, List<Section> members, boolean embedded) {
+        Section top = sections.get(0);
+        if (member.kind == Kind.VALUES
+                && mentionsTimeout(member.entries)
+                && isOfServer(top)
+                && !mentionsTimeout(top.entries)) {
+            throw new UsageException("has a timeout under " + member.name + ":, which " + system.displayName()
+                    + " ignores there; move it to the top level, or pass the timeouts that are in force");
+        }
         // The top of a script or a ConfigMap passes its values on to servers.
         List<Section> receivers = member.kind == Kind.KEYS ? members : List.of(member);
         for (Entry entry :

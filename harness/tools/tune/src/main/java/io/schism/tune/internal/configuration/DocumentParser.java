@@ -163,7 +163,10 @@ final class DocumentParser {
                         .matcher(String.valueOf(item))
                         .find())
                 .toList();
-        if (overrides.contains(true) && overrides.contains(false)) {
+        // kubeadm gives the ClusterConfiguration of the first machine to those that join it.
+        if (overrides.contains(true)
+                && overrides.contains(false)
+                && !(overrides.get(0) && String.valueOf(list.get(0)).contains("kind: ClusterConfiguration"))) {
             throw new UsageException("sets a timeout for only some of its " + key);
         }
     }

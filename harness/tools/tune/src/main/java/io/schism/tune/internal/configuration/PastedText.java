@@ -26,6 +26,8 @@ final class PastedText {
     private static final Pattern HOST_PROMPT =
             Pattern.compile("\\[?[\\w.-]++@([\\w.-]++)[^$#%=]*+[$#%] ++(?!ssh |cd |exit|logout|sudo -|su\\b)\\S.*");
 
+    private static final String UNNAMED_HOST = "the first host";
+
     private final List<String> lines;
     private final Pattern start;
 
@@ -46,11 +48,15 @@ final class PastedText {
         for (String line : text.lines().toList()) {
             Matcher prompt = HOST_PROMPT.matcher(line);
             if (prompt.matches()) {
+                if (parts.isEmpty() && ConfigurationParser.TIMEOUT.matcher(part).find()) {
+                    parts.put(UNNAMED_HOST, part); // the selection began below its prompt
+                }
                 part = parts.computeIfAbsent(prompt.group(1), host -> new StringBuilder());
             }
             part.append(line).append('\n');
         }
-        return parts;
+        // A prompt below the only output belongs to the same host.
+        return parts.size() == 2 && parts.containsKey(UNNAMED_HOST) ? Map.of() : parts;
     }
 
     private String blank() {

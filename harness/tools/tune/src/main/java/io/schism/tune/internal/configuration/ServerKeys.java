@@ -1,5 +1,6 @@
 package io.schism.tune.internal.configuration;
 
+import io.schism.checkers.UsageException;
 import io.schism.tune.internal.configuration.Section.Entry;
 import io.schism.tune.internal.configuration.Section.Kind;
 import io.schism.tune.internal.configuration.Section.Syntax;
@@ -12,9 +13,11 @@ import java.util.stream.Stream;
 /** How a server spells its own keys, as opposed to the charts and installers that generate its configuration. */
 @SuppressWarnings("ImmutableEnumChecker") // patterns are immutable
 enum ServerKeys {
-    ETCD("ETCD_(?:NAME|DATA_DIR|(?:LISTEN|INITIAL|ADVERTISE)_\\w+|ELECTION_TIMEOUT|HEARTBEAT_INTERVAL)"
-            + "|(?:listen|advertise)-\\w+-urls|initial-(?:cluster|advertise).*|election-timeout|heartbeat-interval"
-            + "|snapshot-count|quota-backend-bytes") {
+    ETCD(
+            "ETCD_(?:NAME|DATA_DIR|(?:LISTEN|INITIAL|ADVERTISE|AUTO_COMPACTION|QUOTA)_\\w+|ELECTION_TIMEOUT|HEARTBEAT_INTERVAL)"
+                    + "|(?:listen|advertise)-\\w+-urls|initial-(?:cluster|advertise).*|election-timeout|heartbeat-interval"
+                    + "|snapshot-count|quota-backend-bytes|auto-compaction-\\w+",
+            "data-dir|cni|disable|node-(?:name|ip|taint|label)|kube[\\w-]+-arg|(?:cluster|service)-cidr") {
         @Override
         Optional<String> correction(Entry timeout, Section member, boolean embedded) {
             String key = timeout.key();
@@ -25,6 +28,15 @@ enum ServerKeys {
             String flag = lower.contains("election") ? "election-timeout" : "heartbeat-interval";
             String variable = "ETCD_" + flag.toUpperCase(Locale.ROOT).replace('-', '_');
             boolean ofInstaller = member.kind != Kind.SERVER && lower.contains("etcd");
+            boolean ownFile = keys(member, Syntax.KEY)
+                    .anyMatch(each -> each.contains("-")
+                            && !ConfigurationParser.TIMEOUT.matcher(each).find()
+                            && (identifies(each) || (!embedded && each.equals("data-dir"))));
+            boolean direct = key.equals(timeout.flag() || ownFile ? flag : variable);
+            if (direct && timeout.value().matches("[\\d.]+m?s")) {
+                throw new UsageException("has " + timeout.value() + " for " + key
+                        + ", with which etcd does not start; write a number of milliseconds without a unit");
+            }
             return switch (timeout.syntax()) {
                 case FLAG -> Optional.of("--" + flag).filter(any -> !key.equals(flag) && !ofInstaller);
                 case UNEXPORTED -> Optional.of("export " + variable);
@@ -35,12 +47,6 @@ enum ServerKeys {
                                     || key.equals(key.toUpperCase(Locale.ROOT))
                                     || keys(member, Syntax.VARIABLE).anyMatch(each -> each.startsWith("ETCD_")));
                 case KEY -> {
-                    boolean ownFile = keys(member, Syntax.KEY)
-                            .anyMatch(each -> each.contains("-")
-                                    && !ConfigurationParser.TIMEOUT
-                                            .matcher(each)
-                                            .find()
-                                    && (identifies(each) || (!embedded && each.equals("data-dir"))));
                     if (embedded && !ownFile && !ofInstaller) {
                         yield Optional.of(flag + " among the arguments for etcd");
                     }
@@ -51,17 +57,17 @@ enum ServerKeys {
             };
         }
     },
-    RATIS("raft\\.server\\..*|rpc\\.timeout\\..*") {
+    RATIS("raft\\.(?:\\w+\\.)?server\\..*|rpc\\.timeout\\..*", "(?:.*_)?ozone\\.metadata\\.dirs") {
         @Override
         Optional<String> correction(Entry timeout, Section member, boolean embedded) {
             // Ozone's images take variables such as OZONE-SITE.XML_ozone.om.address.
             String key = timeout.key().replaceFirst("^[A-Z0-9.-]+\\.[A-Z]+_", "");
             Matcher own = Pattern.compile("(?i)(?!.*raft\\.server\\.).+(rpc\\.timeout\\.m..)")
                     .matcher(key);
-            if (own.matches()) {
+            if (own.matches() && !embedded) {
                 return Optional.of("raft.server." + own.group(1).toLowerCase(Locale.ROOT));
             }
-            if (embedded && key.matches("raft\\..*")) {
+            if (embedded && (own.matches() || key.matches("raft\\..*"))) {
                 return Optional.of("the key of the product that embeds it");
             }
             String property = key.replaceFirst("(?i)^-D|.*\\.(?=raft\\.server\\.)", "");
@@ -70,9 +76,11 @@ enum ServerKeys {
     };
 
     private final Pattern identifying;
+    private final Pattern fitting;
 
-    ServerKeys(String identifying) {
+    ServerKeys(String identifying, String fitting) {
         this.identifying = Pattern.compile(identifying);
+        this.fitting = Pattern.compile(fitting);
     }
 
     /** Returns whether a key occurs in the server's own configuration, and not in that of a client or an installer. */
@@ -80,10 +88,16 @@ enum ServerKeys {
         return identifying.matcher(key).matches();
     }
 
+    /** Returns whether a key shows a server's configuration once its deployment is known. No client has it. */
+    boolean fits(String key) {
+        return fitting.matcher(key).matches();
+    }
+
     /**
      * Returns what to write instead of a key for a timeout, if the server would not read that key where it stands.
      *
      * @param embedded whether the file is that of a product that starts the server
+     * @throws UsageException if the server would reject the value
      */
     abstract Optional<String> correction(Entry timeout, Section member, boolean embedded);
 

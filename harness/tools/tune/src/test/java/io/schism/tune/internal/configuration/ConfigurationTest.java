@@ -92,6 +92,10 @@ class ConfigurationTest {
             ratis | <property name="ozone.om.ratis.minimum.timeout" value="1s"/> | ozone-om: min 1 s/max 1.2 s
             ratis | <raft.server.rpc.timeout.max>1s</raft.server.rpc.timeout.max> | properties: min 150 ms/max 1 s
             ratis | OPTS+=" -Draft.server.rpc.timeout.max=2s" | properties: min 150 ms/max 2 s
+            etcd | ETCD_AUTO_COMPACTION_RETENTION=1 | flags: 100 ms/1 s by default
+            etcd | ETCD_ELECTION_TIMEOUT=5000~export ETCD_ELECTION_TIMEOUT~exec etcd | flags: 100 ms/5 s
+            etcd | nodes: [{kubeadmConfigPatches: ["kind: ClusterConfiguration\\netcd: {local: {extraArgs: {election-timeout: 5000}}}"]}, {role: control-plane}] | kubeadm: 100 ms/5 s
+            ratis | celeborn.master.ha.ratis.raft.server.rpc.timeout.min 4s~celeborn.master.ha.ratis.raft.server.rpc.timeout.max 6s | celeborn: min 4 s/max 6 s
             ratis | ozone-site.xml | ozone-om: min 3 s/max 3.2 s, 5 members
             ratis | raft.server.storage.dir = /the owner's data | properties: min 150 ms/max 300 ms by default
             ratis | raft: {server: {rpc: {timeout: {min: 1s, max: 2s}}}} | properties: min 1 s/max 2 s
@@ -193,6 +197,12 @@ class ConfigurationTest {
             etcd | root@a:/# grep ELECTION etcd.env~ETCD_ELECTION_TIMEOUT=5000~root@b:/# grep ELECTION etcd.env | differ (a: 100 ms/5 s; b: not set)
             etcd | nodes: [{patches: [{etcd: {extraArgs: {election-timeout: 5000}}}]}, {hostname: b}] | only some of its nodes
             etcd | Bob's variables~ETCD_NAME=a | not closed in line 1
+            etcd | ETCD_ELECTION_TIMEOUT=5s | has 5s for ETCD_ELECTION_TIMEOUT, with which etcd does not start
+            etcd | data-dir: /data~heartbeat-interval: 500ms | with which etcd does not start
+            etcd | listen-peer-urls: http://a:2380~etcd: {election-timeout: 5000} | under etcd:, which etcd ignores there
+            etcd | ETCD_ELECTION_TIMEOUT=2000~root@b:/# cat e~ETCD_ELECTION_TIMEOUT=5000~root@c:/# cat e~ETCD_ELECTION_TIMEOUT=5000 | differ (the first host: 100 ms/2 s
+            ratis | celeborn.master.rpc.timeout.max 6s | the product that embeds it
+            etcd | name: !!seq a | does not have the type of its tag
             etcd | server: {port: 8080} | is no configuration of etcd
             etcd | ozone-site.xml | is no configuration of etcd
             ratis | <configuration><xi:include href="ha.xml"/></configuration> | refers to ha.xml
@@ -227,6 +237,40 @@ class ConfigurationTest {
                         .hasMessageContaining("is no configuration of"));
     }
 
+    @ParameterizedTest(name = "{2}")
+    @CsvSource(delimiter = '|', textBlock = """
+            etcd | rke2 | token: a~cni: cilium | false
+            etcd | flags | name: a~data-dir: /data | false
+            etcd | flags | replicaCount: 3~persistence: {size: 8Gi} | true
+            ratis | ozone-om | ozone.metadata.dirs=/data | false
+            """)
+    void givesTheDefaultsOfAKnownDeploymentToItsFile(String system, String id, String text, boolean assumed) {
+        DeploymentProfile deployment = model(system).deployments().stream()
+                .filter(each -> each.id().equals(id))
+                .findFirst()
+                .orElseThrow();
+
+        Configuration found =
+                Configuration.read("file", text.replace('~', '\n'), model(system), Optional.of(deployment));
+
+        assertThat(found.timeouts()).isEqualTo(deployment.defaults());
+        assertThat(found.assumed()).isEqualTo(assumed);
+    }
+
+    @Test
+    void readsTheConfigurationsThatItSuggests() {
+        SYSTEMS.values()
+                .forEach(system -> system.deployments()
+                        .forEach(deployment -> assertThat(Configuration.read(
+                                                "file",
+                                                deployment.configuration(deployment.defaults()),
+                                                system,
+                                                Optional.of(deployment))
+                                        .timeouts())
+                                .as(deployment.id())
+                                .isEqualTo(deployment.defaults())));
+    }
+
     @Test
     void namesTheLimitThatAFileExceeds() {
         Map<String, InputLimit> texts = Map.of(
@@ -247,6 +291,10 @@ class ConfigurationTest {
                 IntStream.range(0, 60)
                         .mapToObj(i -> "V%d=x${V%d}${V%d}\n".formatted(i + 1, i, i))
                         .collect(Collectors.joining()),
+                InputLimit.ALIASED_LENGTH,
+                IntStream.range(0, 17)
+                        .mapToObj(i -> "a%d: &a%<d [*a%d, *a%<d]\n".formatted(i + 1, i))
+                        .collect(Collectors.joining("", "a0: &a0 []\n", "")),
                 InputLimit.ALIASED_LENGTH);
         texts.forEach((text, limit) -> assertThatThrownBy(
                         () -> Configuration.read("file", text, model("etcd"), Optional.empty()))
