@@ -6,9 +6,9 @@ import io.schism.simulation.StallTimeline;
 import io.schism.simulation.StallTimeline.Undated;
 import io.schism.tune.internal.observation.ClusterLogs;
 import io.schism.tune.internal.observation.ClusterMetrics;
-import io.schism.tune.internal.observation.Finding;
 import io.schism.tune.internal.observation.Histogram;
 import io.schism.tune.internal.observation.Observations;
+import io.schism.tune.internal.observation.ObservedProblem;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -350,9 +350,9 @@ public record StallProfile(
                 : new Observations(observed.logs(), Optional.empty());
         return complete.membersCovering(DAY.minusHours(1)) >= nodes
                 && late <= explained
-                && !observed.shows(Finding.Kind.MISSED_HEARTBEATS)
-                && !observed.shows(Finding.Kind.UNEXPLAINED_ELECTIONS)
-                && !observed.shows(Finding.Kind.FLAPPING_LINK)
+                && !observed.shows(ObservedProblem.Kind.MISSED_HEARTBEATS)
+                && !observed.shows(ObservedProblem.Kind.UNEXPLAINED_ELECTIONS)
+                && !observed.shows(ObservedProblem.Kind.FLAPPING_LINK)
                 && observed.logs().filter(logs -> logs.reconnections() > 0).isEmpty();
     }
 

@@ -8,10 +8,10 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.report.CampaignScope;
 import io.schism.nightly.internal.report.EarlierCampaigns;
 import io.schism.nightly.internal.report.Gate;
 import io.schism.nightly.internal.report.Purpose;
-import io.schism.nightly.internal.report.Scope;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.RunStoreException;
 import java.nio.file.Path;
@@ -307,7 +307,7 @@ public final class Campaign {
             share(inProgressStatus(), true).write(campaignDirectory);
         });
         progress.accept(storedPlan.describe());
-        Scope scope = CampaignTarget.scope(targets, "", List.of());
+        CampaignScope scope = CampaignTarget.scope(targets, "", List.of());
         scope.references().forEach(progress);
         if (planOptions.shard() == 1) {
             scope.describeUnavailable().ifPresent(progress);

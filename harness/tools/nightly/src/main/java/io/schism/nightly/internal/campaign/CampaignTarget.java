@@ -10,7 +10,7 @@ import io.schism.nemesis.spi.crash.CrashPointSweep;
 import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
-import io.schism.nightly.internal.report.Scope;
+import io.schism.nightly.internal.report.CampaignScope;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.JsonLines;
@@ -177,10 +177,10 @@ record CampaignTarget(
     }
 
     /** Returns the scope of a campaign on these targets, given what else it lacks. */
-    static Scope scope(List<CampaignTarget> targets, String missing, List<String> omitted) {
+    static CampaignScope scope(List<CampaignTarget> targets, String missing, List<String> omitted) {
         List<CampaignTarget> usable =
                 targets.stream().filter(CampaignTarget::usable).toList();
-        return new Scope(
+        return new CampaignScope(
                 Stream.concat(usable.stream().map(target -> target.builds.problem()), Stream.of(missing))
                         .filter(text -> !text.isEmpty())
                         .findFirst(),
@@ -256,7 +256,7 @@ record CampaignTarget(
     }
 
     /** Returns whether faults are left out because they cannot be injected, and not by choice. */
-    private static boolean isUnavailable(Scope.LeftOut row) {
+    private static boolean isUnavailable(CampaignScope.LeftOut row) {
         return !row.reason().equals(NOT_SELECTED)
                 && !row.reason().startsWith(ONLY_ON_DEMAND)
                 && !row.faults().contains(Scenarios.ID);
@@ -280,8 +280,8 @@ record CampaignTarget(
     }
 
     /** Returns the faults that the targets leave out, grouped by reason. A family stands for all of its variants. */
-    static List<Scope.LeftOut> describeLeftOut(List<CampaignTarget> targets) {
-        List<Scope.LeftOut> rows = new ArrayList<>();
+    static List<CampaignScope.LeftOut> describeLeftOut(List<CampaignTarget> targets) {
+        List<CampaignScope.LeftOut> rows = new ArrayList<>();
         for (CampaignTarget target : targets) {
             Map<String, List<String>> byReason = new LinkedHashMap<>();
             target.leftOut.forEach((fault, reason) -> {
@@ -292,10 +292,11 @@ record CampaignTarget(
                                 .allMatch(other -> other.getValue().equals(reason));
                 byReason.computeIfAbsent(reason, key -> new ArrayList<>()).add(whole ? family : fault);
             });
-            byReason.forEach((reason, names) -> rows.add(
-                    new Scope.LeftOut(target.name, names.stream().distinct().toList(), reason)));
+            byReason.forEach((reason, names) -> rows.add(new CampaignScope.LeftOut(
+                    target.name, names.stream().distinct().toList(), reason)));
             target.targetedLeftOutReason()
-                    .ifPresent(reason -> rows.add(new Scope.LeftOut(target.name, List.of(Scenarios.ID), reason)));
+                    .ifPresent(
+                            reason -> rows.add(new CampaignScope.LeftOut(target.name, List.of(Scenarios.ID), reason)));
         }
         return rows;
     }

@@ -257,7 +257,7 @@ final class CampaignExports {
     private record UntestedWork(
             List<Completeness.Group> inconclusive,
             List<String> omitted,
-            List<Scope.LeftOut> leftOut,
+            List<CampaignScope.LeftOut> leftOut,
             List<String> lostNodes) {}
 
     private record FailureIdentity(

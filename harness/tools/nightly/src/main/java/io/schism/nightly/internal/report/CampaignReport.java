@@ -49,11 +49,11 @@ public final class CampaignReport {
     private final Survey survey;
     private final List<SurveyedCause> unclassified;
     private final List<TargetChange> changes;
-    private final Scope scope;
+    private final CampaignScope scope;
     private final Completeness completeness;
 
     /** Creates the report of the runs that are now in the campaign's directory. */
-    public CampaignReport(CampaignDirectory campaign, EarlierCampaigns earlier, Scope scope, Gate gate) {
+    public CampaignReport(CampaignDirectory campaign, EarlierCampaigns earlier, CampaignScope scope, Gate gate) {
         this.name = campaign.name();
         this.directory = campaign.path();
         this.all = campaign.runs().stream().map(gate::assess).toList();
@@ -329,7 +329,7 @@ public final class CampaignReport {
         return gate;
     }
 
-    Scope scope() {
+    CampaignScope scope() {
         return scope;
     }
 

@@ -6,7 +6,7 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
 import io.schism.nemesis.spi.crash.CrashPointSweep;
 import io.schism.nemesis.spi.run.Scenarios;
-import io.schism.nightly.internal.report.Scope;
+import io.schism.nightly.internal.report.CampaignScope;
 import io.schism.results.spi.spec.TestSpec;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -245,9 +245,9 @@ class RunChooserTest {
         assertThat(target.apply(CampaignTarget.NOT_SELECTED).allowsTargetedFaults())
                 .isFalse();
         assertThat(CampaignTarget.describeLeftOut(List.of(target.apply("no /dev/fuse"))))
-                .containsExactly(new Scope.LeftOut("a", List.of("disk", "power"), "no /dev/fuse"));
+                .containsExactly(new CampaignScope.LeftOut("a", List.of("disk", "power"), "no /dev/fuse"));
         assertThat(CampaignTarget.describeLeftOut(List.of(target.apply(CampaignTarget.NOT_SELECTED))))
-                .contains(new Scope.LeftOut(
+                .contains(new CampaignScope.LeftOut(
                         "a",
                         List.of("targeted"),
                         "the scenarios also need disk, power; select these faults in nightly.yaml"));

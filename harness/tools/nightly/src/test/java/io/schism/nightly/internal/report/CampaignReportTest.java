@@ -384,7 +384,7 @@ class CampaignReportTest {
         return new CampaignReport(
                 campaign,
                 EarlierCampaigns.before(campaign),
-                new Scope(missing, List.of(), List.of(), List.of(), List.of()),
+                new CampaignScope(missing, List.of(), List.of(), List.of(), List.of()),
                 new Gate(
                         new Baseline(Arrays.stream(accepted)
                                 .map(id -> KnownBug.of(id, "known"))

@@ -367,11 +367,12 @@ class GateTest {
     }
 
     private CampaignReport report() {
-        List<Scope.LeftOut> leftOut = List.of(new Scope.LeftOut(ETCD, List.of("disk", "power"), "FUSE is missing"));
+        List<CampaignScope.LeftOut> leftOut =
+                List.of(new CampaignScope.LeftOut(ETCD, List.of("disk", "power"), "FUSE is missing"));
         return new CampaignReport(
                 campaign,
                 EarlierCampaigns.before(campaign),
-                new Scope(Optional.empty(), List.of(), leftOut, List.of(), List.of()),
+                new CampaignScope(Optional.empty(), List.of(), leftOut, List.of(), List.of()),
                 new Gate(new Baseline(entries), TODAY, 5));
     }
 

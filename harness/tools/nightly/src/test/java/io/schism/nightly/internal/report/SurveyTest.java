@@ -333,7 +333,7 @@ class SurveyTest {
         return new CampaignReport(
                 campaign,
                 EarlierCampaigns.before(campaign),
-                new Scope(Optional.empty(), List.of(), List.of(), List.of(), List.of()),
+                new CampaignScope(Optional.empty(), List.of(), List.of(), List.of(), List.of()),
                 new Gate(Baseline.EMPTY, TODAY, 5, failsOnNewHarm));
     }
 }

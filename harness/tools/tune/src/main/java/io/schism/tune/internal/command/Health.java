@@ -6,11 +6,11 @@ import io.schism.tune.internal.Advisor;
 import io.schism.tune.internal.StallProfile;
 import io.schism.tune.internal.observation.ClusterLogs;
 import io.schism.tune.internal.observation.ClusterMetrics;
-import io.schism.tune.internal.observation.Finding;
-import io.schism.tune.internal.observation.Finding.Kind;
 import io.schism.tune.internal.observation.Histogram;
 import io.schism.tune.internal.observation.LeaderlessMembers;
 import io.schism.tune.internal.observation.Observations;
+import io.schism.tune.internal.observation.ObservedProblem;
+import io.schism.tune.internal.observation.ObservedProblem.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -54,7 +54,7 @@ record Health(String status, String summary, List<Problem> problems) {
             List<String> evidence) {}
 
     static Health of(Observations observed) {
-        List<Finding> findings = new ArrayList<>();
+        List<ObservedProblem> findings = new ArrayList<>();
         observed.logs().ifPresent(logs -> findings.addAll(logs.findings()));
         observed.measured().forEach(member -> findings.addAll(ofMember(member, observed)));
         observed.metrics()
@@ -68,10 +68,10 @@ record Health(String status, String summary, List<Problem> problems) {
         List<Problem> problems = findings.stream()
                 .filter(finding -> finding.count() > 0)
                 .sorted(Comparator.comparing(
-                                (Finding finding) -> finding.longest().toSeconds())
-                        .thenComparing(Finding::count)
+                                (ObservedProblem finding) -> finding.longest().toSeconds())
+                        .thenComparing(ObservedProblem::count)
                         .reversed())
-                .collect(Collectors.groupingBy(Finding::kind, TreeMap::new, Collectors.toList()))
+                .collect(Collectors.groupingBy(ObservedProblem::kind, TreeMap::new, Collectors.toList()))
                 .values()
                 .stream()
                 // Brief pauses are common on a busy host, and seldom the cause of anything else.
@@ -112,8 +112,8 @@ record Health(String status, String summary, List<Problem> problems) {
                 : new Health("unknown", "No cause was identified" + data + " The data may be incomplete.", problems);
     }
 
-    private static Problem problem(Kind kind, List<Finding> findings, Duration span) {
-        long count = findings.stream().mapToLong(Finding::count).sum();
+    private static Problem problem(Kind kind, List<ObservedProblem> findings, Duration span) {
+        long count = findings.stream().mapToLong(ObservedProblem::count).sum();
         boolean inconclusive =
                 switch (kind) {
                     case UNKNOWN_WARNINGS, APPLICATION_MESSAGES, UNLOGGED_RESTART -> true;
@@ -140,13 +140,13 @@ record Health(String status, String summary, List<Problem> problems) {
                     default -> Advisor.isRare(count, span);
                 };
         List<String> subjects =
-                findings.stream().map(Finding::subject).distinct().toList();
+                findings.stream().map(ObservedProblem::subject).distinct().toList();
         return new Problem(
                 TuneJson.id(kind),
-                minor && !inconclusive && findings.get(0).longest().compareTo(Finding.OUTAGE) < 0,
+                minor && !inconclusive && findings.get(0).longest().compareTo(ObservedProblem.OUTAGE) < 0,
                 inconclusive,
                 findings.stream()
-                        .map(Finding::member)
+                        .map(ObservedProblem::member)
                         .filter(name -> !name.isEmpty())
                         .distinct()
                         .toList(),
@@ -157,8 +157,8 @@ record Health(String status, String summary, List<Problem> problems) {
     }
 
     /** Returns what the metrics of a member show. Logs of the same time describe stalls and restarts better. */
-    private static List<Finding> ofMember(ClusterMetrics.Member member, Observations observed) {
-        List<Finding> findings = new ArrayList<>();
+    private static List<ObservedProblem> ofMember(ClusterMetrics.Member member, Observations observed) {
+        List<ObservedProblem> findings = new ArrayList<>();
         String name = member.name();
         findings.add(slowDisk(Kind.SLOW_FSYNC, name, member.logSyncs(), Duration.ofMillis(10)));
         findings.add(slowDisk(Kind.SLOW_COMMIT, name, member.commits(), Duration.ofMillis(25)));
@@ -171,7 +171,7 @@ record Health(String status, String summary, List<Problem> problems) {
             long slow = member.logSyncs().countAbove(StallProfile.LONG);
             Duration longest =
                     member.logSyncs().last().map(Histogram.Bucket::low).orElse(Duration.ZERO);
-            findings.add(new Finding(
+            findings.add(new ObservedProblem(
                     Kind.SLOW_DISK,
                     name,
                     counted(Kind.SLOW_DISK, name, slow).subject(),
@@ -186,16 +186,16 @@ record Health(String status, String summary, List<Problem> problems) {
     }
 
     /** Counts the slow operations, if the p99 exceeds the limit wherever it lies in its bucket. */
-    private static Finding slowDisk(Kind kind, String member, Histogram times, Duration limit) {
+    private static ObservedProblem slowDisk(Kind kind, String member, Histogram times, Duration limit) {
         Duration bound = times.lowerBound(99);
         long slow = bound.compareTo(limit) >= 0 ? times.countAbove(limit) : 0;
         String subject = member + " (above " + Timeouts.format(bound) + ", about "
                 + Timeouts.format(times.percentile(99).orElse(Duration.ZERO)) + ")";
-        return new Finding(kind, member, subject, slow, Duration.ZERO, Optional.empty());
+        return new ObservedProblem(kind, member, subject, slow, Duration.ZERO, Optional.empty());
     }
 
     /** A member counts each return to its leader as a change, so one with a bad link counts more than the others. */
-    private static Finding leaderChanges(ClusterMetrics metrics, Observations observed) {
+    private static ObservedProblem leaderChanges(ClusterMetrics metrics, Observations observed) {
         ClusterMetrics.Member witness = metrics.witness();
         long changes = witness.leaderChanges().orElse(0L);
         long others = metrics.members().stream()
@@ -207,7 +207,7 @@ record Health(String status, String summary, List<Problem> problems) {
                 .orElse(changes);
         if (changes > 2 * others + 2) {
             String subject = witness.name() + " (" + changes + " leader changes, against " + others + " on the others)";
-            return new Finding(
+            return new ObservedProblem(
                     Kind.FLAPPING_LINK, witness.name(), subject, changes - others, Duration.ZERO, Optional.empty());
         }
         long logged = observed.logs()
@@ -215,7 +215,7 @@ record Health(String status, String summary, List<Problem> problems) {
                 .orElse(0L);
         long explained = Math.max(logged, metrics.total(ClusterMetrics.Member::restarts));
         long rest = changes - explained;
-        return new Finding(
+        return new ObservedProblem(
                 Kind.LEADER_CHANGES,
                 "",
                 "seen by " + witness.name() + " (" + Formats.count(rest, "time") + ")",
@@ -224,8 +224,8 @@ record Health(String status, String summary, List<Problem> problems) {
                 Optional.empty());
     }
 
-    private static Finding counted(Kind kind, String member, long count) {
-        return Finding.counted(kind, member, count, Optional.empty());
+    private static ObservedProblem counted(Kind kind, String member, long count) {
+        return ObservedProblem.counted(kind, member, count, Optional.empty());
     }
 
     /** Returns the first problem that makes the cluster unhealthy. */

@@ -53,7 +53,7 @@ public record ClusterLogs(
         List<String> unparsed,
         OtherFiles others,
         Mixed mixed,
-        List<Finding> findings,
+        List<ObservedProblem> findings,
         int effects) {
     /** The cause of an election, as far as the logs show it. */
     public enum Cause {

@@ -39,8 +39,8 @@ public record LeaderlessMembers(List<String> names, QuorumState quorum) {
 
     private static Optional<LeaderlessMembers> inLogs(ClusterLogs logs, Optional<Integer> size) {
         List<String> names = logs.findings().stream()
-                .filter(finding -> finding.kind() == Finding.Kind.NO_QUORUM)
-                .map(Finding::member)
+                .filter(finding -> finding.kind() == ObservedProblem.Kind.NO_QUORUM)
+                .map(ObservedProblem::member)
                 .toList();
         return logs.members().stream()
                 .filter(member -> names.contains(member.name()))

@@ -12,8 +12,8 @@ import io.schism.api.system.timeouts.Timeouts;
 import io.schism.base.spi.text.Formats;
 import io.schism.tune.internal.observation.ClusterLogs.Cause;
 import io.schism.tune.internal.observation.ClusterLogs.Election;
-import io.schism.tune.internal.observation.Finding.Kind;
 import io.schism.tune.internal.observation.LogTimeline.Entry;
+import io.schism.tune.internal.observation.ObservedProblem.Kind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -85,8 +85,8 @@ final class LogFindings {
         };
     }
 
-    List<Finding> find(List<Entry<LogEvent.Leader>> reconnections) {
-        List<Finding> found = new ArrayList<>();
+    List<ObservedProblem> find(List<Entry<LogEvent.Leader>> reconnections) {
+        List<ObservedProblem> found = new ArrayList<>();
         incidents.members().forEach(member -> found.addAll(ofMember(member)));
         CAUSES.forEach((symptom, kind) -> found.addAll(ofCause(kind, symptoms(symptom))));
         found.addAll(ofElections());
@@ -104,12 +104,12 @@ final class LogFindings {
         incidents
                 .changes(Instant.MIN, Instant.MAX)
                 .filter(line -> !incidents.followsStart(line))
-                .forEach(line ->
-                        found.add(Finding.counted(effect(line), incidents.peer(line), 1, LogQuotes.quote(line))));
+                .forEach(line -> found.add(
+                        ObservedProblem.counted(effect(line), incidents.peer(line), 1, LogQuotes.quote(line))));
         return found;
     }
 
-    private List<Finding> ofCause(Kind kind, Stream<Entry<Symptom>> lines) {
+    private List<ObservedProblem> ofCause(Kind kind, Stream<Entry<Symptom>> lines) {
         return switch (kind) {
             case FATAL_ERROR -> count(kind, lines, Entry::member);
             case MISMATCH -> count(kind, lines.filter(unless(incidents::isDuringChange)), this::blamed);
@@ -120,7 +120,7 @@ final class LogFindings {
                 var own = errors.stream().filter(line -> incidents.subject(line).equals(line.member()));
                 var quoted =
                         errors.stream().filter(line -> !incidents.subject(line).equals(line.member()));
-                List<Finding> found = new ArrayList<>(count(kind, own, Entry::member));
+                List<ObservedProblem> found = new ArrayList<>(count(kind, own, Entry::member));
                 found.addAll(count(kind, quoted, this::blamed, " or its peer", 1));
                 yield found;
             }
@@ -128,8 +128,8 @@ final class LogFindings {
         };
     }
 
-    private List<Finding> ofElections() {
-        List<Finding> found = new ArrayList<>();
+    private List<ObservedProblem> ofElections() {
+        List<ObservedProblem> found = new ArrayList<>();
         found.addAll(ofDeposed(
                 Kind.SILENT_LEADER,
                 election -> election.stall()
@@ -155,7 +155,7 @@ final class LogFindings {
         return found;
     }
 
-    private List<Finding> ofDeposed(Kind kind, Predicate<Election> condition) {
+    private List<ObservedProblem> ofDeposed(Kind kind, Predicate<Election> condition) {
         return count(
                 kind,
                 incidents.elections().stream()
@@ -166,8 +166,8 @@ final class LogFindings {
                 Entry::member);
     }
 
-    private List<Finding> ofStalls() {
-        List<Finding> found = new ArrayList<>();
+    private List<ObservedProblem> ofStalls() {
+        List<ObservedProblem> found = new ArrayList<>();
         int voters = Math.max(2, timeline.voters().orElse(incidents.members().size()));
         var longStalls = timeline.all(Stall.class).filter(LogFindings::isLong).toList();
         var shared = longStalls.stream()
@@ -184,8 +184,8 @@ final class LogFindings {
         return found;
     }
 
-    private List<Finding> ofLinks(List<Entry<LogEvent.Leader>> reconnections) {
-        List<Finding> found = new ArrayList<>();
+    private List<ObservedProblem> ofLinks(List<Entry<LogEvent.Leader>> reconnections) {
+        List<ObservedProblem> found = new ArrayList<>();
         var quorums = timeline.all(LogEvent.QuorumLost.class).filter(unless(line -> incidents.isExplained(line, "")));
         var leaders = reconnections.stream()
                 .filter(line -> !incidents.isExplained(
@@ -268,10 +268,10 @@ final class LogFindings {
         return timedOut && !noticed && !complaints.isEmpty() ? Kind.UNRESPONSIVE : Kind.FLAPPING_LINK;
     }
 
-    private List<Finding> ofRequests() {
+    private List<ObservedProblem> ofRequests() {
         // A stall, a restart or a defragmentation delays requests too, and is the better diagnosis if it is as long.
         var slow = symptoms(Symptom.Kind.SLOW_REQUEST)
-                .filter(unless(line -> line.length().compareTo(Finding.OUTAGE) < 0
+                .filter(unless(line -> line.length().compareTo(ObservedProblem.OUTAGE) < 0
                         ? incidents.isInIncident(line)
                         : Stream.concat(
                                         timeline.around(Stall.class, line.time(), INCIDENT)
@@ -280,7 +280,7 @@ final class LogFindings {
                                                 .around(Symptom.Kind.MAINTENANCE, line)
                                                 .map(Entry::length))
                                 .anyMatch(cause -> cause.compareTo(line.length().dividedBy(2)) > 0)));
-        List<Finding> found = new ArrayList<>(count(Kind.SLOW_REQUESTS, slow, Entry::member));
+        List<ObservedProblem> found = new ArrayList<>(count(Kind.SLOW_REQUESTS, slow, Entry::member));
         found.addAll(
                 count(Kind.MAINTENANCE, symptoms(Symptom.Kind.MAINTENANCE).filter(LogFindings::isLong), Entry::member));
         found.addAll(count(
@@ -291,7 +291,7 @@ final class LogFindings {
     }
 
     /** Returns one finding per message. Messages that differ only in numbers count as the same. */
-    private static List<Finding> byMessage(Kind kind, Stream<Entry<Symptom>> lines) {
+    private static List<ObservedProblem> byMessage(Kind kind, Stream<Entry<Symptom>> lines) {
         return lines
                 .collect(Collectors.groupingBy(
                         line -> LogQuotes.template(line.event().detail()), TreeMap::new, Collectors.toList()))
@@ -302,7 +302,8 @@ final class LogFindings {
                     String subject = "\"" + LogQuotes.shorten(last.event().detail()) + "\" on "
                             + distinct(same.stream().map(Entry::member)) + " (" + Formats.count(same.size(), "time")
                             + ")";
-                    return new Finding(kind, last.member(), subject, same.size(), Duration.ZERO, LogQuotes.quote(last));
+                    return new ObservedProblem(
+                            kind, last.member(), subject, same.size(), Duration.ZERO, LogQuotes.quote(last));
                 })
                 .toList();
     }
@@ -320,12 +321,12 @@ final class LogFindings {
         return timeline.symptoms(kind, Instant.MIN, Instant.MAX);
     }
 
-    private List<Finding> ofMember(ClusterLogs.Member member) {
-        List<Finding> found = new ArrayList<>();
+    private List<ObservedProblem> ofMember(ClusterLogs.Member member) {
+        List<ObservedProblem> found = new ArrayList<>();
         String own = member.name();
         if (member.crashes() > 0) {
             var start = timeline.last(own, LogEvent.Start.class, Instant.MAX);
-            found.add(Finding.counted(Kind.CRASH, own, member.crashes(), start.flatMap(LogQuotes::quote)));
+            found.add(ObservedProblem.counted(Kind.CRASH, own, member.crashes(), start.flatMap(LogQuotes::quote)));
         }
         // A rollout restarts all members equally often.
         int graceful = member.restarts() - member.crashes();
@@ -336,7 +337,7 @@ final class LogFindings {
                 .orElse(0);
         if (graceful >= others + REPEATED) {
             var stop = timeline.last(own, LogEvent.Stop.class, Instant.MAX);
-            found.add(Finding.counted(Kind.RESTARTS, own, graceful, stop.flatMap(LogQuotes::quote)));
+            found.add(ObservedProblem.counted(Kind.RESTARTS, own, graceful, stop.flatMap(LogQuotes::quote)));
         }
         // A leadership transfer skips the pre-vote.
         List<Entry<Campaign>> campaigns = timeline.all(Campaign.class)
@@ -396,15 +397,15 @@ final class LogFindings {
         return waits;
     }
 
-    private <E extends LogEvent> List<Finding> count(
+    private <E extends LogEvent> List<ObservedProblem> count(
             Kind kind, Stream<Entry<E>> lines, Function<Entry<E>, String> blame) {
         return count(kind, lines, blame, "", 1);
     }
 
     /** Returns a finding for each member that enough lines blame, and quotes the longest or else the last of them. */
-    private <E extends LogEvent> List<Finding> count(
+    private <E extends LogEvent> List<ObservedProblem> count(
             Kind kind, Stream<Entry<E>> lines, Function<Entry<E>, String> blame, String predicate, int minimum) {
-        List<Finding> found = new ArrayList<>();
+        List<ObservedProblem> found = new ArrayList<>();
         lines.collect(Collectors.groupingBy(blame, TreeMap::new, Collectors.toList()))
                 .forEach((member, own) -> {
                     Entry<E> worst = Collections.max(
@@ -412,7 +413,10 @@ final class LogFindings {
                             Comparator.<Entry<E>, Duration>comparing(Entry::length)
                                     .thenComparing(Entry::time));
                     boolean timed = worst.length()
-                                    .compareTo(kind == Kind.MISSED_HEARTBEATS ? Duration.ofMillis(1) : Finding.OUTAGE)
+                                    .compareTo(
+                                            kind == Kind.MISSED_HEARTBEATS
+                                                    ? Duration.ofMillis(1)
+                                                    : ObservedProblem.OUTAGE)
                             >= 0;
                     String partners = distinct(own.stream()
                             .flatMap(line -> Stream.of(line.member(), incidents.peer(line)))
@@ -427,7 +431,8 @@ final class LogFindings {
                     String subject = (member.isEmpty() ? "an unknown member" : member)
                             + predicate
                             + (facts.isEmpty() ? "" : " (" + facts + ")");
-                    found.add(new Finding(kind, member, subject, own.size(), worst.length(), LogQuotes.quote(worst)));
+                    found.add(new ObservedProblem(
+                            kind, member, subject, own.size(), worst.length(), LogQuotes.quote(worst)));
                 });
         return found.stream().filter(finding -> finding.count() >= minimum).toList();
     }

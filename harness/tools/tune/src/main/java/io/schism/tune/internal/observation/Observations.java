@@ -25,9 +25,9 @@ public record Observations(Optional<ClusterLogs> logs, Optional<ClusterMetrics> 
         Duration most = span().multipliedBy(9).dividedBy(10);
         List<String> changed = logs.stream()
                 .flatMap(log -> log.findings().stream())
-                .filter(found ->
-                        found.kind() == Finding.Kind.MEMBERSHIP_CHANGE || found.kind() == Finding.Kind.REMOVED_LEADER)
-                .map(Finding::member)
+                .filter(found -> found.kind() == ObservedProblem.Kind.MEMBERSHIP_CHANGE
+                        || found.kind() == ObservedProblem.Kind.REMOVED_LEADER)
+                .map(ObservedProblem::member)
                 .toList();
         long excused = logged().stream()
                 .filter(member -> member.span().compareTo(most) < 0 && changed.contains(member.name()))
@@ -60,11 +60,11 @@ public record Observations(Optional<ClusterLogs> logs, Optional<ClusterMetrics> 
 
     /** Returns whether a majority of the members often stalled at the same time. */
     public boolean hasSharedStalls() {
-        return shows(Finding.Kind.SHARED_STALLS);
+        return shows(ObservedProblem.Kind.SHARED_STALLS);
     }
 
     /** Returns whether the logs show a problem. */
-    public boolean shows(Finding.Kind kind) {
+    public boolean shows(ObservedProblem.Kind kind) {
         return logs.stream().flatMap(log -> log.findings().stream()).anyMatch(finding -> finding.kind() == kind);
     }
 

@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param references a line per target that says what it is compared with
  * @param lostNodes the Kubernetes nodes that stopped responding while they ran a shard
  */
-public record Scope(
+public record CampaignScope(
         Optional<String> missing,
         List<String> omitted,
         List<LeftOut> leftOut,
@@ -25,7 +25,7 @@ public record Scope(
     private static final int MAX_NAMED = 5;
     private static final String POWER = "power";
 
-    public Scope {
+    public CampaignScope {
         omitted = List.copyOf(omitted);
         leftOut = List.copyOf(leftOut);
         unavailable = List.copyOf(unavailable);
@@ -34,7 +34,7 @@ public record Scope(
     }
 
     /** Creates the scope of a campaign that has lost no node. */
-    public Scope(
+    public CampaignScope(
             Optional<String> missing,
             List<String> omitted,
             List<LeftOut> leftOut,
@@ -44,8 +44,8 @@ public record Scope(
     }
 
     /** Returns a copy with other lost nodes. */
-    public Scope withLostNodes(List<String> nodes) {
-        return new Scope(missing, omitted, leftOut, unavailable, references, nodes);
+    public CampaignScope withLostNodes(List<String> nodes) {
+        return new CampaignScope(missing, omitted, leftOut, unavailable, references, nodes);
     }
 
     /** Names the faults that some target lacks, in one line; empty if there are none. The report has the reasons. */

@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param longest the length of its longest occurrence; zero if unknown
  * @param evidence a log line that shows it, as {@code FILE:LINE: TEXT}
  */
-public record Finding(
+public record ObservedProblem(
         Kind kind, String member, String subject, long count, Duration longest, Optional<String> evidence) {
     /** Clients time out during a problem of this length, so it matters however rare it is. */
     public static final Duration OUTAGE = Duration.ofSeconds(5);
@@ -87,14 +87,14 @@ public record Finding(
     }
 
     /** Returns the same evidence as a finding of another kind. */
-    public Finding as(Kind other) {
-        return new Finding(other, member, subject, count, longest, evidence);
+    public ObservedProblem as(Kind other) {
+        return new ObservedProblem(other, member, subject, count, longest, evidence);
     }
 
     /** Returns a finding whose only measurement is its count. */
-    public static Finding counted(Kind kind, String member, long count, Optional<String> evidence) {
+    public static ObservedProblem counted(Kind kind, String member, long count, Optional<String> evidence) {
         String name = member.isEmpty() ? "an unknown member" : member;
-        return new Finding(
+        return new ObservedProblem(
                 kind, member, name + (count == 1 ? "" : " (" + count + " times)"), count, Duration.ZERO, evidence);
     }
 }

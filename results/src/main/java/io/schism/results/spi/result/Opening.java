@@ -1,0 +1,35 @@
+package io.schism.results.spi.result;
+
+import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.check.Harm;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * The first facts of a {@link Result}, in the words that the console, Markdown, JUnit XML and the pages share. They are
+ * plain text, which each format escapes. Immutable.
+ *
+ * @param title such as {@code VALID without disk faults and Raft's rules}
+ * @param color the verdict whose color the title has: never valid above a finding that harms a client
+ * @param finding describes the worst finding; empty if there is none
+ * @param gaps what was not tested, one clause each
+ */
+public record Opening(String title, Verdict color, String reason, Optional<String> finding, List<String> gaps) {
+    public Opening {
+        gaps = List.copyOf(gaps);
+    }
+
+    public static Opening of(Result result) {
+        // A violation stands whatever else was checked.
+        String without = result.verdict() == Verdict.INVALID ? "" : ScopeText.without(result.scope());
+        boolean harmful =
+                result.findings().stream().anyMatch(found -> found.harm().compareTo(Harm.BROKEN_RULE) < 0);
+        return new Opening(
+                (result.status().toUpperCase(Locale.ROOT) + " " + without).strip(),
+                harmful ? result.verdict().and(Verdict.UNKNOWN) : result.verdict(),
+                result.reason(),
+                result.findings().stream().findFirst().map(found -> found.lead().message()),
+                ScopeText.gaps(result.scope()));
+    }
+}

@@ -1,0 +1,49 @@
+package io.schism.results.spi.result;
+
+import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.check.Harm;
+import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.RunVerdict;
+import io.schism.results.spi.verdict.Status;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * How a run, a search, a campaign or a tuning ended. Every output starts with its {@link Opening}. Immutable.
+ *
+ * @param verdict never valid if the scope has an {@linkplain Scope#obstacle obstacle}
+ * @param reason the reason for the verdict, in one line
+ * @param findings in the order of {@link Finding#WORST_FIRST}; those of equal rank keep their order
+ */
+public record Result(Verdict verdict, String reason, List<Finding> findings, Scope scope) {
+    public Result {
+        findings = findings.stream().sorted(Finding.WORST_FIRST).toList();
+        Optional<ScopeItem> obstacle = scope.obstacle();
+        if (verdict == Verdict.VALID && obstacle.isPresent()) {
+            verdict = Verdict.UNKNOWN;
+            reason = ScopeText.obstacle(obstacle.get());
+        }
+    }
+
+    /** Returns the result of one run. Failures that have not been decided count as new, and have no id. */
+    public static Result of(RunVerdict run, TestTarget target) {
+        List<Finding> findings = run.decisions().isEmpty()
+                ? run.failures().stream()
+                        .map(failure -> new Finding(
+                                "", target, Status.NEW, harm(failure, run), List.of(failure), Optional.empty()))
+                        .toList()
+                : run.decisions().stream()
+                        .map(decision -> Finding.of(decision, target, harm(decision.failure(), run)))
+                        .toList();
+        return new Result(run.verdict(), run.reason(), findings, RunScope.of(run.result()));
+    }
+
+    private static Harm harm(Failure failure, RunVerdict run) {
+        return failure.evidenceIn(run.result()).map(Harm::of).orElseGet(() -> Harm.of(failure.anomaly()));
+    }
+
+    /** Returns the id of the verdict, or {@code accepted} if it is valid although there are findings. */
+    public String status() {
+        return verdict == Verdict.VALID && !findings.isEmpty() ? "accepted" : verdict.id();
+    }
+}

@@ -1,0 +1,135 @@
+package io.schism.results.spi.result;
+
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Guarantee;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.results.spi.CoverageSummary;
+import io.schism.results.spi.result.ScopeItem.Kind;
+import io.schism.results.spi.verdict.Assessment;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Connects a {@link Scope} with the combined result of a run. The checkers count the guarantees, the conditions and
+ * Raft's rules. What only the harness knows is stored in the details of the part {@value #NAME}. Stateless.
+ */
+public final class RunScope {
+    /** The name of the part. */
+    public static final String NAME = "scope";
+
+    private record Details(List<Entry> items) {}
+
+    /** An item with the keys that it has in {@code verdict.json}. */
+    private record Entry(
+            String kind,
+            String id,
+            long needed,
+            long checked,
+            long excused,
+            Optional<String> leftOut,
+            Optional<String> reason) {
+        static Entry of(ScopeItem item) {
+            Optional<Omission> omission = item.omission().filter(any -> item.isGap());
+            return new Entry(
+                    idOf(item.kind()),
+                    item.id(),
+                    item.needed(),
+                    item.checked(),
+                    item.excused(),
+                    omission.map(why -> idOf(why.cause())),
+                    omission.map(Omission::detail));
+        }
+
+        ScopeItem item() {
+            return new ScopeItem(
+                    constant(Kind.class, kind),
+                    id,
+                    "",
+                    needed,
+                    checked,
+                    excused,
+                    leftOut.map(cause -> new Omission(constant(Omission.Cause.class, cause), reason.orElse(""))));
+        }
+    }
+
+    private RunScope() {}
+
+    /** Returns the whole scope of a run. */
+    public static Scope of(CheckResult run) {
+        List<ScopeItem> items = new ArrayList<>(stored(run).items());
+        run.allGuarantees().forEach(guarantee -> items.add(itemOf(guarantee)));
+        CoverageSummary.counts(run).forEach((condition, count) -> {
+            if (count != null) {
+                items.add(ScopeItem.checked(Kind.CONDITION, condition.id(), count));
+            }
+        });
+        run.find(ProtocolReport.NAME)
+                .flatMap(protocol -> protocol.details(ProtocolReport.class))
+                .filter(report -> report.elections() > 0)
+                .ifPresent(report ->
+                        report.cases().forEach((rule, cases) -> items.add(ScopeItem.checked(Kind.RULE, rule, cases))));
+        return new Scope(items);
+    }
+
+    /**
+     * Returns a run's result with more items in its scope. A valid result becomes unknown if the whole scope has an
+     * {@linkplain Scope#obstacle obstacle}.
+     */
+    public static CheckResult add(CheckResult run, Scope more) {
+        Optional<ScopeItem> obstacle = of(run).plus(more).obstacle();
+        List<CheckResult> parts = new ArrayList<>(run.parts().isEmpty() ? List.of(run) : run.parts());
+        List<Guarantee> avoided = part(run).map(CheckResult::guarantees).orElse(List.of());
+        CheckResult part = CheckResult.of(
+                        NAME,
+                        obstacle.isEmpty() ? Verdict.VALID : Verdict.UNKNOWN,
+                        obstacle.map(ScopeText::obstacle).orElse("everything that was requested has been checked"),
+                        new Details(stored(run).plus(more).items().stream()
+                                .map(Entry::of)
+                                .toList()))
+                .withGuarantees(avoided);
+        parts.removeIf(other -> other.checker().equals(NAME));
+        parts.add(obstacle.map(item -> part.withDetails(new Assessment.Obstacles(List.of(item.id()))))
+                .orElse(part));
+        CheckResult whole = (run.parts().isEmpty()
+                        ? CheckResult.of(run.checker(), run.verdict(), run.reason(), run.details())
+                        : run)
+                .withParts(parts);
+        return obstacle.isPresent() && run.verdict() == Verdict.VALID
+                ? whole.withVerdict(Verdict.UNKNOWN, part.reason())
+                : whole;
+    }
+
+    private static Optional<CheckResult> part(CheckResult run) {
+        return run.parts().stream().filter(part -> part.checker().equals(NAME)).findFirst();
+    }
+
+    private static Scope stored(CheckResult run) {
+        return new Scope(part(run).flatMap(part -> part.details(Details.class)).stream()
+                .flatMap(details -> details.items().stream())
+                .map(Entry::item)
+                .toList());
+    }
+
+    private static ScopeItem itemOf(Guarantee guarantee) {
+        ScopeItem item = ScopeItem.checked(Kind.GUARANTEE, guarantee.id(), guarantee.checked())
+                .excusing(guarantee.excusedCases());
+        Stream<String> rules =
+                guarantee.excused().stream().map(group -> group.rule().id());
+        return guarantee.excused().isEmpty()
+                ? item
+                : item.because(Omission.Cause.EXCUSED, rules.collect(Collectors.joining(", ")));
+    }
+
+    private static String idOf(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    private static <E extends Enum<E>> E constant(Class<E> type, String id) {
+        return Enum.valueOf(type, id.toUpperCase(Locale.ROOT).replace('-', '_'));
+    }
+}

@@ -1,0 +1,90 @@
+package io.schism.results.spi.result;
+
+import io.schism.base.spi.text.Formats;
+import io.schism.nemesis.spi.Coverage;
+import io.schism.results.spi.result.ScopeItem.Kind;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Puts a {@link Scope} into words, for every output. Stateless. */
+public final class ScopeText {
+    private static final int MAX_NAMED = 5;
+    private static final int MAX_NAMED_CONDITIONS = 2;
+
+    private ScopeText() {}
+
+    /** Returns what follows the verdict in the first line, such as {@code without disk faults}; may be empty. */
+    public static String without(Scope scope) {
+        List<String> labels = scope.ruledOut().stream().map(CheckKind::label).toList();
+        return labels.isEmpty() ? "" : "without " + list(labels, labels.size());
+    }
+
+    /** Says why an item makes the result unknown. */
+    public static String obstacle(ScopeItem item) {
+        String what = item.kind() == Kind.WORK
+                ? "too little was tested: " + name(item)
+                : "not checked: " + noun(item.kind(), 1) + name(item);
+        return what + on(item.target()) + (detail(item).isEmpty() ? "" : " (" + detail(item) + ")");
+    }
+
+    /** Returns one clause for the gaps of each kind, target and reason, the most important first. */
+    public static List<String> gaps(Scope scope) {
+        Map<List<Object>, List<ScopeItem>> groups = scope.gaps().stream()
+                .collect(Collectors.groupingBy(
+                        item -> List.of(item.kind(), item.target(), detail(item)),
+                        LinkedHashMap::new,
+                        Collectors.toList()));
+        return groups.values().stream().map(ScopeText::clause).toList();
+    }
+
+    /** Returns the name of an item for people. */
+    public static String name(ScopeItem item) {
+        return switch (item.kind()) {
+            case CHECK -> CheckKind.withId(item.id()).map(CheckKind::label).orElse(item.id());
+            case CONDITION -> Coverage.fromKey(item.id()).map(Coverage::label).orElse(item.id());
+            case WORK -> Formats.count(item.checked()) + " of " + Formats.count(item.needed()) + " " + item.id();
+            default -> item.id();
+        };
+    }
+
+    private static String clause(List<ScopeItem> items) {
+        ScopeItem first = items.get(0);
+        List<String> names = items.stream().map(ScopeText::name).toList();
+        String what = first.kind() == Kind.RULE
+                ? Formats.count(items.size(), "Raft rule")
+                : noun(first.kind(), items.size())
+                        + list(names, first.kind() == Kind.CONDITION ? MAX_NAMED_CONDITIONS : MAX_NAMED);
+        return what + on(first.target()) + (detail(first).isEmpty() ? "" : " (" + detail(first) + ")");
+    }
+
+    private static String noun(Kind kind, int count) {
+        String plural = count == 1 ? " " : "s ";
+        return switch (kind) {
+            case WORKLOAD -> "workload" + plural;
+            case FAULT -> "fault" + plural;
+            case GUARANTEE -> "guarantee" + plural;
+            case RULE -> "Raft rule" + plural;
+            default -> "";
+        };
+    }
+
+    private static String list(List<String> names, int most) {
+        List<String> shown = new ArrayList<>(names.size() <= most + 1 ? names : names.subList(0, most));
+        if (shown.size() < names.size()) {
+            shown.add(names.size() - most + " more");
+        }
+        String last = shown.remove(shown.size() - 1);
+        return shown.isEmpty() ? last : String.join(", ", shown) + " and " + last;
+    }
+
+    private static String on(String target) {
+        return target.isEmpty() ? "" : " on " + target;
+    }
+
+    private static String detail(ScopeItem item) {
+        return item.omission().map(Omission::detail).orElse("");
+    }
+}

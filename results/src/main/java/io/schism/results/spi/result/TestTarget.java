@@ -1,0 +1,17 @@
+package io.schism.results.spi.result;
+
+import io.schism.results.spi.run.RunInfo;
+
+/**
+ * What was tested. Immutable.
+ *
+ * @param name the name that enters the ids of failures, such as {@code ratis 3.3.0 read=stale, local}; never parsed
+ * @param system the value of {@code --system}
+ * @param software the name and the version of the build, for people
+ */
+public record TestTarget(String name, String system, String software, boolean inLockStep) {
+    /** Returns the target of a run. */
+    public static TestTarget of(String name, RunInfo run) {
+        return new TestTarget(name, run.system(), run.software(), run.inLockStep());
+    }
+}
