@@ -32,4 +32,14 @@ public record Opening(String title, Verdict color, String reason, Optional<Strin
                 result.findings().stream().findFirst().map(found -> found.lead().message()),
                 ScopeText.gaps(result.scope()));
     }
+
+    /** Returns the finding that follows the reason; empty if there is none, or the reason quotes it. */
+    public Optional<String> furtherFinding() {
+        return finding.filter(message -> !reason.contains(message));
+    }
+
+    /** Returns the gaps in one sentence, without a label or a period; empty if there are none. */
+    public Optional<String> notTested() {
+        return gaps.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", gaps));
+    }
 }

@@ -1,0 +1,58 @@
+package io.schism.results.spi.report;
+
+import static io.schism.results.spi.report.MarkdownText.escape;
+
+import io.schism.base.spi.text.Texts;
+import io.schism.results.spi.page.Page;
+import io.schism.results.spi.result.Opening;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Renders an {@link Opening} in each format of text: the title with a subject, the reason, the worst finding and the
+ * gaps. {@link Banner} does so for pages. Every method escapes all that it is given. Stateless.
+ */
+public final class OpeningText {
+    private OpeningText() {}
+
+    /**
+     * Returns lines for a terminal. All but the first are wrapped, behind a column of labels.
+     *
+     * @param subject what was tested, such as {@code register on etcd}; may be empty
+     */
+    public static List<String> console(Opening opening, String subject, boolean colours) {
+        ConsoleStyle style = new ConsoleStyle(colours);
+        List<String> lines = new ArrayList<>();
+        lines.add(style.verdict(opening.color(), Texts.oneLine(opening.title())) + after(subject));
+        lines.addAll(style.boldParagraph("", opening.reason()));
+        opening.furtherFinding().ifPresent(finding -> lines.addAll(style.paragraph("worst", finding)));
+        opening.notTested().ifPresent(gaps -> lines.addAll(style.paragraph("scope", "Not tested: " + gaps + ".")));
+        return lines;
+    }
+
+    /** Returns a heading of the second level and some paragraphs, without a final newline. */
+    public static String markdown(Opening opening, String subject) {
+        List<String> blocks = new ArrayList<>();
+        blocks.add("## " + Page.glyph(opening.color()) + " " + escape(opening.title())
+                + (subject.isEmpty() ? "" : ": " + escape(subject)));
+        blocks.add("**Result:** " + escape(Abridged.line(opening.reason())));
+        opening.furtherFinding()
+                .ifPresent(finding -> blocks.add("**Worst finding:** " + escape(Abridged.line(finding))));
+        opening.notTested().ifPresent(gaps -> blocks.add("**Not tested:** " + escape(gaps) + "."));
+        return String.join("\n\n", blocks);
+    }
+
+    /** Returns the text of a {@link JunitXml.Case}, with one fact on each line, and without a final newline. */
+    public static String junit(Opening opening, String subject) {
+        List<String> lines = new ArrayList<>();
+        lines.add(Texts.oneLine(opening.title()) + after(subject));
+        lines.add(Texts.oneLine(opening.reason()));
+        opening.furtherFinding().ifPresent(finding -> lines.add("Worst finding: " + Texts.oneLine(finding)));
+        opening.notTested().ifPresent(gaps -> lines.add("Not tested: " + Texts.oneLine(gaps) + "."));
+        return String.join("\n", lines);
+    }
+
+    private static String after(String subject) {
+        return subject.isEmpty() ? "" : "  " + Texts.oneLine(subject);
+    }
+}
