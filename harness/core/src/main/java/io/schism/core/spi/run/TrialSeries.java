@@ -1,6 +1,8 @@
 package io.schism.core.spi.run;
 
 import io.schism.core.spi.run.Replayer.Finding;
+import io.schism.results.spi.verdict.ReferenceEvidence.Sampled;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -75,6 +77,39 @@ public final class TrialSeries<T> {
                 }
             }
         }
+    }
+
+    /** The outcome of one trial on each build. Only a conclusive round counts. */
+    public record Round(boolean conclusive, boolean buildFailed, boolean referenceFailed) {
+        public static final Round INCONCLUSIVE = new Round(false, false, false);
+
+        /** Returns a conclusive round. */
+        public static Round of(boolean buildFailed, boolean referenceFailed) {
+            return new Round(true, buildFailed, referenceFailed);
+        }
+    }
+
+    /** Plays the same trial on both builds. */
+    public interface RoundPlayer {
+        /** Plays the round with a number, counted from 1; returns empty if none is needed or may start. */
+        Optional<Round> play(int number, Sampled soFar) throws IOException;
+    }
+
+    /**
+     * Like {@link #alternate}, for trials that come in pairs, such as those with the same seed. Returns the evidence
+     * with the conclusive rounds added.
+     */
+    public static Sampled inRounds(Sampled first, int maxRounds, RoundPlayer player) throws IOException {
+        Sampled evidence = first;
+        for (int number = 1; number <= maxRounds; number++) {
+            Round round = player.play(number, evidence).orElse(null);
+            if (round == null) {
+                break;
+            } else if (round.conclusive()) {
+                evidence = evidence.plus(round.buildFailed(), round.referenceFailed());
+            }
+        }
+        return evidence;
     }
 
     public Tally tally() {

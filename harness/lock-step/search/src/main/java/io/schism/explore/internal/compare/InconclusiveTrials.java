@@ -1,6 +1,8 @@
 package io.schism.explore.internal.compare;
 
 import io.schism.api.spi.process.CrashReport;
+import io.schism.core.spi.run.TrialSeries;
+import io.schism.core.spi.run.TrialSeries.Round;
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.lockstep.spi.engine.Cutoff;
 import io.schism.lockstep.spi.engine.Episode;
@@ -74,7 +76,7 @@ public final class InconclusiveTrials {
         } else if (onReference.contains(causeOf(episode))) {
             first = first.knownOnReference();
         }
-        Sampled sample = sample(episode, first, budget);
+        Sampled sample = TrialSeries.inRounds(first, MAX_SEEDS, (seed, soFar) -> play(episode, seed, soFar, budget));
         // Nothing points to the tested build if the reference took other steps, and other random numbers avoid the
         // problem.
         boolean dependsOnSeed = sample.build().failed() == 0 && sample.build().played() >= MIN_SEEDS;
@@ -92,20 +94,15 @@ public final class InconclusiveTrials {
         return false;
     }
 
-    private Sampled sample(Episode episode, Sampled first, Cutoff budget) throws IOException {
-        Sampled sample = first;
-        for (int seed = 1; seed <= MAX_SEEDS && StatusRule.of(sample) == Status.UNDECIDED; seed++) {
-            Cutoff deadline = seed <= MIN_SEEDS && sample.build().failed() == 0 ? running : budget;
-            Optional<Episode> control =
-                    reference.orElseThrow().run(episode, ReplayScript.lenient(episode.steps(), seed), deadline);
-            Optional<Episode> trial =
-                    tested.run(episode.shape(), ReplayScript.lenient(episode.steps(), seed), deadline);
-            if (control.isEmpty() || trial.isEmpty()) {
-                break;
-            }
-            sample = sample.plus(!trial.get().conclusive(), sharesCause(control.get(), episode));
+    private Optional<Round> play(Episode episode, int seed, Sampled soFar, Cutoff budget) throws IOException {
+        if (StatusRule.of(soFar) != Status.UNDECIDED) {
+            return Optional.empty();
         }
-        return sample;
+        Cutoff deadline = seed <= MIN_SEEDS && soFar.build().failed() == 0 ? running : budget;
+        Optional<Episode> control =
+                reference.orElseThrow().run(episode, ReplayScript.lenient(episode.steps(), seed), deadline);
+        return tested.run(episode.shape(), ReplayScript.lenient(episode.steps(), seed), deadline)
+                .flatMap(trial -> control.map(other -> Round.of(!trial.conclusive(), sharesCause(other, episode))));
     }
 
     private boolean sharesCause(Episode ofReference, Episode ofTested) {

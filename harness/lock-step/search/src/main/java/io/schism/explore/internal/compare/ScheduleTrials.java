@@ -1,5 +1,7 @@
 package io.schism.explore.internal.compare;
 
+import io.schism.core.spi.run.TrialSeries;
+import io.schism.core.spi.run.TrialSeries.Round;
 import io.schism.explore.internal.compare.Reference.ReferenceReplay;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.lockstep.spi.engine.Cutoff;
@@ -16,7 +18,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * Plays a shrunk schedule on both builds. Not thread-safe.
@@ -67,9 +68,11 @@ final class ScheduleTrials {
                 || showsKnownBugLater(hit)) {
             return REPRODUCED;
         }
-        ReferenceEvidence seeds = playSeeds(hit, first, ordinal, deadline);
-        if (!(seeds instanceof Sampled trials) || !(Suspect.showsRise(trials) || deadline.getAsBoolean())) {
-            return seeds;
+        Sampled trials = new Seeds(hit, first, deadline).playAll(ordinal);
+        if (trials.reference().failed() > 0) {
+            return REPRODUCED;
+        } else if (!Suspect.showsRise(trials) && !deadline.getAsBoolean()) {
+            return trials;
         }
         // A lenient replay that has followed the steps starts like an exact one.
         Episode passing = (first.followed(hit) ? first : reference.replay(hit.episode())).episode();
@@ -87,38 +90,59 @@ final class ScheduleTrials {
         return running.getAsBoolean() ? trials : none;
     }
 
-    private ReferenceEvidence playSeeds(Hit hit, ReferenceReplay first, int ordinal, Cutoff deadline)
-            throws IOException {
-        // A change of synchronization may have added the place at which a thread of the tested build is parked.
-        boolean parksDiffer = first.tookSteps(hit) && !first.followed(hit) && reference.synchronizesDifferently();
-        Predicate<ReferenceReplay> counts = replay -> parksDiffer ? replay.tookSteps(hit) : replay.followed(hit);
-        List<ScheduleStep> steps = hit.episode().steps();
-        Sampled trials = new Sampled(Trials.NONE, Trials.NONE, false, ordinal, parksDiffer);
-        int minSeeds = MIN_SEEDS_WITH_SAME_OUTPUT;
-        for (int seed = 1; seed <= MAX_SEEDS && running.getAsBoolean(); seed++) {
-            boolean hasFailed = trials.build().failed() > 0;
-            boolean worthPlaying = seed <= minSeeds
-                    ? hasFailed || counts.test(first) || deadline.getAsBoolean()
-                    : hasFailed && !Suspect.showsRise(trials) && !Suspect.rulesOutRise(trials);
-            if (!worthPlaying) {
-                break;
+    /** Plays a schedule with other random numbers, until the reference fails or the trials suffice. */
+    private final class Seeds implements TrialSeries.RoundPlayer {
+        private final Hit hit;
+        private final ReferenceReplay first;
+        private final Cutoff deadline;
+        private int minSeeds = MIN_SEEDS_WITH_SAME_OUTPUT;
+
+        Seeds(Hit hit, ReferenceReplay first, Cutoff deadline) {
+            this.hit = hit;
+            this.first = first;
+            this.deadline = deadline;
+        }
+
+        Sampled playAll(int ordinal) throws IOException {
+            // A change of synchronization may have added the place at which a thread of the tested build is parked.
+            boolean parksDiffer = first.tookSteps(hit) && !first.followed(hit) && reference.synchronizesDifferently();
+            return TrialSeries.inRounds(
+                    new Sampled(Trials.NONE, Trials.NONE, false, ordinal, parksDiffer), MAX_SEEDS, this);
+        }
+
+        @Override
+        public Optional<Round> play(int seed, Sampled soFar) throws IOException {
+            if (soFar.reference().failed() > 0 || !running.getAsBoolean() || !isWorthPlaying(seed, soFar)) {
+                return Optional.empty();
             }
+            List<ScheduleStep> steps = hit.episode().steps();
             ReferenceReplay replay = playOnReference(hit, steps, seed);
             if (replay.has(hit.failure().anomaly())) {
-                return REPRODUCED;
+                // This voids all trials, so the tested build need not play.
+                return Optional.of(Round.of(false, true));
             }
             if (!outputOf(replay.episode()).equals(outputOf(first.episode()))) {
                 minSeeds = MIN_SEEDS;
             }
-            if (counts.test(replay) && !Suspect.showsRise(trials)) {
-                Optional<Episode> trial = tested.run(hit.episode().shape(), ReplayScript.exact(steps, seed), running);
-                boolean failed = trial.flatMap(hit::in).isPresent();
-                if (failed || trial.filter(Episode::conclusive).isPresent()) {
-                    trials = trials.plus(failed, false);
-                }
+            if (!counts(replay, soFar) || Suspect.showsRise(soFar)) {
+                return Optional.of(Round.INCONCLUSIVE);
             }
+            Optional<Episode> trial = tested.run(hit.episode().shape(), ReplayScript.exact(steps, seed), running);
+            boolean failed = trial.flatMap(hit::in).isPresent();
+            return Optional.of(
+                    new Round(failed || trial.filter(Episode::conclusive).isPresent(), failed, false));
         }
-        return trials;
+
+        private boolean isWorthPlaying(int seed, Sampled soFar) {
+            boolean hasFailed = soFar.build().failed() > 0;
+            return seed <= minSeeds
+                    ? hasFailed || counts(first, soFar) || deadline.getAsBoolean()
+                    : hasFailed && !Suspect.showsRise(soFar) && !Suspect.rulesOutRise(soFar);
+        }
+
+        private boolean counts(ReferenceReplay replay, Sampled trials) {
+            return trials.parksDiffered() ? replay.tookSteps(hit) : replay.followed(hit);
+        }
     }
 
     /** Returns the messages, responses and exits of an episode in a fixed order, including those within its steps. */
