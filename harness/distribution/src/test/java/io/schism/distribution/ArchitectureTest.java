@@ -36,7 +36,8 @@ class ArchitectureTest {
 
     /** The readers and writers of stored records outside the {@code store} and {@code format} packages. */
     private static final String READERS_AND_WRITERS =
-            ".*\\.(BaselineFile|CampaignDirectory|CampaignExports|CampaignFormats|CampaignRow|Recordings"
+            ".*\\.(BaselineFile|CallerFormats|CampaignDirectory|CampaignExports|CampaignJob\\$Assignment|CampaignRow"
+                    + "|CampaignShard|PlanFormats|Recordings|ReferenceTrials\\$Choice|RunProcess\\$StartedRun"
                     + "|RemoteShards|ResultFile|StoredPlan|TrialLog|TrialRunner|TuneReport|TuningRow)(\\$.*)?";
 
     @ParameterizedTest

@@ -10,8 +10,10 @@ import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nemesis.plan.FaultLabel;
+import io.schism.nightly.internal.format.BaselineLine;
 import io.schism.nightly.internal.format.RetiredBugs;
 import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.run.Cause;
 import io.schism.results.spi.spec.BugMatch;
 import io.schism.results.spi.spec.KnownBug;
@@ -44,6 +46,9 @@ public final class BaselineFile {
 
     /** The same in the format of {@code --baseline}. */
     static final String EXPORT = "baseline.yaml";
+
+    private static final StoredFormat<KnownBug> FORMAT =
+            BaselineLine.FORMAT.as(keys -> KnownBug.fromMap((Map<?, ?>) keys), KnownBug::toMap);
 
     private static final String HEADER =
             "# Failures that do not fail schism nightly. Add one with schism nightly accept.\n";
@@ -221,13 +226,13 @@ public final class BaselineFile {
         campaign.write(
                 COPY,
                 baseline.entries().stream()
-                        .map(entry -> Json.line(CampaignFormats.BASELINE.write(entry)) + "\n")
+                        .map(entry -> Json.line(FORMAT.write(entry)) + "\n")
                         .collect(Collectors.joining()));
     }
 
     /** Returns the baseline that the campaign in a directory used. */
     static Baseline storedIn(Path campaign) {
-        return new Baseline(JsonLines.read(campaign.resolve(COPY), CampaignFormats.BASELINE));
+        return new Baseline(JsonLines.read(campaign.resolve(COPY), FORMAT));
     }
 
     /**

@@ -1,11 +1,16 @@
 package io.schism.nightly.internal.campaign;
 
+import static io.schism.nightly.internal.report.StoredTests.checked;
+import static io.schism.results.spi.store.StoredJson.withSameKeys;
+
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.file.Owned;
 import io.schism.base.spi.json.Json;
+import io.schism.nightly.internal.format.ResumeFiles;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Purpose;
+import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunStoreException;
@@ -15,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A place for one run at a time. It notes what its run is for, so that a campaign that is resumed after {@code kill -9}
@@ -27,6 +33,12 @@ record CampaignJob(Runner runner, CampaignDirectory directory) {
 
     /** An attempt that has started. Once stored, it is untrusted, so never execute it. */
     record Assignment(Purpose purpose, PlannedRun planned, Instant started) {
+        static final StoredFormat<Assignment> FORMAT = withSameKeys(
+                checked(
+                        ResumeFiles.Assignment.FORMAT,
+                        job -> Stream.of(job.planned().test())),
+                Assignment.class);
+
         boolean isOf(CampaignRun run) {
             return run.purpose().equals(purpose) && run.started().equals(started);
         }
@@ -36,12 +48,12 @@ record CampaignJob(Runner runner, CampaignDirectory directory) {
     record Attempt(CampaignJob job, Assignment assignment, RunProcess.ProcessOutcome outcome) {}
 
     void assign(Assignment assignment) {
-        directory.write(FILE, Json.line(CampaignFormats.ASSIGNMENT.write(assignment)) + "\n");
+        directory.write(FILE, Json.line(Assignment.FORMAT.write(assignment)) + "\n");
     }
 
     /** Returns the attempt that has not been {@linkplain #release released}. */
     Optional<Assignment> assignment() {
-        return JsonLines.readFirst(directory.path().resolve(FILE), CampaignFormats.ASSIGNMENT);
+        return JsonLines.readFirst(directory.path().resolve(FILE), Assignment.FORMAT);
     }
 
     /** Confirms that the attempt is recorded or discarded. */

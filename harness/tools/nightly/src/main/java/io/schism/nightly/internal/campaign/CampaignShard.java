@@ -1,7 +1,11 @@
 package io.schism.nightly.internal.campaign;
 
+import static io.schism.results.spi.store.StoredJson.withSameKeys;
+
 import io.schism.base.spi.json.Json;
+import io.schism.nightly.internal.format.ShardFile;
 import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.store.StoredJson;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +26,7 @@ import java.util.Optional;
 record CampaignShard(
         int part, int parts, long spentMs, String missing, boolean resumable, String plan, boolean shortBudget) {
     static final String FILE = "shard.json";
+    static final StoredFormat<CampaignShard> FORMAT = withSameKeys(ShardFile.FORMAT, CampaignShard.class);
 
     Duration spent() {
         return Duration.ofMillis(spentMs);
@@ -33,11 +38,11 @@ record CampaignShard(
     }
 
     void write(CampaignDirectory campaign) {
-        campaign.write(FILE, Json.line(CampaignFormats.SHARD.write(this)) + "\n");
+        campaign.write(FILE, Json.line(FORMAT.write(this)) + "\n");
     }
 
     /** Reads the progress from a campaign's directory; empty if none is stored. */
     static Optional<CampaignShard> read(Path campaign) {
-        return StoredJson.readFile(campaign.resolve(FILE), CampaignFormats.SHARD);
+        return StoredJson.readFile(campaign.resolve(FILE), FORMAT);
     }
 }

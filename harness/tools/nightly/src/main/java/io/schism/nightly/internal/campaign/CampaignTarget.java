@@ -359,12 +359,12 @@ record CampaignTarget(
     static void write(List<CampaignTarget> targets, CampaignDirectory campaign) {
         StringBuilder lines = new StringBuilder();
         targets.forEach(target ->
-                lines.append(Json.line(CampaignFormats.TARGET.write(target))).append('\n'));
+                lines.append(Json.line(PlanFormats.TARGET.write(target))).append('\n'));
         campaign.write(FILE, lines.toString());
     }
 
     /** Reads the targets that {@link #write} stored; empty if the file is missing. */
     static List<CampaignTarget> read(Path campaign) {
-        return JsonLines.read(campaign.resolve(FILE), CampaignFormats.TARGET);
+        return JsonLines.read(campaign.resolve(FILE), PlanFormats.TARGET);
     }
 }

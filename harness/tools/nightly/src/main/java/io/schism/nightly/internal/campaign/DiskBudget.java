@@ -304,7 +304,7 @@ final class DiskBudget {
         Path path = run.directory().path();
         long before = size(path);
         pruneTrials(RunShrinker.trialsIn(path));
-        pruneTrials(path.resolve(Triage.TRIALS));
+        pruneTrials(path.resolve(CampaignDirectory.TRIALS));
         run.reduce(kept);
         return before - size(path);
     }

@@ -33,7 +33,7 @@ final class LostNights {
      */
     record Caller(String node, Instant seen, boolean reported) {
         void write(CampaignDirectory state) {
-            state.write(FILE, Json.line(CampaignFormats.CALLER.write(this)) + "\n");
+            state.write(FILE, Json.line(CallerFormats.CALLER.write(this)) + "\n");
         }
     }
 
@@ -49,7 +49,7 @@ final class LostNights {
     static void close(CampaignDirectory own, Instant now, Consumer<CampaignDirectory> salvage) {
         try {
             for (Path path : DirectoryTree.entries(own.path().resolve("..").normalize())) {
-                Optional<Caller> gone = JsonLines.readFirst(path.resolve(FILE), CampaignFormats.CALLER)
+                Optional<Caller> gone = JsonLines.readFirst(path.resolve(FILE), CallerFormats.CALLER)
                         .filter(caller -> !path.equals(own.path())
                                 && (caller.reported || caller.seen.plus(SILENCE).isBefore(now)));
                 if (gone.isPresent()) {
@@ -79,13 +79,13 @@ final class LostNights {
 
     /** Returns a clause for each loss that keeps the campaign with this state from passing. */
     static List<String> losses(CampaignDirectory state) {
-        return JsonLines.read(state.path().resolve(LOSSES_FILE), CampaignFormats.LOSS).stream()
+        return JsonLines.read(state.path().resolve(LOSSES_FILE), CallerFormats.LOSS).stream()
                 .distinct()
                 .toList();
     }
 
     private static void addLoss(CampaignDirectory state, String clause) {
-        JsonLines.add(state.path().resolve(LOSSES_FILE), CampaignFormats.LOSS.write(clause));
+        JsonLines.add(state.path().resolve(LOSSES_FILE), CallerFormats.LOSS.write(clause));
     }
 
     private static String trySalvage(CampaignDirectory state, Consumer<CampaignDirectory> salvage) {

@@ -1,5 +1,7 @@
 package io.schism.nightly.internal.campaign;
 
+import static io.schism.results.spi.store.StoredJson.withSameKeys;
+
 import io.schism.base.spi.json.Json;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.UsageException;
@@ -8,7 +10,9 @@ import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.nightly.internal.campaign.RecordedIncident.Selection;
 import io.schism.nightly.internal.campaign.ReferenceBuild.Sought;
+import io.schism.nightly.internal.format.ResumeFiles;
 import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.AtomicFile;
@@ -70,6 +74,7 @@ final class ReferenceTrials {
     /** Which faults the trials play. It is stored, because trials of different faults must not be added up. */
     record Choice(boolean excerpt) {
         static final String FILE = "choice.json";
+        static final StoredFormat<Choice> FORMAT = withSameKeys(ResumeFiles.Choice.FORMAT, Choice.class);
     }
 
     /** One failure and its trials so far. */
@@ -121,7 +126,7 @@ final class ReferenceTrials {
         this.reference = reference;
         this.options = options;
         this.context = context;
-        this.plan = StoredJson.readFile(options.runs().resolve(Choice.FILE), CampaignFormats.CHOICE)
+        this.plan = StoredJson.readFile(options.runs().resolve(Choice.FILE), Choice.FORMAT)
                 .map(this::reproducer);
     }
 
@@ -262,7 +267,7 @@ final class ReferenceTrials {
         ReplayedRun replay = playOnBuild(reproducer(new Choice(true)));
         Choice choice = new Choice(suspects.stream().allMatch(suspect -> shows(replay, suspect)));
         if (choice.excerpt || replays == EXCERPT_PROBES) {
-            AtomicFile.write(options.runs().resolve(Choice.FILE), Json.line(CampaignFormats.CHOICE.write(choice)));
+            AtomicFile.write(options.runs().resolve(Choice.FILE), Json.line(Choice.FORMAT.write(choice)));
             plan = Optional.of(reproducer(choice));
         }
         report("this build, last faults only", replay, suspects);

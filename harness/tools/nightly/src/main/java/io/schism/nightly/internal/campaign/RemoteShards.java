@@ -132,10 +132,10 @@ public final class RemoteShards implements AutoCloseable {
     }
 
     private void requireSameSettings(String settings) {
-        Optional<String> stored = read(SETTINGS_FILE, CampaignFormats.SETTINGS);
+        Optional<String> stored = read(SETTINGS_FILE, CallerFormats.SETTINGS);
         if (stored.isEmpty()) {
             matrix.file().write(state);
-            write(SETTINGS_FILE, CampaignFormats.SETTINGS, settings);
+            write(SETTINGS_FILE, CallerFormats.SETTINGS, settings);
             return;
         }
         boolean sameMatrix = MatrixFile.of(matrix.plugins(), state).definesSameCampaign(matrix);
@@ -163,12 +163,12 @@ public final class RemoteShards implements AutoCloseable {
 
     /** Returns the Job that {@link #rememberJob} has stored; empty if there is none, or it is deleted. */
     public Optional<Job> job() {
-        return read(JOB_FILE, CampaignFormats.JOB).filter(job -> !job.name().isEmpty());
+        return read(JOB_FILE, CallerFormats.JOB).filter(job -> !job.name().isEmpty());
     }
 
     /** Stores the Job. Call this before creating it, so that a killed caller can attach again. */
     public void rememberJob(Job job) {
-        write(JOB_FILE, CampaignFormats.JOB, job);
+        write(JOB_FILE, CallerFormats.JOB, job);
     }
 
     private <T> Optional<T> read(String name, StoredFormat<T> format) {
@@ -200,7 +200,7 @@ public final class RemoteShards implements AutoCloseable {
 
     private static List<CampaignTarget> targetsOf(String remotePlan) {
         try {
-            return CampaignFormats.PLAN.read(remotePlan).targets();
+            return PlanFormats.PLAN.read(remotePlan).targets();
         } catch (IOException e) {
             throw new EnvironmentException(
                     "a shard has written a plan that cannot be read; --image must have this build of Schism", e);
@@ -242,12 +242,12 @@ public final class RemoteShards implements AutoCloseable {
 
     /** Stores the user's paths of the files that the shards get, for the commands in the report. */
     public void rememberPaths(PathAliases paths) {
-        write(PATHS_FILE, CampaignFormats.PATHS, paths);
+        write(PATHS_FILE, CallerFormats.PATHS, paths);
     }
 
     /** Takes note that a node has stopped responding, for the report. */
     public synchronized void nodeLost(String node) {
-        JsonLines.add(state.path().resolve(LOST_NODES_FILE), CampaignFormats.LOST_NODE.write(node));
+        JsonLines.add(state.path().resolve(LOST_NODES_FILE), CallerFormats.LOST_NODE.write(node));
     }
 
     /**
@@ -316,9 +316,9 @@ public final class RemoteShards implements AutoCloseable {
             throw new EnvironmentException("no shard had started");
         }
         MergedCampaign.Circumstances known = new MergedCampaign.Circumstances(
-                JsonLines.readFirst(copies.path().resolve(PATHS_FILE), CampaignFormats.PATHS)
+                JsonLines.readFirst(copies.path().resolve(PATHS_FILE), CallerFormats.PATHS)
                         .orElse(PathAliases.NONE),
-                JsonLines.read(copies.path().resolve(LOST_NODES_FILE), CampaignFormats.LOST_NODE).stream()
+                JsonLines.read(copies.path().resolve(LOST_NODES_FILE), CallerFormats.LOST_NODE).stream()
                         .distinct()
                         .toList(),
                 LostNights.losses(copies));

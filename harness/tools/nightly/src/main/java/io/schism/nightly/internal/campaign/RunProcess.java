@@ -1,5 +1,8 @@
 package io.schism.nightly.internal.campaign;
 
+import static io.schism.nightly.internal.report.StoredTests.checked;
+import static io.schism.results.spi.store.StoredJson.withSameKeys;
+
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.file.Owned;
 import io.schism.base.spi.json.Json;
@@ -8,7 +11,9 @@ import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.StoredRun;
+import io.schism.nightly.internal.format.ResumeFiles;
 import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
@@ -34,6 +39,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs Schism in a child process, which isolates the caller from crashes and hangs. Runs one process at a time. */
@@ -84,6 +90,9 @@ public final class RunProcess implements Runner {
      * adopt the run's outcome.
      */
     record StartedRun(long pid, Instant at, List<String> command, TestSpec test) {
+        static final StoredFormat<StartedRun> FORMAT =
+                withSameKeys(checked(ResumeFiles.Running.FORMAT, run -> Stream.of(run.test())), StartedRun.class);
+
         StartedRun {
             Objects.requireNonNull(test, "test");
             Objects.requireNonNull(at, "at");
@@ -197,8 +206,7 @@ public final class RunProcess implements Runner {
         try {
             Owned.recognized(
                             markerFile(),
-                            own -> JsonLines.readFirst(own, CampaignFormats.RUNNING)
-                                    .isPresent())
+                            own -> JsonLines.readFirst(own, StartedRun.FORMAT).isPresent())
                     .delete();
         } catch (IOException e) {
             throw new EnvironmentException("cannot remove " + markerFile() + ": " + e.getMessage(), e);
@@ -239,7 +247,7 @@ public final class RunProcess implements Runner {
             StartedRun startedRun = new StartedRun(process.pid(), Instant.now(), command, test);
             last = Optional.of(startedRun);
             try {
-                AtomicFile.write(markerFile(), Json.line(CampaignFormats.RUNNING.write(startedRun)));
+                AtomicFile.write(markerFile(), Json.line(StartedRun.FORMAT.write(startedRun)));
             } catch (RunStoreException e) {
                 // The run continues, but cannot be adopted if this process is killed.
             }
@@ -261,7 +269,7 @@ public final class RunProcess implements Runner {
 
     private Optional<ProcessOutcome> adoptOrphan(Predicate<StartedRun> wanted) {
         Optional<StartedRun> startedRun =
-                JsonLines.read(markerFile(), CampaignFormats.RUNNING).stream().findFirst();
+                JsonLines.read(markerFile(), StartedRun.FORMAT).stream().findFirst();
         // The marker may have come from another machine, and must not make this one end an unrelated process.
         boolean unrelated = startedRun
                 .flatMap(StartedRun::process)

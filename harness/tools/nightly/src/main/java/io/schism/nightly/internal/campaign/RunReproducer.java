@@ -28,6 +28,8 @@ import java.util.stream.Stream;
  * A real-time test that is to be replayed, such as the one that {@code schism shrink} writes. Immutable.
  */
 record RunReproducer(TestSpec test) {
+    /** How often a reproducer repeats its faults. This prolongs only passing trials, because the others fail fast. */
+    static final int ROUNDS = 4;
 
     private static final int MAX_DESCRIBED_FAULTS = 3;
     private static final Pattern NAME = Pattern.compile("\\w[\\w.-]*");
@@ -117,7 +119,7 @@ record RunReproducer(TestSpec test) {
                 .filter(size -> all.size() % size == 0
                         && all.subList(size, all.size()).equals(all.subList(0, all.size() - size)))
                 .limit(1)
-                .filter(size -> all.size() / size <= RunShrinker.ROUNDS)
+                .filter(size -> all.size() / size <= ROUNDS)
                 .findFirst()
                 .orElse(all.size());
         String injected = round == 0 || round > MAX_DESCRIBED_FAULTS

@@ -53,9 +53,6 @@ public final class RunShrinker {
     /** The trials from which the failure rate of the result is reported. */
     private static final int MEASUREMENTS = 5;
 
-    /** How often a reproducer repeats its faults. This prolongs only passing trials, because the others fail fast. */
-    static final int ROUNDS = 4;
-
     /** The length beyond which faults are repeated less often. */
     private static final Duration MAX_REPEATED_TIME = Duration.ofMinutes(1);
 
@@ -366,7 +363,8 @@ public final class RunShrinker {
 
     private Selection repeated(Selection selection) {
         Duration once = incident.part(selection.withRounds(1)).timeLimit();
-        return selection.withRounds((int) Math.max(1, Math.min(ROUNDS, MAX_REPEATED_TIME.dividedBy(once))));
+        return selection.withRounds(
+                (int) Math.max(1, Math.min(RunReproducer.ROUNDS, MAX_REPEATED_TIME.dividedBy(once))));
     }
 
     /** Returns the options for the requests of the counterexample alone or, failing that, for fewer clients. */

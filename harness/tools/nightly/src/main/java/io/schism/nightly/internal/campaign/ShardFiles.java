@@ -85,7 +85,7 @@ public final class ShardFiles {
     /** Includes the choice of faults for a run's trials, because another pod may have to continue them. */
     private static boolean isSummary(Path file) {
         return DiskBudget.isSummary(file.getName(0).toString())
-                || file.equals(Path.of(Triage.TRIALS, ReferenceTrials.Choice.FILE));
+                || file.equals(Path.of(CampaignDirectory.TRIALS, ReferenceTrials.Choice.FILE));
     }
 
     /** Returns the selected files of each run. The nodes' data and the shrinker's trials never travel. */

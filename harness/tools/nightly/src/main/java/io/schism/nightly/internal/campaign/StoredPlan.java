@@ -63,7 +63,7 @@ record StoredPlan(
     static StoredPlan read(Path file) {
         String hint = "write one with schism nightly --write-plan";
         try {
-            StoredPlan plan = CampaignFormats.PLAN.read(Files.readString(file));
+            StoredPlan plan = PlanFormats.PLAN.read(Files.readString(file));
             if (plan.targets.stream().noneMatch(CampaignTarget::usable)) {
                 throw new UsageException(file + " is not a campaign plan; " + hint);
             }
@@ -112,12 +112,12 @@ record StoredPlan(
     }
 
     String json() {
-        return Json.line(CampaignFormats.PLAN.write(this)) + "\n";
+        return Json.line(PlanFormats.PLAN.write(this)) + "\n";
     }
 
     /** Returns 12 hex digits of a SHA-256 hash. Plans with the same digest have the same sequence of runs. */
     String digest() {
-        return CampaignFormats.digest(this);
+        return PlanFormats.digest(this);
     }
 
     /** Describes the plan in one line, for the start of a campaign's output. */

@@ -46,9 +46,6 @@ final class Triage {
     /** The reproducers of entries may take {@code budget / CANARY_BUDGET_DIVISOR}. */
     private static final int CANARY_BUDGET_DIVISOR = 5;
 
-    /** The directory, within that of a run, of its replays. */
-    static final String TRIALS = "trials";
-
     private final Plugins plugins;
     private final BugCatalog catalog;
     private final EntryCanaries canaries;
@@ -393,7 +390,7 @@ final class Triage {
                             plugins,
                             schism,
                             subject.overrides(),
-                            subject.directory().resolve(TRIALS)),
+                            subject.directory().resolve(CampaignDirectory.TRIALS)),
                     new Replays(subject.target(), subject.directory(), gate));
             undecided.forEach(decision -> started.add(decision, RunStore.open(subject.directory())));
             trials.add(started);
@@ -441,7 +438,7 @@ final class Triage {
 
         Replays(CampaignTarget target, Path run, Gate gate) {
             this.target = target;
-            this.runner = runners.apply(run.resolve(TRIALS));
+            this.runner = runners.apply(run.resolve(CampaignDirectory.TRIALS));
             this.covered = gate.baseline().plus(referenceOf(target).knownBugs().entries());
             this.today = gate.today();
         }

@@ -43,6 +43,9 @@ public final class CampaignDirectory {
     /** The names of the files that {@link #write(CampaignReport)} derives from the runs. */
     public static final Set<String> REPORTS = Set.of(PAGE, "summary.md", "junit.xml", "summary.json", "metrics.prom");
 
+    /** The directory, within that of a run, of the replays that compare it with a reference. */
+    public static final String TRIALS = "trials";
+
     /** A campaign that starts before this hour is filed under the previous day. */
     private static final int NOON = 12;
 

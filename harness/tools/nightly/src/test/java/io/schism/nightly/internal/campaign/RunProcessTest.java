@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.nightly.internal.campaign.RunProcess.ProcessOutcome;
+import io.schism.nightly.internal.format.StoredSamples;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.RunDirectory;
@@ -115,5 +116,10 @@ class RunProcessTest {
     void timeoutGrowsWithTimeLimit() {
         assertThat(RunProcess.timeout(TestSpec.parse("--time-limit 1h"))).isEqualTo(Duration.ofMinutes(70));
         assertThat(RunProcess.timeout(TestSpec.EMPTY)).isEqualTo(Duration.ofMinutes(10));
+    }
+
+    @Test
+    void markerKeepsItsKeys() throws IOException {
+        StoredSamples.assertKeepsKeys(StoredSamples.ofKilledCampaign("running.json"), RunProcess.StartedRun.FORMAT);
     }
 }

@@ -7,11 +7,11 @@ import io.schism.base.spi.json.Json;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.nightly.internal.format.StoredSamples;
 import io.schism.nightly.internal.format.SummaryFile;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
-import io.schism.results.spi.format.FormatException;
 import io.schism.results.spi.format.ResultFormats;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.spec.KnownBug;
@@ -36,7 +36,6 @@ import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
 /** Tests that the campaigns which earlier builds have stored keep their results, and that no file is misread. */
 class StoredCampaignsTest {
-    private static final Path STORED = Path.of("src/test/resources/io/schism/nightly/internal/campaign/stored");
     private static final String BUG = "etcd-serializable-reads";
     private static final Baseline ACCEPTED = new Baseline(List.of(KnownBug.of(BUG, "we read from followers")));
 
@@ -81,7 +80,7 @@ class StoredCampaignsTest {
     @ParameterizedTest
     @ValueSource(strings = {"early-comparison", "early-survey", "unversioned", "unversioned-killed"})
     void planKeepsItsDigest(String name) {
-        Path shard = STORED.resolve(name);
+        Path shard = StoredSamples.ROOT.resolve(name);
 
         assertThat(StoredPlan.in(shard).map(StoredPlan::digest))
                 .isPresent()
@@ -91,7 +90,7 @@ class StoredCampaignsTest {
     @ParameterizedTest
     @ValueSource(strings = {"early-comparison", "unversioned", "unversioned-killed"})
     void writesTheStoredKeysAndTheVersion(String name) throws IOException {
-        Path stored = STORED.resolve(name);
+        Path stored = StoredSamples.ROOT.resolve(name);
         CampaignDirectory written = merged();
 
         written.replace(CampaignDirectory.at(stored).runs());
@@ -113,7 +112,7 @@ class StoredCampaignsTest {
     void summaryKeepsItsKeys() throws IOException {
         assertThat(keysOfSummary("unversioned"))
                 .contains("/formatVersion")
-                .containsAll(namesOfKeys(STORED.resolve("unversioned/summary.json")));
+                .containsAll(namesOfKeys(StoredSamples.ROOT.resolve("unversioned/summary.json")));
         assertThat(keysOfSummary("early-survey"))
                 .contains("/old/id", "/old/title", "/old/software", "/old/advice", "/old/report", "/old/exposure")
                 .contains("/old/newHarm", "/old/symptoms/anomaly", "/old/symptoms/harm", "/old/symptoms/needs/shrunk")
@@ -139,7 +138,7 @@ class StoredCampaignsTest {
     @ValueSource(strings = {"early-comparison", "early-survey", "unversioned"})
     void refusesEveryRenamedKeyOfARun(String name) throws IOException {
         CampaignDirectory campaign = merged();
-        for (String line : Files.readAllLines(STORED.resolve(name).resolve("campaign.jsonl"))) {
+        for (String line : Files.readAllLines(StoredSamples.ROOT.resolve(name).resolve("campaign.jsonl"))) {
             for (String key : keysOf(tree(line), "")) {
                 JsonNode changed = tree(line);
                 ObjectNode parent = (ObjectNode) changed.at(key.substring(0, key.lastIndexOf('/')));
@@ -185,19 +184,15 @@ class StoredCampaignsTest {
         assertThat(campaign.runs()).containsExactly(runs.get(0), runs.get(1), runs.get(1));
     }
 
-    static Stream<Arguments> stateFiles() throws IOException {
-        Path killed = STORED.resolve("unversioned-killed");
+    static Stream<Arguments> stateFiles() {
         return Map.<StoredFormat<?>, String>of(
-                        CampaignFormats.ASSIGNMENT, Files.readString(killed.resolve(".assignment.json")),
-                        CampaignFormats.RUNNING, Files.readString(killed.resolve("running.json")),
-                        CampaignFormats.CHOICE, "{\"excerpt\":true}",
-                        CampaignFormats.SETTINGS, "{\"options\":\"--shards 2 --seed 1\"}",
-                        CampaignFormats.JOB, "{\"name\":\"schism-night\",\"context\":\"ci\",\"namespace\":\"test\"}",
-                        CampaignFormats.PATHS, "{\"aliases\":{\"/work/nightly.yaml\":\"nightly.yaml\"}}",
-                        CampaignFormats.CALLER,
+                        CallerFormats.SETTINGS, "{\"options\":\"--shards 2 --seed 1\"}",
+                        CallerFormats.JOB, "{\"name\":\"schism-night\",\"context\":\"ci\",\"namespace\":\"test\"}",
+                        CallerFormats.PATHS, "{\"aliases\":{\"/work/nightly.yaml\":\"nightly.yaml\"}}",
+                        CallerFormats.CALLER,
                                 "{\"node\":\"a\",\"seen\":\"2027-01-05T15:05:04.319Z\",\"reported\":true}",
-                        CampaignFormats.LOST_NODE, "{\"name\":\"b\"}",
-                        CampaignFormats.LOSS, "{\"clause\":\"its caller was lost\"}")
+                        CallerFormats.LOST_NODE, "{\"name\":\"b\"}",
+                        CallerFormats.LOSS, "{\"clause\":\"its caller was lost\"}")
                 .entrySet()
                 .stream()
                 .map(file -> Arguments.of(file.getValue(), file.getKey()));
@@ -206,16 +201,7 @@ class StoredCampaignsTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("stateFiles")
     <T> void stateOfAnUnfinishedCampaignKeepsItsKeys(String unversioned, StoredFormat<T> format) throws IOException {
-        String written = Json.line(format.write(format.read(unversioned)));
-
-        assertThat(tree(written)).isEqualTo(versioned(unversioned));
-        assertThat(format.read(written)).isEqualTo(format.read(unversioned));
-        assertThatThrownBy(() -> format.read("{\"formatVersion\":99}"))
-                .isInstanceOf(FormatException.class)
-                .hasMessageContaining("format version 99");
-        assertThatThrownBy(() -> format.read("{}"))
-                .isInstanceOf(FormatException.class)
-                .hasMessageContaining("lacks the key");
+        StoredSamples.assertKeepsKeys(unversioned, format);
     }
 
     private List<String> keysOfSummary(String name) throws IOException {
@@ -240,7 +226,7 @@ class StoredCampaignsTest {
 
     private Path copy(String name) throws IOException {
         Path copy = Files.createDirectory(root.resolve(name));
-        try (Stream<Path> files = Files.list(STORED.resolve(name))) {
+        try (Stream<Path> files = Files.list(StoredSamples.ROOT.resolve(name))) {
             for (Path file : files.toList()) {
                 Files.copy(file, copy.resolve(file.getFileName()));
             }
