@@ -4,6 +4,7 @@ import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -17,10 +18,12 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.library.Architectures.LayeredArchitecture;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -39,6 +42,26 @@ class ArchitectureTest {
             ".*\\.(BaselineFile|CallerFormats|CampaignDirectory|CampaignExports|CampaignJob\\$Assignment|CampaignRow"
                     + "|CampaignShard|PlanFormats|Recordings|ReferenceTrials\\$Choice|RunProcess\\$StartedRun"
                     + "|RemoteShards|ResultFile|StoredPlan|TrialLog|TrialRunner|TuneReport|TuningRow)(\\$.*)?";
+
+    /** The packages of {@code nightly}. Each may use only those before it. */
+    private static final List<String> NIGHTLY_LAYERS =
+            List.of("format report process plan baseline replay shrink budget triage execute shard kubernetes command"
+                    .split(" "));
+
+    @Test
+    void packagesOfNightlyUseOnlyLowerOnes() {
+        String prefix = "io.schism.nightly.internal.";
+        LayeredArchitecture layers = layeredArchitecture().consideringOnlyDependenciesInLayers();
+        for (String name : NIGHTLY_LAYERS) {
+            layers = layers.layer(name).definedBy(prefix + name);
+        }
+        for (int i = 0; i < NIGHTLY_LAYERS.size(); i++) {
+            layers = layers.whereLayer(NIGHTLY_LAYERS.get(i))
+                    .mayOnlyAccessLayers(NIGHTLY_LAYERS.subList(0, i + 1).toArray(String[]::new));
+        }
+        layers.ensureAllClassesAreContainedInArchitecture()
+                .check(CLASSES.that(JavaClass.Predicates.resideInAPackage(prefix + ".")));
+    }
 
     @ParameterizedTest
     @EnumSource

@@ -8,7 +8,7 @@ import io.schism.checkers.Evidence;
 import io.schism.checkers.SystemFailure;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.core.spi.verdict.Baseline;
-import io.schism.nightly.internal.campaign.BaselineFile;
+import io.schism.nightly.internal.baseline.BaselineFile;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Status;

@@ -21,7 +21,7 @@ import io.schism.core.internal.recognition.Recognition;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.CheckedRun;
-import io.schism.nightly.internal.campaign.BugCatalog;
+import io.schism.nightly.internal.baseline.BugCatalog;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.spi.run.NodeEvent;

@@ -1,7 +1,7 @@
 package io.schism.distribution.commands;
 
 import io.schism.base.spi.file.ResourceText;
-import io.schism.nightly.internal.campaign.MatrixOptions;
+import io.schism.nightly.internal.plan.MatrixOptions;
 import io.schism.results.spi.format.TextFormat;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;

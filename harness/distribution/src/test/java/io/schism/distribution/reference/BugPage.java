@@ -1,7 +1,7 @@
 package io.schism.distribution.reference;
 
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.nightly.internal.campaign.BugCatalog;
+import io.schism.nightly.internal.baseline.BugCatalog;
 import io.schism.results.spi.spec.KnownBug;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.schism.distribution.reference;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.nightly.internal.campaign.BugCatalog;
+import io.schism.nightly.internal.baseline.BugCatalog;
 import io.schism.results.spi.spec.KnownBug;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -4,7 +4,7 @@ import io.schism.base.spi.text.Formats;
 import io.schism.cli.spi.console.BaselineReader;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
-import io.schism.nightly.internal.campaign.BaselineFile;
+import io.schism.nightly.internal.baseline.BaselineFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

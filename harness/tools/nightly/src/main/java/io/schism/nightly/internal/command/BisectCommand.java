@@ -9,7 +9,7 @@ import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.TestOptions;
 import io.schism.core.spi.run.Replayer;
-import io.schism.nightly.internal.campaign.Bisect;
+import io.schism.nightly.internal.replay.Bisect;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.store.RunDirectory;

@@ -2,10 +2,10 @@ package io.schism.nightly.internal.command;
 
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.verdict.Baseline;
-import io.schism.nightly.internal.campaign.BaselineFile;
-import io.schism.nightly.internal.campaign.Regressions;
+import io.schism.nightly.internal.baseline.BaselineFile;
 import io.schism.nightly.internal.kubernetes.JobOptions;
 import io.schism.nightly.internal.kubernetes.PortableCommand;
+import io.schism.nightly.internal.plan.Regressions;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

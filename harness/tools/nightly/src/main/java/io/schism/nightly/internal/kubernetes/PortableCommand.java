@@ -7,7 +7,7 @@ import io.schism.base.spi.input.InputValue;
 import io.schism.base.spi.secret.Secrets;
 import io.schism.base.spi.text.TextFiles;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.nightly.internal.campaign.ShardFiles;
+import io.schism.nightly.internal.shard.ShardFiles;
 import io.schism.results.spi.report.PathAliases;
 import io.schism.results.spi.spec.TestFile;
 import java.io.ByteArrayOutputStream;

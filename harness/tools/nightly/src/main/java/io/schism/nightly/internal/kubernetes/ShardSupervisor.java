@@ -1,11 +1,11 @@
 package io.schism.nightly.internal.kubernetes;
 
-import io.schism.nightly.internal.campaign.RemoteShards;
 import io.schism.nightly.internal.kubernetes.JobStatus.Ended;
 import io.schism.nightly.internal.kubernetes.JobStatus.Obstacle;
 import io.schism.nightly.internal.kubernetes.JobStatus.Running;
 import io.schism.nightly.internal.kubernetes.JobStatus.State;
 import io.schism.nightly.internal.kubernetes.JobStatus.Waiting;
+import io.schism.nightly.internal.shard.RemoteShards;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -3,7 +3,7 @@ package io.schism.nightly.internal.kubernetes;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.text.Formats;
 import io.schism.base.spi.text.InputLimit;
-import io.schism.nightly.internal.campaign.ShardFiles;
+import io.schism.nightly.internal.shard.ShardFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 

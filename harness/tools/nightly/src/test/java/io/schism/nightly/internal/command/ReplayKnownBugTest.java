@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.cli.CommandRun;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.nightly.internal.campaign.BugCatalog;
+import io.schism.nightly.internal.baseline.BugCatalog;
 import io.schism.results.spi.spec.KnownBug;
 import java.io.IOException;
 import java.nio.file.Files;

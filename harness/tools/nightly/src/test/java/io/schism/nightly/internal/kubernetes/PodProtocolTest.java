@@ -3,7 +3,7 @@ package io.schism.nightly.internal.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.schism.nightly.internal.campaign.ShardFiles;
+import io.schism.nightly.internal.shard.ShardFiles;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;

@@ -1,0 +1,112 @@
+package io.schism.nightly.internal.baseline;
+
+import io.schism.api.spi.bugs.KnownBugs;
+import io.schism.api.spi.system.Settings;
+import io.schism.api.system.DatabaseProvider;
+import io.schism.checkers.Budget;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Evidence;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.verdict.BugLookup;
+import io.schism.core.spi.verdict.CheckedRun;
+import io.schism.core.spi.verdict.StoredRun;
+import io.schism.nightly.internal.plan.Matrix;
+import io.schism.results.spi.run.RunInfo;
+import io.schism.results.spi.spec.KnownBug;
+import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
+import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.verdict.Failure;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The known bugs of all systems. Immutable. */
+public final class BugCatalog {
+    private final Plugins plugins;
+    private final List<KnownBug> all;
+
+    private BugCatalog(Plugins plugins) {
+        this.plugins = plugins;
+        this.all = plugins.systems().stream()
+                .filter(system -> KnownBugs.of(system).sharedList().isEmpty())
+                .flatMap(system -> KnownBugs.listedBy(system).stream())
+                .toList();
+    }
+
+    /** Returns the catalog of the systems in a registry. */
+    public static BugCatalog of(Plugins plugins) {
+        return new BugCatalog(plugins);
+    }
+
+    /**
+     * Returns the baseline that ships with Schism: the recognizable bugs that occur with a system's default settings.
+     * Those that need a risky setting or workload are left out, so that turning on such a setting fails the campaign.
+     */
+    public List<KnownBug> baseline() {
+        return recognizable().stream()
+                .filter(bug ->
+                        bug.appliesTo(Settings.of(plugins.system(bug.system()).parameters(), Map.of())
+                                .all()))
+                .toList();
+    }
+
+    /** Returns all bugs, in listing order. */
+    public List<KnownBug> all() {
+        return all;
+    }
+
+    /** Returns the bugs to which a violation can be attributed. */
+    public List<KnownBug> recognizable() {
+        return all.stream().filter(bug -> !bug.matches().isEmpty()).toList();
+    }
+
+    /**
+     * Returns the ids of those bugs of one system that explain a failure of a stored run
+     * {@linkplain BugLookup#onlyInRelease only in a release}.
+     */
+    public Set<String> onlyInRelease(List<KnownBug> bugs, Failure failure, RunDirectory run) {
+        Optional<CheckResult> result = run.readVerdict();
+        Optional<Evidence> evidence = result.flatMap(failure::evidenceIn);
+        Optional<RunInfo> info = run.readInfo();
+        if (bugs.isEmpty() || evidence.isEmpty() || info.isEmpty()) {
+            return Set.of();
+        }
+        DatabaseProvider system = plugins.system(bugs.get(0).system());
+        try {
+            CheckedRun stored = new StoredRun(run, info.get(), Optional.of(system))
+                    .with(result.orElseThrow(), List.of(), Budget.ofDefaults());
+            return BugLookup.onlyInRelease(bugs, system, stored.record(), stored.archive(), evidence.get()).stream()
+                    .map(KnownBug::id)
+                    .collect(Collectors.toSet());
+        } catch (IOException e) {
+            // Without its history, no bug vouches for the failure, so only trials on the reference can make it old.
+            return Set.of();
+        }
+    }
+
+    /** Returns the bug with this id. */
+    public Optional<KnownBug> find(String id) {
+        return all.stream().filter(bug -> bug.id().equals(id)).findFirst();
+    }
+
+    /**
+     * Returns the canary of the first system in the matrix that has one, which also exercises that system's adapter.
+     * Falls back to the first installed system that has one.
+     */
+    public Optional<TestSpec> canary(Matrix matrix) {
+        List<TestSpec> canaries = all.stream()
+                .filter(KnownBug::canary)
+                .flatMap(bug -> bug.reproducer().stream())
+                .toList();
+        return matrix.targets().stream()
+                .flatMap(target -> canaries.stream()
+                        .filter(test -> test.get(TestKey.SYSTEM).equals(target.system()))
+                        .map(test -> test.withOptional(TestKey.BINARY, target.version())))
+                .findFirst()
+                .or(() -> canaries.stream().findFirst());
+    }
+}

@@ -1,0 +1,365 @@
+package io.schism.nightly.internal.budget;
+
+import io.schism.base.spi.file.DirectoryTree;
+import io.schism.base.spi.file.Owned;
+import io.schism.base.spi.text.Formats;
+import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.report.Gate;
+import io.schism.nightly.internal.shrink.RunShrinker;
+import io.schism.results.spi.comparison.ChangeReport;
+import io.schism.results.spi.comparison.ReferenceComparison;
+import io.schism.results.spi.spec.TestFile;
+import io.schism.results.spi.store.OwnedRun;
+import io.schism.results.spi.store.RunStore;
+import io.schism.results.spi.store.RunStoreException;
+import io.schism.results.spi.verdict.Decision;
+import io.schism.results.spi.verdict.Status;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the disk usage of a campaign and of the earlier ones in its runs directory. It frees space in this order, and
+ * begins with the oldest runs:
+ *
+ * <ol>
+ *   <li>It reduces the runs that pass the gate to their summaries, first those of earlier campaigns.
+ *   <li>It removes those summaries of earlier campaigns, apart from their reproducers.
+ *   <li>It reduces the rejected runs of earlier campaigns.
+ * </ol>
+ *
+ * <p>It keeps in full the rejected runs of this campaign, one run for each failure that the baseline does not accept,
+ * and the records and reports of all campaigns. It deletes only the files of an {@link OwnedRun}. Not thread-safe.
+ */
+public final class DiskBudget {
+    private static final Set<String> SUMMARY = Set.of(
+            TestFile.NAME,
+            "run.json",
+            "verdict.json",
+            "faults.jsonl",
+            "roles.jsonl",
+            CampaignRun.REPORT,
+            ChangeReport.FILE,
+            ReferenceComparison.FILE);
+
+    private final CampaignDirectory campaignDirectory;
+    private final long maxBytes;
+    private final Gate gate;
+    private final Consumer<String> progress;
+
+    /** The size of each earlier campaign, the oldest first. */
+    private final Map<Path, Long> earlier = new LinkedHashMap<>();
+
+    /** The steps that have been taken in earlier campaigns, which would free nothing more. */
+    private final Set<List<Object>> done = new HashSet<>();
+
+    /** A run in full for each open failure of the earlier campaigns; null until one of them has to be pruned. */
+    private @Nullable Map<String, Path> earlierEvidence;
+
+    private boolean coversEarlier;
+    private boolean warned;
+
+    /** Creates a budget of {@code maxBytes} bytes for the directory. */
+    public DiskBudget(CampaignDirectory campaignDirectory, long maxBytes, Gate gate, Consumer<String> progress) {
+        this.campaignDirectory = campaignDirectory;
+        this.maxBytes = maxBytes;
+        this.gate = gate;
+        this.progress = progress;
+    }
+
+    /** Creates a budget that also covers the earlier campaigns. */
+    public static DiskBudget withEarlier(
+            CampaignDirectory campaign, long maxBytes, Gate gate, Consumer<String> progress) {
+        DiskBudget budget = new DiskBudget(campaign, maxBytes, gate, progress);
+        budget.coversEarlier = true;
+        return budget;
+    }
+
+    /** Prunes runs until all are within the budget, and this campaign uses at most half of the space available to it. */
+    public void enforce() {
+        try {
+            long own = size(campaignDirectory.path());
+            pruneEarlier(maxBytes - own, false, DiskBudget::isSummary);
+            long goal = Math.min(
+                    maxBytes - earlierBytes(),
+                    (own + campaignDirectory.path().toFile().getUsableSpace()) / 2);
+            own -= prune(campaignDirectory, false, DiskBudget::isSummary, own - goal);
+            pruneEarlier(maxBytes - own, false, DiskBudget::isReproducer);
+            pruneEarlier(maxBytes - own, true, DiskBudget::isSummary);
+            if (own + earlierBytes() > maxBytes && !warned) {
+                warned = true;
+                progress.accept("the summaries and the failing runs take " + Formats.bytes(own + earlierBytes())
+                        + ", which is more than --keep; they are kept");
+            }
+        } catch (IOException | UncheckedIOException | RunStoreException e) {
+            progress.accept("cannot free disk space in " + campaignDirectory.path() + ": " + e.getMessage());
+        }
+    }
+
+    /** Measures the earlier campaigns once, because only this budget changes them. */
+    private long earlierBytes() throws IOException {
+        if (coversEarlier && earlier.isEmpty()) {
+            List<CampaignDirectory> newestFirst = campaignDirectory.earlier();
+            for (int i = newestFirst.size() - 1; i >= 0; i--) {
+                Path night = newestFirst.get(i).path();
+                if (!Files.isSymbolicLink(night)) { // the user has archived it elsewhere
+                    earlier.put(night, size(night));
+                }
+            }
+        }
+        return earlier.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    private void pruneEarlier(long goal, boolean rejected, Predicate<String> kept) throws IOException {
+        long excess = earlierBytes() - goal;
+        for (Map.Entry<Path, Long> night : earlier.entrySet()) {
+            CampaignDirectory campaign = CampaignDirectory.at(night.getKey());
+            if (excess <= 0) {
+                return;
+            }
+            List<Path> spared = evidence().stream()
+                    .filter(run -> run.startsWith(night.getKey()))
+                    .sorted()
+                    .toList();
+            if (!done.add(List.of(night.getKey(), rejected, kept.test(CampaignRun.REPORT), spared))) {
+                continue;
+            }
+            try (CampaignDirectory.Lock lock = campaign.lock()) {
+                long freed = prune(campaign, rejected, kept, Long.MAX_VALUE);
+                night.setValue(night.getValue() - freed);
+                excess -= freed;
+                if (freed > 0) {
+                    progress.accept("freed " + Formats.bytes(freed) + " of the runs of campaign " + campaign.name()
+                            + ", because of --keep");
+                }
+            } catch (RunStoreException runningOrDamaged) {
+                // Its runs stay, and still count.
+            }
+        }
+    }
+
+    /** Returns one run in full for each open failure: the first of the latest campaign that has one. */
+    private Set<Path> evidence() {
+        if (earlierEvidence == null) {
+            earlierEvidence = new HashMap<>();
+            for (Path night : earlier.keySet()) {
+                try {
+                    earlierEvidence.putAll(evidenceIn(CampaignDirectory.at(night)));
+                } catch (RunStoreException damaged) {
+                    // None of its runs is pruned.
+                }
+            }
+        }
+        Map<String, Path> byFailure = new HashMap<>(earlierEvidence);
+        byFailure.putAll(evidenceIn(campaignDirectory));
+        return Set.copyOf(byFailure.values());
+    }
+
+    private Map<String, Path> evidenceIn(CampaignDirectory campaign) {
+        Map<String, Path> byFailure = new HashMap<>();
+        for (CampaignRun run : campaign.runs()) {
+            List<String> open = Stream.concat(
+                            gate.decide(run).stream()
+                                    .filter(decision -> decision.status() != Status.ACCEPTED)
+                                    .map(Decision::id),
+                            run.undecidedFindings().stream().map(finding -> finding.anomaly() + " " + finding.bug()))
+                    .filter(id -> !byFailure.containsKey(id))
+                    .toList();
+            if (!open.isEmpty()) {
+                owned(campaign, run)
+                        .map(OwnedRun::directory)
+                        .filter(directory -> directory.history().exists())
+                        .ifPresent(directory -> open.forEach(id -> byFailure.put(id, directory.path())));
+            }
+        }
+        return byFailure;
+    }
+
+    /** Returns the directory of a recorded run, unless it is not Schism's or lies behind a symbolic link. */
+    private static Optional<OwnedRun> owned(CampaignDirectory campaign, CampaignRun run) {
+        return run.trustedDirectory()
+                .filter(path -> IntStream.range(1, path.getNameCount())
+                        .noneMatch(names -> Files.isSymbolicLink(campaign.path().resolve(path.subpath(0, names)))))
+                .flatMap(path -> OwnedRun.of(campaign.path().resolve(path)));
+    }
+
+    /** Prunes the passing or the rejected runs until some bytes are freed, and returns how many were. */
+    private long prune(CampaignDirectory campaign, boolean rejected, Predicate<String> kept, long wanted)
+            throws IOException {
+        // The first run with a failure is its example in the report, so it goes last.
+        Set<String> seen = new HashSet<>();
+        Map<Integer, List<CampaignRun>> byWorth = new TreeMap<>();
+        for (CampaignRun run : wanted > 0 ? campaign.runs() : List.<CampaignRun>of()) {
+            int worth = seen.addAll(run.fingerprints()) ? 2 : run.hasFailure() || run.inconclusive() ? 1 : 0;
+            if (gate.rejects(run) == rejected) {
+                byWorth.computeIfAbsent(worth, any -> new ArrayList<>()).add(run);
+            }
+        }
+        long freed = 0;
+        Set<Path> spared = byWorth.isEmpty() ? Set.of() : evidence();
+        for (CampaignRun run : byWorth.values().stream().flatMap(List::stream).toList()) {
+            Optional<OwnedRun> owned = freed < wanted ? owned(campaign, run) : Optional.empty();
+            if (owned.isPresent() && !spared.contains(owned.get().directory().path())) {
+                freed += prune(owned.get(), kept);
+            }
+        }
+        return freed;
+    }
+
+    /** Deletes the nodes' data of every run but the first with each failure that the gate rejects. */
+    public void releaseData() {
+        Set<String> kept = new HashSet<>();
+        for (CampaignRun run : campaignDirectory.runs()) {
+            boolean first = kept.addAll(gate.decide(run).stream()
+                    .filter(decision -> !decision.passes())
+                    .map(Decision::id)
+                    .toList());
+            if (!first) {
+                releaseData(run);
+            }
+        }
+    }
+
+    /** Deletes the nodes' data of a run that has ended, or says why it cannot. */
+    public void releaseData(CampaignRun run) {
+        Optional<OwnedRun> owned = run.trustedDirectory()
+                .filter(path ->
+                        Files.exists(campaignDirectory.path().resolve(path).resolve(CampaignRun.DATA)))
+                .flatMap(path -> owned(campaignDirectory, run));
+        try {
+            if (owned.isPresent() && !owned.get().isLive(true)) {
+                owned.get().deleteNodeData();
+            }
+        } catch (IOException e) {
+            progress.accept("cannot remove the data of " + run.directory() + ": " + e.getMessage());
+        }
+    }
+
+    /** Deletes all but the summary of a run, or says why it cannot. */
+    public void reduceToSummary(Path run) {
+        try {
+            Optional<OwnedRun> owned = OwnedRun.of(run);
+            if (owned.isPresent()) {
+                var unused = prune(owned.get(), DiskBudget::isSummary);
+            }
+        } catch (IOException | UncheckedIOException e) {
+            progress.accept("cannot free disk space in " + run + ": " + e.getMessage());
+        }
+    }
+
+    /** Performs a write. If the disk is full, prunes old runs and retries until the budget is spent. */
+    public void retryIfFull(TimeBudget time, Runnable write) {
+        for (boolean logged = false; true; logged = true) {
+            try {
+                write.run();
+                return;
+            } catch (RunStoreException e) {
+                if (time.stopped() || time.left().isZero()) {
+                    throw e;
+                }
+                if (!logged) {
+                    progress.accept(e.getMessage() + "; freeing disk space and retrying");
+                }
+                enforce();
+                TimeBudget.pause(Duration.ofSeconds(5));
+            }
+        }
+    }
+
+    /** Returns whether an entry of a run's directory belongs to its summary. */
+    public static boolean isSummary(String name) {
+        return SUMMARY.contains(name) || isReproducer(name);
+    }
+
+    /** The reports of later campaigns refer to the reproducers of old failures. */
+    private static boolean isReproducer(String name) {
+        return name.equals("shrunk") || name.endsWith(".schedule");
+    }
+
+    private static long prune(OwnedRun run, Predicate<String> kept) throws IOException {
+        if (run.isLive(true)) {
+            return 0;
+        }
+        Path path = run.directory().path();
+        long before = size(path);
+        pruneTrials(RunShrinker.trialsIn(path));
+        pruneTrials(path.resolve(CampaignDirectory.TRIALS));
+        run.reduce(kept);
+        return before - size(path);
+    }
+
+    /** Deletes the runs below a directory, and the links to them. */
+    private static void pruneTrials(Path directory) throws IOException {
+        if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)
+                || Files.isSymbolicLink(directory.resolve("..").normalize())) {
+            return;
+        }
+        Optional<OwnedRun> trial = OwnedRun.of(directory);
+        if (trial.isPresent()) {
+            // Unlike a recorded run, it may belong to a shrink that is in progress anywhere.
+            if (!trial.get().isLive(false)) {
+                trial.get().reduce(name -> false);
+            }
+            return;
+        }
+        List<Path> entries = DirectoryTree.entries(directory);
+        for (Path entry : entries) {
+            pruneTrials(entry);
+        }
+        for (Path entry : entries) {
+            Owned.recognized(entry, link -> RunStore.isLatestLink(link) && !Files.exists(link))
+                    .delete();
+        }
+        if (!entries.isEmpty()) {
+            Owned.deleteIfEmpty(directory);
+        }
+    }
+
+    /** Tolerates the files that runs in progress delete meanwhile. */
+    private static long size(Path root) throws IOException {
+        AtomicLong total = new AtomicLong();
+        Files.walkFileTree(root, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
+                // A run in progress mounts its faulty disks there. Their files are stored with its nodes.
+                boolean mounts = directory.endsWith("disks") && Files.isDirectory(directory.resolveSibling("nodes"));
+                return mounts ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                total.addAndGet(attributes.isRegularFile() ? attributes.size() : 0);
+                return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFileFailed(Path file, IOException e) throws IOException {
+                return e instanceof NoSuchFileException ? FileVisitResult.CONTINUE : super.visitFileFailed(file, e);
+            }
+        });
+        return total.get();
+    }
+}

@@ -1,0 +1,159 @@
+package io.schism.nightly.internal.budget;
+
+import io.schism.nightly.internal.plan.CampaignTarget;
+import io.schism.nightly.internal.plan.PlannedRun;
+import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.report.Purpose;
+import io.schism.results.spi.spec.TestKey;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Chooses the time limit of each planned run, so that it can finish within the budget. The first search of a target
+ * gets most of a short budget, and leaves time for one real-time run. Thread-safe.
+ */
+public final class RunSizer {
+    /** The time for the setup, the final phase and the checks of a real-time run, until its target has had one. */
+    private static final Duration TEST_OVERHEAD = Duration.ofSeconds(25);
+
+    /** The same for a search, and the least that is assumed for any run. */
+    private static final Duration MIN_OVERHEAD = Duration.ofSeconds(10);
+
+    private static final Duration SHORTEST_TEST = PlannedRun.RANDOM_TIME_LIMIT.plus(TEST_OVERHEAD);
+
+    /** The share of a target's budget for its first search. One long search warms up its JVM only once. */
+    private static final int FIRST_SEARCH_PERCENT = 75;
+
+    private static final Duration MIN_FIRST_SEARCH = Duration.ofSeconds(20);
+    private static final Duration MAX_FIRST_SEARCH = Duration.ofMinutes(5);
+
+    /** The budget per target from which the searches of a survey can afford to shrink what they find. */
+    private static final Duration BUDGET_FOR_LONG_SHRINKING =
+            MAX_FIRST_SEARCH.multipliedBy(2).plusMinutes(2);
+
+    private static final int RECENT_RUNS = 4;
+
+    private final TimeBudget time;
+    private final List<CampaignTarget> targets;
+
+    public RunSizer(TimeBudget time, List<CampaignTarget> targets) {
+        this.time = time;
+        this.targets = targets.stream().filter(CampaignTarget::usable).toList();
+    }
+
+    /**
+     * Returns a run with the time limit that it gets; empty if it could not finish.
+     *
+     * @param runs the runs of the campaign so far
+     */
+    public Optional<PlannedRun> fit(PlannedRun planned, List<CampaignRun> runs) {
+        boolean shrinksLong = planned.exploration()
+                && time.perTarget().compareTo(BUDGET_FOR_LONG_SHRINKING) >= 0
+                && CampaignTarget.named(planned.target(), targets)
+                        .filter(CampaignTarget::unchanged)
+                        .isPresent();
+        return withTimeLimit(planned, runs)
+                .map(sized -> shrinksLong && time.fits(sized.timeLimit().multipliedBy(2))
+                        ? sized.withLongShrinking()
+                        : sized);
+    }
+
+    private Optional<PlannedRun> withTimeLimit(PlannedRun planned, List<CampaignRun> runs) {
+        boolean first = plannedOn(planned.target(), runs).isEmpty();
+        if (first && planned.exploration()) {
+            PlannedRun search = planned.withTimeLimit(firstSearchLimit(runs));
+            Duration needed = expectedDuration(search, runs);
+            return time.fits(needed) && time.fitsWithOverrun(needed.plus(SHORTEST_TEST))
+                    ? Optional.of(search)
+                    : Optional.empty();
+        }
+
+        Duration available = (first ? shareOfUntestedTarget(runs) : time.left()).minus(overhead(planned, runs));
+        PlannedRun sized = planned.withTimeLimit(clamp(
+                available,
+                planned.timeLimit(),
+                planned.lengthenedFor(time.perTarget()).timeLimit()));
+        // Any time beyond the planned limit was available, so only that limit can be too long.
+        Duration needed = expectedDuration(planned, runs);
+        boolean fits = first ? allowsFirstTest(planned.target(), needed, runs) : time.fits(needed);
+        return fits ? Optional.of(sized) : Optional.empty();
+    }
+
+    /**
+     * A search can take a further minute to examine what it found, which must not cost its target the shortest test.
+     */
+    private boolean allowsFirstTest(String target, Duration needed, List<CampaignRun> runs) {
+        boolean searched = CampaignTarget.named(target, targets)
+                .filter(found -> !plannedOn(found.exploredAs(), runs).isEmpty())
+                .isPresent();
+        return (searched && needed.compareTo(SHORTEST_TEST) <= 0)
+                ? time.fitsBeforeDeadline(needed)
+                : time.fitsWithOverrun(needed);
+    }
+
+    /** Returns whether an inconclusive run can be repeated in full. A shorter retry could pass by testing less. */
+    public boolean allowsRetry(PlannedRun attempted, List<CampaignRun> runs) {
+        return time.fitsWithOverrun(
+                attempted.test().has(TestKey.TIME_LIMIT) ? expectedDuration(attempted, runs) : time.neededForRun());
+    }
+
+    /** Estimates how many more runs the budget allows. */
+    public long estimateRuns(List<CampaignRun> runs) {
+        if (!time.hasTimeForRun(Duration.ZERO)) {
+            return 0;
+        }
+        Duration search = firstSearchLimit(runs).plus(MIN_OVERHEAD);
+        long unsearched = targets.stream()
+                .filter(target -> target.explores()
+                        && plannedOn(target.exploredAs(), runs).isEmpty())
+                .count();
+        long searches = Math.min(unsearched, time.left().plus(MIN_OVERHEAD).dividedBy(search.plus(SHORTEST_TEST)));
+        Duration rest = time.left().minus(search.multipliedBy(searches));
+        return searches + Math.max(1, rest.dividedBy(time.averageRunDuration()));
+    }
+
+    private Duration firstSearchLimit(List<CampaignRun> runs) {
+        Duration wanted = time.perTarget().multipliedBy(FIRST_SEARCH_PERCENT).dividedBy(100);
+        Duration available = shareOfUntestedTarget(runs).minus(MIN_OVERHEAD).minus(SHORTEST_TEST);
+        return clamp(Collections.min(List.of(wanted, available)), MIN_FIRST_SEARCH, MAX_FIRST_SEARCH);
+    }
+
+    /** Divides the remaining time among the targets that have had no real-time run. */
+    private Duration shareOfUntestedTarget(List<CampaignRun> runs) {
+        long untested = targets.stream()
+                .filter(target -> plannedOn(target.name(), runs).isEmpty())
+                .count();
+        return time.left().dividedBy(Math.max(1, untested));
+    }
+
+    private static Duration expectedDuration(PlannedRun planned, List<CampaignRun> runs) {
+        return planned.timeLimit().plus(overhead(planned, runs));
+    }
+
+    /**
+     * Returns the most by which a recent run on the same target has outlasted its time limit, unless it hung or died.
+     */
+    private static Duration overhead(PlannedRun planned, List<CampaignRun> runs) {
+        List<CampaignRun> own = plannedOn(planned.target(), runs);
+        return own.stream()
+                .skip(Math.max(0, own.size() - RECENT_RUNS))
+                .filter(run -> run.verdict() != null)
+                .flatMap(run -> run.request().test().find(TestKey.TIME_LIMIT).map(run.duration()::minus).stream())
+                .max(Duration::compareTo)
+                .map(longest -> Collections.max(List.of(longest, MIN_OVERHEAD)))
+                .orElse(planned.exploration() ? MIN_OVERHEAD : TEST_OVERHEAD);
+    }
+
+    private static List<CampaignRun> plannedOn(String target, List<CampaignRun> runs) {
+        return runs.stream()
+                .filter(run ->
+                        run.purpose() instanceof Purpose.Planned && run.target().equals(target))
+                .toList();
+    }
+
+    private static Duration clamp(Duration value, Duration least, Duration most) {
+        return Collections.max(List.of(least, Collections.min(List.of(value, most))));
+    }
+}

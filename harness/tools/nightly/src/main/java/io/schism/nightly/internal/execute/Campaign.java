@@ -1,0 +1,520 @@
+package io.schism.nightly.internal.execute;
+
+import io.schism.api.environment.EnvironmentException;
+import io.schism.base.spi.text.Formats;
+import io.schism.checkers.UsageException;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.nightly.internal.baseline.BaselineFile;
+import io.schism.nightly.internal.budget.CampaignShard;
+import io.schism.nightly.internal.budget.DiskBudget;
+import io.schism.nightly.internal.budget.RunSizer;
+import io.schism.nightly.internal.budget.TimeBudget;
+import io.schism.nightly.internal.plan.CampaignPlan;
+import io.schism.nightly.internal.plan.CampaignTarget;
+import io.schism.nightly.internal.plan.Matrix;
+import io.schism.nightly.internal.plan.MatrixFile;
+import io.schism.nightly.internal.plan.MatrixOptions;
+import io.schism.nightly.internal.plan.PinnedBuilds;
+import io.schism.nightly.internal.plan.PlanOptions;
+import io.schism.nightly.internal.plan.PlannedRun;
+import io.schism.nightly.internal.plan.Regressions;
+import io.schism.nightly.internal.plan.Steering;
+import io.schism.nightly.internal.plan.StoredPlan;
+import io.schism.nightly.internal.plan.TargetResolver;
+import io.schism.nightly.internal.process.RunProcess;
+import io.schism.nightly.internal.process.Runner;
+import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.report.CampaignReport;
+import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.report.CampaignScope;
+import io.schism.nightly.internal.report.EarlierCampaigns;
+import io.schism.nightly.internal.report.Gate;
+import io.schism.nightly.internal.report.Purpose;
+import io.schism.nightly.internal.triage.Triage;
+import io.schism.results.spi.store.AtomicFile;
+import io.schism.results.spi.store.RunStoreException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/**
+ * A campaign: many runs under one time budget, with one verdict. The canary, a run with a known bug that must be
+ * detected, comes first. The regression files and the unresolved failures of earlier campaigns follow. Each target then
+ * gets a search in lock-step, and the combinations of workload and faults that were tested least recently, as adjusted
+ * by {@link Steering} and {@link RunSizer}. Part of the budget is reserved for shrinking new failures.
+ *
+ * <p>Call {@link #run} once. {@link #stop} is thread-safe.
+ */
+public final class Campaign {
+
+    private static final Duration SECOND = Duration.ofSeconds(1);
+
+    /** After {@code budget / CANARY_BUDGET_DIVISOR}, further attempts of the canary wait for the end of the plan. */
+    private static final int CANARY_BUDGET_DIVISOR = 10;
+
+    /** The campaign ends when this many consecutive runs of the plan are too long for the remaining time. */
+    private static final int MAX_OVERSIZED_RUNS = 8;
+
+    private final CampaignDirectory campaignDirectory;
+    private final Matrix matrix;
+    private final PlanOptions planOptions;
+    private final Baseline baseline;
+    private final Gate gate;
+    private final StoredPlan storedPlan;
+    private final TimeBudget time;
+    private final RunSizer sizer;
+    private final DiskBudget disk;
+    private final Consumer<String> progress;
+    private final Runner process;
+    private final RunExecutor executor;
+    private final JobScheduler scheduler;
+    private final Triage triage;
+    private final CampaignShrinker shrinker;
+
+    /** The targets of the plan, without the explorations that have turned out to be impossible. */
+    private List<CampaignTarget> targets;
+
+    /** Whether this process continues a campaign that was interrupted. */
+    private final boolean resumed;
+
+    private Map<Purpose, PlannedRun> regressions = Map.of();
+
+    /** Why some regression files cannot be played, which prevents a valid verdict. */
+    private Optional<String> unplayable = Optional.empty();
+
+    /** The number of runs that this process has completed, excluding canaries. */
+    private int completedRuns;
+    /** The planned runs that were skipped because their target kept failing without a verdict. */
+    private int skippedRuns;
+    /** The consecutive planned runs that were not started because they could not finish. */
+    private int oversizedRuns;
+
+    /**
+     * Creates a campaign, or resumes the one in {@code campaignDirectory}. If that campaign had another matrix or
+     * build, the new one gets a sibling directory.
+     *
+     * @param schism the command that starts Schism, without a subcommand
+     * @param campaignDirectory the directory of the first campaign with this name
+     * @param budget the time limit, including time spent before an interruption
+     * @param matrix what to test
+     * @param planOptions the source of the plan, and the runs of it to execute
+     * @param baseline the failures that do not fail the campaign
+     * @param keep the directory size in bytes above which runs are reduced to their summaries
+     * @param progress receives a progress line for each run
+     * @param clock a monotonic clock in nanoseconds
+     * @throws UsageException if the matrix or the plan is invalid, or the campaign was started with another
+     *     plan
+     * @throws EnvironmentException if nothing can be tested on this machine
+     */
+    public Campaign(
+            Plugins plugins,
+            List<String> schism,
+            CampaignDirectory campaignDirectory,
+            Duration budget,
+            MatrixOptions matrix,
+            PlanOptions planOptions,
+            Baseline baseline,
+            long keep,
+            Consumer<String> progress,
+            LongSupplier clock) {
+        this(
+                plugins,
+                schism,
+                campaignDirectory,
+                budget,
+                matrix,
+                planOptions,
+                baseline,
+                keep,
+                progress,
+                clock,
+                (read, lines) -> TargetResolver.resolve(read, lines).stream()
+                        .map(target -> target.pinned(plugins))
+                        .toList(),
+                directory -> new RunProcess(schism, directory));
+    }
+
+    /**
+     * Like the public constructor, with the parts that execute programs.
+     *
+     * @param runners returns a runner that stores its runs below a directory
+     */
+    Campaign(
+            Plugins plugins,
+            List<String> schism,
+            CampaignDirectory campaignDirectory,
+            Duration budget,
+            MatrixOptions matrix,
+            PlanOptions planOptions,
+            Baseline baseline,
+            long keep,
+            Consumer<String> progress,
+            LongSupplier clock,
+            BiFunction<Matrix, Consumer<String>, List<CampaignTarget>> findTargets,
+            Function<Path, Runner> runners) {
+        long startNanos = clock.getAsLong();
+        Matrix written = matrix.read(plugins);
+        this.matrix = written.withBuildsAt(matrix.sentBuilds());
+        this.planOptions = planOptions;
+        this.baseline = baseline;
+        this.gate = this.matrix.gate(baseline);
+        // Several targets can have the same thing to say.
+        Set<String> said = ConcurrentHashMap.newKeySet();
+        List<CampaignTarget> found = findTargets.apply(this.matrix, line -> {
+            if (said.add(line)) {
+                progress.accept(line);
+            }
+        });
+        this.campaignDirectory = directoryFor(campaignDirectory, written, found, progress);
+        this.storedPlan = loadOrMakePlan(found);
+        this.targets = storedPlan.targets();
+        this.resumed = CampaignShard.read(this.campaignDirectory.path())
+                .filter(CampaignShard::resumable)
+                .isPresent();
+        this.time = new TimeBudget(
+                this.campaignDirectory,
+                budget,
+                targets.stream().filter(CampaignTarget::usable).count(),
+                clock,
+                startNanos);
+        this.sizer = new RunSizer(time, targets);
+        this.disk = DiskBudget.withEarlier(this.campaignDirectory, keep, gate, progress);
+        this.progress = progress;
+        this.process = runners.apply(this.campaignDirectory.path());
+        this.triage = new Triage(
+                plugins, schism, runners, targets, this.campaignDirectory, planOptions, time, disk, progress);
+        this.shrinker = new CampaignShrinker(plugins, schism, targets, this.campaignDirectory, time, progress);
+        this.executor = new RunExecutor(
+                this.matrix,
+                targets,
+                triage,
+                this.campaignDirectory,
+                process,
+                planOptions.capacity().jobs(),
+                time,
+                sizer,
+                disk,
+                progress);
+        this.scheduler =
+                new JobScheduler(plugins, this.campaignDirectory, executor, time, gate, planOptions.capacity());
+        triage.beforeTrial(scheduler::vacate);
+        shrinker.useMachine(planOptions.capacity(), scheduler::vacate);
+    }
+
+    /** Returns the first of a directory and its numbered siblings that has no runs of another matrix or build. */
+    private static CampaignDirectory directoryFor(
+            CampaignDirectory first, Matrix matrix, List<CampaignTarget> targets, Consumer<String> progress) {
+        CampaignDirectory directory = first;
+        for (int number = 2; !directory.runs().isEmpty(); number++) {
+            if (MatrixFile.of(matrix.plugins(), directory).definesSameCampaign(matrix)
+                    && StoredPlan.in(directory.path())
+                            .flatMap(plan -> plan.otherBuilds(targets))
+                            .isEmpty()) {
+                return directory;
+            }
+            directory = first.another(number);
+        }
+        if (!directory.name().equals(first.name())) {
+            progress.accept("campaign " + first.name() + " had another build or matrix, so this is a new one");
+        }
+        return directory;
+    }
+
+    /** Returns the plan that the campaign has followed so far, or else the given one, or else a new one. */
+    private StoredPlan loadOrMakePlan(List<CampaignTarget> found) {
+        Optional<StoredPlan> given = planOptions.file().map(StoredPlan::read);
+        Optional<StoredPlan> followed =
+                campaignDirectory.runs().isEmpty() ? Optional.empty() : StoredPlan.in(campaignDirectory.path());
+        followed.ifPresent(plan -> {
+            if (given.filter(other -> !other.digest().equals(plan.digest())).isPresent()
+                    || planOptions.seed().filter(seed -> seed != plan.seed()).isPresent()) {
+                throw new UsageException("campaign " + campaignDirectory.name()
+                        + " was started with another --seed or --plan; choose a new --name");
+            }
+        });
+
+        if (found.stream().noneMatch(CampaignTarget::usable)) {
+            throw new EnvironmentException("nothing can be tested on this machine; see the skipped targets above");
+        }
+        Optional<StoredPlan> stored = followed.or(() -> given);
+        stored.ifPresent(plan -> plan.requireWithin(matrix, found));
+        return stored.orElseGet(
+                () -> StoredPlan.of(matrix.plugins(), campaignDirectory, found, planOptions.seed(), gate));
+    }
+
+    /** Writes the plan to a file, for shards on other machines, and returns its description. */
+    public String writePlan(Path file) {
+        matrix.requireFaultsOn(targets);
+        AtomicFile.write(file, storedPlan.json());
+        return storedPlan.describe();
+    }
+
+    /**
+     * Runs until the budget is spent, and updates the report after each run.
+     *
+     * @throws UsageException if the matrix lists a fault that no target has
+     * @throws RunStoreException if another process is running this campaign
+     */
+    public CampaignReport run() {
+        matrix.requireFaultsOn(targets);
+        try (CampaignDirectory.Lock lock = campaignDirectory.lock()) {
+            try {
+                return runLocked();
+            } catch (PinnedBuilds.ReplacedException e) {
+                scheduler.finishAfterReplacement(progress);
+                return report(EarlierCampaigns.before(campaignDirectory), String.valueOf(e.getMessage()), true);
+            } finally {
+                scheduler.stop(); // after an error, runs may still be in progress
+            }
+        }
+    }
+
+    /** Returns the campaign's directory. */
+    public CampaignDirectory campaignDirectory() {
+        return campaignDirectory;
+    }
+
+    /**
+     * Describes what a campaign with these arguments would run. Writes nothing, executes no program that the matrix
+     * names, and contacts none of its hosts.
+     *
+     * @throws UsageException if the matrix is invalid
+     */
+    public static List<String> preview(
+            Plugins plugins,
+            CampaignDirectory campaignDirectory,
+            Duration budget,
+            MatrixOptions matrix,
+            PlanOptions planOptions,
+            Baseline baseline,
+            Consumer<String> progress) {
+        return new Campaign(
+                        plugins,
+                        List.of(),
+                        campaignDirectory,
+                        budget,
+                        matrix,
+                        planOptions,
+                        baseline,
+                        Long.MAX_VALUE,
+                        progress,
+                        System::nanoTime,
+                        TargetResolver::preview,
+                        directory -> new RunProcess(List.of(), directory))
+                .plan();
+    }
+
+    private List<String> plan() {
+        long runs = sizer.estimateRuns(campaignDirectory.runs());
+        return new CampaignPlan(matrix.plugins(), storedPlan).lines(Math.min(runs, planOptions.maxRuns()));
+    }
+
+    private CampaignReport runLocked() {
+        disk.retryIfFull(time, () -> {
+            matrix.file().write(campaignDirectory);
+            CampaignTarget.write(targets, campaignDirectory);
+            BaselineFile.store(baseline, campaignDirectory);
+            campaignDirectory.write(StoredPlan.FILE, storedPlan.json());
+            share(inProgressStatus(), true).write(campaignDirectory);
+        });
+        progress.accept(storedPlan.describe());
+        CampaignScope scope = CampaignTarget.scope(targets, "", List.of());
+        scope.references().forEach(progress);
+        if (planOptions.shard() == 1) {
+            scope.describeUnavailable().ifPresent(progress);
+        }
+        EarlierCampaigns earlier = EarlierCampaigns.before(campaignDirectory);
+        earlier.warnings().forEach(progress);
+        triage.beforeComparison(() -> report(earlier, inProgressStatus(), true));
+        scheduler.adoptOrphans(progress);
+        triage.comparePending(gate);
+
+        CampaignPlan plan = new CampaignPlan(matrix.plugins(), storedPlan);
+        Steering steering = new Steering(matrix, storedPlan.targets(), executor::unexplorableReason);
+        Set<Purpose> completed = executor.completed(gate);
+        if (!campaignDirectory.runs().isEmpty()) {
+            progress.accept(
+                    "resuming after " + Formats.count(campaignDirectory.runs().size(), "run") + " of this campaign");
+        }
+        executor.canary(gate, () -> time.spent().compareTo(time.total().dividedBy(CANARY_BUDGET_DIVISOR)) < 0);
+        regressions.forEach((purpose, replay) -> {
+            if (!completed.contains(purpose) && time.hasTimeForRun(Duration.ZERO)) {
+                executor.executeWithRetry(purpose, replay, gate);
+            }
+        });
+        CampaignReport report = report(earlier, inProgressStatus(), true);
+        shrinker.shrinkNewFailures(report);
+        // Every shard and every resumed campaign walks through the whole plan, and skips the runs that belong to
+        // another shard or are already complete.
+        while (plan.number() < planOptions.maxRuns() && oversizedRuns < MAX_OVERSIZED_RUNS && !time.stopped()) {
+            PlannedRun planned = plan.next();
+            Purpose purpose = new Purpose.Planned(plan.number());
+            if (!planOptions.includes(plan.number()) || completed.contains(purpose)) {
+                continue;
+            }
+            planned = plan.isRerun()
+                    ? steering.replaceIfImpossible(planned)
+                    : steering.adjust(planned, campaignDirectory.runs());
+            boolean shares = scheduler.awaitTurn(purpose, planned);
+            if (executor.adapterFailure().isPresent()) {
+                break;
+            }
+            Optional<PlannedRun> sized = nextAttempt(purpose, planned);
+            if (sized.isEmpty()) {
+                oversizedRuns++;
+                continue;
+            }
+            oversizedRuns = 0;
+            planned = sized.get();
+            if (executor.isBackingOff(planned.target())) {
+                skippedRuns++;
+                TimeBudget.pause(SECOND);
+            } else {
+                if (shares) {
+                    scheduler.start(purpose, planned);
+                } else if (execute(purpose, planned, steering)) {
+                    completedRuns++;
+                }
+                report = report(earlier, inProgressStatus(), true);
+                disk.enforce();
+            }
+            if (shrinker.onlyReserveIsLeft() && triage.continueUndecided(gate)) {
+                report = report(earlier, inProgressStatus(), true);
+            }
+            shrinker.shrinkNewFailures(report);
+        }
+        scheduler.finish();
+        completedRuns += scheduler.completedRuns();
+        var unused = triage.continueUndecided(gate);
+        shrinker.shrinkRemainingFailures(report(earlier, inProgressStatus(), true));
+        if (campaignDirectory.runs().stream().anyMatch(CampaignRun::canary)) {
+            executor.canary(gate, () -> time.fitsBeforeDeadline(time.neededForCanary()));
+        }
+        scheduler.cleanKilledRuns(progress);
+        executor.removeLeakedContainers();
+        disk.releaseData();
+        disk.enforce();
+        return report(earlier, missing(), time.stopped());
+    }
+
+    /** Returns the sized run, or the retry that an interruption has left due; empty if it could not finish. */
+    private Optional<PlannedRun> nextAttempt(Purpose purpose, PlannedRun planned) {
+        List<CampaignRun> runs = campaignDirectory.runs();
+        Optional<PlannedRun> retry = executor.retryOf(purpose);
+        return retry.isPresent() ? retry.filter(run -> sizer.allowsRetry(run, runs)) : sizer.fit(planned, runs);
+    }
+
+    /** Executes a run, or its replacement if it cannot be explored. Returns whether it counts. */
+    private boolean execute(Purpose purpose, PlannedRun planned, Steering steering) {
+        planned.announcement().ifPresent(progress);
+        boolean counts = executor.executeWithRetry(purpose, planned, gate);
+        Optional<String> reason = executor.unexplorableReason(planned.target());
+        if (reason.isEmpty()) {
+            return counts;
+        }
+        targets = targets.stream()
+                .map(target -> target.exploredAs().equals(planned.target()) ? target.unexplored(reason.get()) : target)
+                .toList();
+        disk.retryIfFull(time, () -> CampaignTarget.write(targets, campaignDirectory));
+        List<CampaignRun> runs = campaignDirectory.runs();
+        Optional<PlannedRun> replacement = sizer.fit(steering.replaceIfImpossible(planned), runs);
+        return replacement.isPresent() && executor.executeWithRetry(purpose, replacement.get(), gate);
+    }
+
+    /** Returns the status of an unfinished campaign, which remains in the report if the process is killed. */
+    private String inProgressStatus() {
+        return "this campaign has not finished: " + time.describeElapsed() + " elapsed";
+    }
+
+    /** Describes the requested work that was not done; empty if there is none. */
+    private String missing() {
+        if (time.stopped()) {
+            return "the campaign was stopped after " + time.describeElapsed();
+        }
+        Optional<String> unproven = executor.adapterFailure()
+                .or(() -> unplayable)
+                .or(() -> Regressions.unproven(regressions, campaignDirectory.runs(), gate));
+        if (unproven.isPresent()) {
+            return unproven.get();
+        }
+        // A campaign that was interrupted just before its end has nothing left to run, but has done its work.
+        if (completedRuns == 0 && (!resumed || campaignDirectory.runs().stream().allMatch(CampaignRun::canary))) {
+            if (oversizedRuns == 0) {
+                return "no run was executed: no planned run is left; increase --max-runs or choose a new --name";
+            }
+            return "no run was executed: " + time.describeElapsed()
+                    + " elapsed, and no planned run could finish in the rest; increase --budget";
+        }
+        if (skippedRuns * 100.0 > gate.maxUnknown() * (completedRuns + skippedRuns)) {
+            return "repeated harness errors made the campaign skip " + Formats.count(skippedRuns, "planned run");
+        }
+        return planOptions.shards() > 1 ? "" : matrix.untested(targets, campaignDirectory.runs(), isShort());
+    }
+
+    private boolean isShort() {
+        return time.isShort(planOptions.shards());
+    }
+
+    /** Writes the report and the shard's progress. */
+    private CampaignReport report(EarlierCampaigns earlier, String missing, boolean resumable) {
+        List<String> omitted = isShort() ? matrix.omitted(targets, campaignDirectory.runs()) : List.of();
+        CampaignReport report =
+                new CampaignReport(campaignDirectory, earlier, CampaignTarget.scope(targets, missing, omitted), gate);
+        disk.retryIfFull(time, () -> {
+            campaignDirectory.write(report);
+            share(missing, resumable).write(campaignDirectory);
+        });
+        return report;
+    }
+
+    private CampaignShard share(String missing, boolean resumable) {
+        return new CampaignShard(
+                planOptions.shard(),
+                planOptions.shards(),
+                time.spent().toMillis(),
+                missing,
+                resumable,
+                storedPlan.digest(),
+                isShort());
+    }
+
+    /**
+     * Replays the reproducers in a directory before the planned runs. Call this before {@link #run}.
+     *
+     * @throws UsageException if the directory or one of its files is unreadable or damaged
+     */
+    public void replayFirst(Path directory) {
+        // They are not part of the plan that shards divide.
+        if (planOptions.shard() == 1) {
+            regressions = Regressions.plan(directory, matrix.plugins(), targets, progress);
+            unplayable = Regressions.unplayable(directory);
+            unplayable.ifPresent(progress);
+        }
+    }
+
+    /** Stops the current runs early and starts no further runs. */
+    public void stop() {
+        time.stop();
+        triage.stop();
+        shrinker.stop();
+        scheduler.stop();
+    }
+
+    /**
+     * Sets whether runs stop at their first violation that the baseline does not accept, which is the default. Call
+     * this before {@link #run}.
+     */
+    public void failFast(boolean enabled) {
+
+        process.failFast(enabled);
+    }
+}

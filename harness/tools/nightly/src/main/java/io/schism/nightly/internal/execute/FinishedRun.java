@@ -1,0 +1,192 @@
+package io.schism.nightly.internal.execute;
+
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Verdict;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.StatusRule;
+import io.schism.nightly.internal.plan.PinnedBuilds;
+import io.schism.nightly.internal.plan.PlannedRun;
+import io.schism.nightly.internal.process.RunProcess.ProcessOutcome;
+import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.report.CampaignMetrics;
+import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.report.CampaignRun.Explanation;
+import io.schism.nightly.internal.report.Purpose;
+import io.schism.nightly.internal.report.RunExecution;
+import io.schism.nightly.internal.report.RunFindings;
+import io.schism.nightly.internal.report.RunRequest;
+import io.schism.results.spi.comparison.ReferenceComparison;
+import io.schism.results.spi.report.CommandLine;
+import io.schism.results.spi.spec.Needs;
+import io.schism.results.spi.spec.TestFile;
+import io.schism.results.spi.spec.TestSpec;
+import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunFile;
+import io.schism.results.spi.store.RunStore;
+import io.schism.results.spi.store.RunStoreException;
+import io.schism.results.spi.verdict.Assessment;
+import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.Status;
+import java.nio.file.Files;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A run of a campaign whose process has ended.
+ *
+ * @param options the options of its target, as the user has given them
+ * @param replay what the replay of a regression file has printed; empty for other runs
+ * @param searched what a search has printed; empty for other runs
+ */
+record FinishedRun(
+        Purpose purpose,
+        PlannedRun planned,
+        TestSpec options,
+        Instant started,
+        ProcessOutcome outcome,
+        Optional<ReplayCounts> replay,
+        Optional<SearchCounts> searched) {
+    /** The part of the output of {@code replay --json} that says whether the recorded bug showed. */
+    record ReplayCounts(long failed) {}
+
+    /** The part of the output of {@code explore --json} that a search may not have stored. */
+    record SearchCounts(long episodes, @Nullable Needs needs) {}
+
+    /**
+     * Reads what the run has stored. The record does not depend on the baseline, which a merge may replace. A run with
+     * damaged files is inconclusive, and keeps a violation that it has reported.
+     *
+     * @throws PinnedBuilds.ReplacedException if it has not used these builds
+     */
+    CampaignRun read(CampaignDirectory campaign, Plugins plugins, PinnedBuilds builds) {
+        List<Failure> failures = List.of();
+        try {
+            Optional<RunDirectory> stored =
+                    Optional.ofNullable(outcome.directory()).map(RunStore::open);
+            failures = stored.map(FinishedRun::ownFailures).orElse(List.of());
+            Optional<CheckResult> result = stored.flatMap(RunDirectory::readVerdict);
+            Optional<String> incomplete = stored.isPresent() ? incomplete(result, failures) : Optional.empty();
+            return read(stored, result, failures, incomplete, campaign, plugins, builds);
+        } catch (RunStoreException damaged) {
+            return read(
+                    Optional.empty(),
+                    Optional.empty(),
+                    failures,
+                    Optional.of(String.valueOf(damaged.getMessage())),
+                    campaign,
+                    plugins,
+                    builds);
+        }
+    }
+
+    private CampaignRun read(
+            Optional<RunDirectory> stored,
+            Optional<CheckResult> result,
+            List<Failure> failures,
+            Optional<String> incomplete,
+            CampaignDirectory campaign,
+            Plugins plugins,
+            PinnedBuilds builds) {
+        Optional<ReferenceComparison> search = stored.flatMap(run -> RunFile.COMPARISON.read(run.path()));
+        stored.ifPresent(builds.tested()::requireUsedBy);
+        search.ifPresent(
+                found -> builds.reference().requireDigest(found.reference().sha256()));
+        Map<String, Double> metrics = new HashMap<>(CampaignMetrics.of(result.orElse(null)));
+        search.map(ReferenceComparison::episodes)
+                .or(() -> searched.map(SearchCounts::episodes))
+                .ifPresent(episodes -> metrics.put(CampaignMetrics.EPISODES, episodes.doubleValue()));
+
+        CampaignRun run = new CampaignRun(
+                purpose,
+                new RunRequest(
+                        planned.target(),
+                        planned.workload(),
+                        planned.faults(),
+                        CommandLine.withPlugin(plugins.path(), planned.arguments()),
+                        plugins.path().orElse(""),
+                        planned.test()),
+                new RunExecution(
+                        started,
+                        outcome.took().toMillis(),
+                        outcome.failedFast(),
+                        Optional.ofNullable(outcome.directory())
+                                .map(directory ->
+                                        campaign.path().relativize(directory).toString())
+                                .orElse(""),
+                        metrics,
+                        Baseline.verifiedLabels(
+                                stored.map(RunDirectory::readFaults).orElse(List.of()))),
+                new RunFindings(
+                        verdict(failures, stored.isPresent() && incomplete.isEmpty()),
+                        outcome.reason(),
+                        failures,
+                        incomplete.orElse("")),
+                stored.filter(found -> !(purpose instanceof Purpose.Canary))
+                        .map(found -> builds.tested().sha256().isEmpty()
+                                ? Explanation.of(found)
+                                : Explanation.of(found, builds.tested().description()))
+                        .map(found -> diagnosed(found, stored.get(), result, failures, plugins))
+                        .orElse(Explanation.NONE)
+                        .withObstacles(result.map(Assessment::obstacles).orElse(List.of())));
+        return search.map(run::withSearch).orElse(run);
+    }
+
+    private Explanation diagnosed(
+            Explanation explanation,
+            RunDirectory run,
+            Optional<CheckResult> result,
+            List<Failure> failures,
+            Plugins plugins) {
+        return run.readInfo()
+                .flatMap(info -> plugins.findSystem(info.system())
+                        .map(system -> new RunDiagnoses(system, options, info, run.readFaults())))
+                .map(diagnoses -> explanation.withDiagnoses(
+                        diagnoses.of(failures, result, searched.map(SearchCounts::needs)),
+                        result.map(diagnoses::excused).orElse(List.of())))
+                .orElse(explanation);
+    }
+
+    /** Returns the test that the run has stored; empty if it stored none. */
+    TestSpec playedTest() {
+        return Optional.ofNullable(outcome.directory())
+                .map(directory -> directory.resolve(TestFile.NAME))
+                .filter(Files::isRegularFile)
+                .map(TestFile::read)
+                .orElse(TestSpec.EMPTY);
+    }
+
+    /** Omits the old and undecided failures of an episode, which the comparison of a search lists for all episodes. */
+    private static List<Failure> ownFailures(RunDirectory run) {
+        return run.readFailures().stream()
+                .filter(failure -> StatusRule.of(failure.comparison()) == Status.NEW)
+                .toList();
+    }
+
+    private @Nullable Verdict verdict(List<Failure> failures, boolean complete) {
+        if (outcome.verdict() == null) {
+            return null;
+        }
+        if (!failures.isEmpty() || outcome.verdict() == Verdict.INVALID) {
+            return Verdict.INVALID;
+        }
+        return complete ? Verdict.VALID : Verdict.UNKNOWN;
+    }
+
+    /** Returns why the run did not test all that it was to. */
+    private Optional<String> incomplete(Optional<CheckResult> result, List<Failure> failures) {
+        if (result.isEmpty()) {
+            return Optional.of("the run stored no verdict");
+        }
+        // Doubts about accepted failures depend on the baseline, so the gate derives them anew.
+        boolean dependsOnBaseline = replay.isEmpty() && !failures.isEmpty();
+        return Assessment.of(result.get())
+                .incompleteReason()
+                .or(() -> Optional.of(outcome.reason())
+                        .filter(reason -> outcome.verdict() == Verdict.UNKNOWN && !dependsOnBaseline));
+    }
+}

@@ -1,0 +1,150 @@
+package io.schism.nightly.internal.execute;
+
+import io.schism.api.spi.bugs.KnownBugs;
+import io.schism.api.system.DatabaseProvider;
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Evidence;
+import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.core.spi.verdict.UserSettings;
+import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.results.spi.comparison.ReferenceComparison.Finding;
+import io.schism.results.spi.run.RunInfo;
+import io.schism.results.spi.spec.KnownBug;
+import io.schism.results.spi.spec.Need;
+import io.schism.results.spi.spec.Needs;
+import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
+import io.schism.results.spi.verdict.Diagnosis;
+import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.ReferenceEvidence;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Says what the failures of a run were seen with, before any shrinking: the faults just before each, and the settings
+ * that the campaign or the run has added to the user's. Immutable.
+ */
+final class RunDiagnoses {
+    private final RunInfo info;
+    private final List<FaultPeriod> faults;
+    private final List<KnownBug> bugs;
+    private final UserSettings user;
+
+    /**
+     * Prepares to diagnose a run.
+     *
+     * @param target the options that the user has given
+     */
+    RunDiagnoses(DatabaseProvider system, TestSpec target, RunInfo info, List<FaultPeriod> faults) {
+        this.info = info;
+        this.faults = faults.stream()
+                .filter(fault -> fault.verified() && !fault.stallsHarness())
+                .toList();
+        bugs = KnownBugs.listedBy(system);
+        user = new UserSettings(system, List.of(), target.get(TestKey.SET).keySet(), true);
+    }
+
+    /**
+     * Returns the diagnoses of failures, by {@link CampaignRun#keyOf their keys}.
+     *
+     * @param result the result of the run's checkers
+     * @param ofSchedule what the reproducer has, if the run is a search
+     */
+    Map<String, Diagnosis> of(List<Failure> failures, Optional<CheckResult> result, Optional<Needs> ofSchedule) {
+        return failures.stream()
+                .collect(Collectors.toMap(
+                        CampaignRun::keyOf,
+                        failure -> diagnose(effectOf(failure, result), failure.bug(), failure.time(), ofSchedule),
+                        (first, later) -> first));
+    }
+
+    /** A history that is not linearizable has one anomaly, and only its evidence tells what a client saw. */
+    private static Anomaly effectOf(Failure failure, Optional<CheckResult> result) {
+        Optional<String> label = result.filter(any -> failure.anomaly().equals(Anomaly.NONLINEARIZABLE))
+                .flatMap(failure::evidenceIn)
+                .map(Evidence::label);
+        return Stream.of(Anomaly.LOST_WRITE, Anomaly.STALE_READ)
+                .filter(effect -> label.equals(Optional.of(effect.label())))
+                .findFirst()
+                .orElse(failure.anomaly());
+    }
+
+    /** Returns the broken rules of Raft that known bugs of a release explain, and that the verdict has left out. */
+    List<Finding> excused(CheckResult result) {
+        return result.find(ProtocolReport.NAME).stream()
+                .flatMap(protocol -> protocol.details(ProtocolReport.class).stream()
+                        .flatMap(report -> report.findings().stream())
+                        .filter(found -> !found.fails(ProtocolReport.modeOf(protocol))))
+                .flatMap(found -> found.knownBug().flatMap(this::find).filter(bug -> !bug.documented()).stream()
+                        .map(bug -> excused(found, bug)))
+                .toList();
+    }
+
+    private Finding excused(ProtocolReport.Finding found, KnownBug bug) {
+        Anomaly rule = Anomaly.of(found.rule());
+        return new Finding(
+                rule,
+                1,
+                found.describe(),
+                "",
+                0,
+                List.of(),
+                bug.id(),
+                bug.caveat(info.softwareVersion()).orElse(""),
+                new ReferenceEvidence.KnownInReference(),
+                diagnose(rule, bug.id(), OptionalLong.of(found.time()), Optional.empty()));
+    }
+
+    private Optional<KnownBug> find(String id) {
+        return bugs.stream().filter(bug -> bug.id().equals(id)).findFirst();
+    }
+
+    private Diagnosis diagnose(Anomaly anomaly, String bugId, OptionalLong time, Optional<Needs> ofSchedule) {
+        Optional<KnownBug> bug = find(bugId);
+        Map<String, String> settings = new HashMap<>(info.settings());
+        // The entry of a known bug names the settings that matter.
+        bug.ifPresent(known -> settings.keySet().retainAll(known.settingNames()));
+        Needs needs = ofSchedule.orElseGet(() -> user.needs(
+                faultsBefore(time, bug).stream()
+                        .map(fault -> Need.of(fault.family(), fault.variant()))
+                        .toList(),
+                settings,
+                info.nodes().size(),
+                false));
+        return Diagnosis.of(anomaly, bug, info.softwareVersion(), needs);
+    }
+
+    /**
+     * Returns the faults that were active at a violation, or else the last one before it, or all if it has no time.
+     * Of a known bug, only those count that its entry names, if the run had any.
+     */
+    private List<FaultPeriod> faultsBefore(OptionalLong time, Optional<KnownBug> bug) {
+        long at = time.orElse(Long.MAX_VALUE);
+        List<FaultPeriod> earlier =
+                faults.stream().filter(fault -> fault.from() <= at).toList();
+        List<FaultPeriod> named = earlier.stream()
+                .filter(fault -> bug.stream()
+                        .flatMap(known -> known.matches().stream())
+                        .flatMap(match -> match.after().stream())
+                        .anyMatch(after -> after.faults().contains(fault.family())))
+                .toList();
+        List<FaultPeriod> suspects = named.isEmpty() ? earlier : named;
+        if (time.isEmpty()) {
+            return suspects;
+        }
+        List<FaultPeriod> active =
+                suspects.stream().filter(fault -> fault.to() >= at).toList();
+        return active.isEmpty()
+                ? suspects.stream().max(Comparator.comparingLong(FaultPeriod::to)).stream()
+                        .toList()
+                : active;
+    }
+}

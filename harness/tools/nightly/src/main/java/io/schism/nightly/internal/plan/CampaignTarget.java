@@ -1,0 +1,370 @@
+package io.schism.nightly.internal.plan;
+
+import io.schism.api.system.TestDefaults;
+import io.schism.base.spi.json.Json;
+import io.schism.base.spi.secret.Secrets;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.nemesis.plan.FaultLabel;
+import io.schism.nemesis.spi.catalog.FaultCatalog;
+import io.schism.nemesis.spi.crash.CrashPointSweep;
+import io.schism.nemesis.spi.run.Scenarios;
+import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.report.CampaignScope;
+import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
+import io.schism.results.spi.store.JsonLines;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A campaign target: one version of a system in one environment. Immutable.
+ *
+ * @param name the display name, such as {@code etcd 3.4.23, local}
+ * @param options the keys of a test that select the target
+ * @param workloads the supported workloads, excluding those that exist only for {@code schism learn}
+ * @param faults the labels of the available fault variants
+ * @param weight the target's relative share of the runs
+ * @param leftOut the reason why each other fault variant is not used
+ * @param exploredAs the name of the target in lock-step, such as {@code etcd 3.4.23, lock-step}; empty if it is not
+ *     explored
+ * @param builds the tested build and its reference
+ */
+public record CampaignTarget(
+        String name,
+        TestSpec options,
+        List<String> workloads,
+        List<String> faults,
+        int weight,
+        Map<String, String> leftOut,
+        String exploredAs,
+        PinnedBuilds builds) {
+    /** The reason for leaving out a fault that is available, but that the matrix does not select. */
+    public static final String NOT_SELECTED = "not selected in nightly.yaml";
+
+    /** Starts the reason for leaving out a fault that no campaign uses. */
+    static final String ONLY_ON_DEMAND = "only schism test injects it";
+
+    private static final String FILE = "targets.jsonl";
+
+    private static final Scenarios SCENARIOS = Scenarios.forCluster(FaultCatalog.standard());
+
+    public CampaignTarget {
+        name = Secrets.anonymize(name);
+        exploredAs = Secrets.anonymize(exploredAs);
+        workloads = List.copyOf(workloads);
+        faults = List.copyOf(faults);
+        leftOut = Collections.unmodifiableMap(new TreeMap<>(leftOut));
+    }
+
+    /** Creates a target whose builds are not {@linkplain #pinned pinned} yet. */
+    public CampaignTarget(
+            String name,
+            TestSpec options,
+            List<String> workloads,
+            List<String> faults,
+            int weight,
+            Map<String, String> leftOut,
+            String exploredAs) {
+        this(name, options, workloads, faults, weight, leftOut, exploredAs, PinnedBuilds.UNKNOWN);
+    }
+
+    /** Returns a copy with the builds that are now on this machine. */
+    public CampaignTarget pinned(Plugins plugins) {
+        return new CampaignTarget(
+                name, options, workloads, faults, weight, leftOut, exploredAs, PinnedBuilds.of(plugins, options));
+    }
+
+    /** Returns the target that has a name, in real time or in lock-step. */
+    public static Optional<CampaignTarget> named(String name, List<CampaignTarget> targets) {
+        return targets.stream()
+                .filter(target -> target.name.equals(name) || target.exploredAs.equals(name))
+                .findFirst();
+    }
+
+    /** Returns whether this is its own reference, so that none of its failures can be a regression. */
+    public boolean unchanged() {
+        return builds.identical() && changedSettings().isEmpty();
+    }
+
+    /** Returns the names of the settings that the reference runs without. Kept settings are no part of the change. */
+    public Set<String> changedSettings() {
+        return keepsSettings() ? Set.of() : options.get(TestKey.SET).keySet();
+    }
+
+    /** Returns whether its runs have only the user's settings. */
+    boolean keepsSettings() {
+        return options.get(TestKey.KEEP_SETTINGS);
+    }
+
+    /** Returns whether a run may add settings of its own. A Compose file configures its nodes itself. */
+    private boolean variesSettings() {
+        return !options.has(TestKey.COMPOSE) && !keepsSettings();
+    }
+
+    /** Returns a target that has what either this one or the same one on another shard has. */
+    public CampaignTarget mergedWith(CampaignTarget other) {
+        Map<String, String> byBoth = new LinkedHashMap<>(leftOut);
+        byBoth.keySet().retainAll(other.leftOut.keySet());
+        return new CampaignTarget(
+                name,
+                options,
+                union(workloads, other.workloads),
+                union(faults, other.faults),
+                weight,
+                byBoth,
+                explores() ? exploredAs : other.exploredAs,
+                builds);
+    }
+
+    private static List<String> union(Collection<String> some, Collection<String> others) {
+        return Stream.concat(some.stream(), others.stream()).distinct().toList();
+    }
+
+    /** Describes its options, workloads and faults, a line for each. */
+    List<String> describe() {
+        List<String> lines = new ArrayList<>();
+        lines.add(name + ": " + String.join(" ", options.arguments()));
+        lines.add("  workloads  " + String.join(", ", workloads));
+        lines.add("  faults     " + describeFaults());
+        if (explores()) {
+            lines.add(
+                    "  explore    the first and then every fifth run, if the machine and the settings allow lock-step");
+        }
+        return lines;
+    }
+
+    /** Formats the faults, such as {@code kill (all, one), pause (all)}. */
+    private String describeFaults() {
+        return faults.stream()
+                .map(FaultLabel::parse)
+                .collect(Collectors.groupingBy(
+                        FaultLabel::fault,
+                        TreeMap::new,
+                        Collectors.mapping(FaultLabel::variant, Collectors.toCollection(TreeSet::new))))
+                .entrySet()
+                .stream()
+                .map(family -> family.getKey() + " (" + String.join(", ", family.getValue()) + ")")
+                .collect(Collectors.joining(", "));
+    }
+
+    /** Says what the failures of this target are compared with. */
+    String describeReference() {
+        if (!builds.hasReference()) {
+            return name + ": "
+                    + (builds.problem().isEmpty()
+                            ? "no reference, so every failure that is not in the baseline counts"
+                            : builds.problem());
+        }
+        if (unchanged()) {
+            return name + ": survey of " + builds.tested().description()
+                    + "; nothing is changed, so its failures are listed as old";
+        }
+        return name + ": " + builds.tested().description() + " against "
+                + builds.reference().description() + (builds.released() ? ", the release that it derives from" : "")
+                + (changedSettings().isEmpty() ? "" : ", without your settings");
+    }
+
+    /** Returns the scope of a campaign on these targets, given what else it lacks. */
+    public static CampaignScope scope(List<CampaignTarget> targets, String missing, List<String> omitted) {
+        List<CampaignTarget> usable =
+                targets.stream().filter(CampaignTarget::usable).toList();
+        return new CampaignScope(
+                Stream.concat(usable.stream().map(target -> target.builds.problem()), Stream.of(missing))
+                        .filter(text -> !text.isEmpty())
+                        .findFirst(),
+                omitted,
+                describeLeftOut(targets),
+                describeLeftOut(usable).stream()
+                        .filter(CampaignTarget::isUnavailable)
+                        .toList(),
+                usable.stream()
+                        .map(CampaignTarget::describeReference)
+                        .distinct()
+                        .toList());
+    }
+
+    /** Returns whether some runs use {@code schism explore}. */
+    public boolean explores() {
+        return !exploredAs.isEmpty();
+    }
+
+    /**
+     * Returns what a replay takes from this target instead of its recording: the environment and its confinement,
+     * programs, hosts and settings.
+     */
+    public TestSpec replayOverrides() {
+        return options.programsAndHosts()
+                .withOptional(TestKey.ENV, options.find(TestKey.ENV))
+                .withOptional(TestKey.CONFINE, options.find(TestKey.CONFINE))
+                .withSettings(options.get(TestKey.SET));
+    }
+
+    /** Returns a copy that is not explored, and lists the reason among what it leaves out. */
+    public CampaignTarget unexplored(String reason) {
+        Map<String, String> reasons = new TreeMap<>(leftOut);
+        reasons.put(CampaignRun.EXPLORE, reason);
+        return new CampaignTarget(name, options, workloads, faults, weight, reasons, "", builds);
+    }
+
+    /**
+     * Returns whether runs can use {@code --faults targeted}. Its scenarios use whatever the machine supports, so the
+     * matrix must select all of their faults that are available.
+     */
+    boolean allowsTargetedFaults() {
+        return SCENARIOS.anyPossibleWith(faults)
+                && unselected(SCENARIOS.faults()).isEmpty();
+    }
+
+    /** Returns why there are no targeted runs although the selected faults suffice for some scenarios. */
+    Optional<String> targetedLeftOutReason() {
+        if (!usable() || !SCENARIOS.anyPossibleWith(faults) || allowsTargetedFaults()) {
+            return Optional.empty();
+        }
+        List<String> families = unselected(SCENARIOS.faults()).stream()
+                .map(fault -> FaultLabel.parse(fault).fault())
+                .distinct()
+                .toList();
+        return Optional.of(
+                "the scenarios also need " + String.join(", ", families) + "; select these faults in nightly.yaml");
+    }
+
+    /** Returns those of the faults that the machine supports but the matrix does not select, sorted. */
+    private List<String> unselected(Collection<String> labels) {
+        return labels.stream()
+                .filter(fault -> !faults.contains(fault)
+                        && leftOut.getOrDefault(fault, NOT_SELECTED).equals(NOT_SELECTED))
+                .sorted()
+                .toList();
+    }
+
+    /** Returns whether runs can use {@code --faults crash-point}: the target has disks, and the matrix its faults. */
+    boolean allowsCrashPoints() {
+        return faults.contains("power@one")
+                && unselected(CrashPointSweep.FAULTS).isEmpty();
+    }
+
+    /** Returns whether faults are left out because they cannot be injected, and not by choice. */
+    private static boolean isUnavailable(CampaignScope.LeftOut row) {
+        return !row.reason().equals(NOT_SELECTED)
+                && !row.reason().startsWith(ONLY_ON_DEMAND)
+                && !row.faults().contains(Scenarios.ID);
+    }
+
+    /** Returns whether this target, under one of its names, offers a run with a workload and these faults. */
+    boolean offers(String target, String workload, List<String> labels) {
+        return CampaignRun.isExploration(workload, labels)
+                ? explores() && exploredAs.equals(target)
+                : name.equals(target) && workloads.contains(workload) && offers(labels);
+    }
+
+    /** Returns whether a run can use this value of {@code --faults}. */
+    boolean offers(List<String> labels) {
+        if (labels.equals(List.of(Scenarios.ID))) {
+            return allowsTargetedFaults();
+        }
+        return labels.equals(List.of(CrashPointSweep.ID))
+                ? allowsCrashPoints()
+                : !labels.isEmpty() && faults.containsAll(labels);
+    }
+
+    /** Returns the faults that the targets leave out, grouped by reason. A family stands for all of its variants. */
+    static List<CampaignScope.LeftOut> describeLeftOut(List<CampaignTarget> targets) {
+        List<CampaignScope.LeftOut> rows = new ArrayList<>();
+        for (CampaignTarget target : targets) {
+            Map<String, List<String>> byReason = new LinkedHashMap<>();
+            target.leftOut.forEach((fault, reason) -> {
+                String family = FaultLabel.parse(fault).fault();
+                boolean whole = !Matrix.selectsAny(family, target.faults)
+                        && target.leftOut.entrySet().stream()
+                                .filter(other -> Matrix.selectsAny(family, List.of(other.getKey())))
+                                .allMatch(other -> other.getValue().equals(reason));
+                byReason.computeIfAbsent(reason, key -> new ArrayList<>()).add(whole ? family : fault);
+            });
+            byReason.forEach((reason, names) -> rows.add(new CampaignScope.LeftOut(
+                    target.name, names.stream().distinct().toList(), reason)));
+            target.targetedLeftOutReason()
+                    .ifPresent(
+                            reason -> rows.add(new CampaignScope.LeftOut(target.name, List.of(Scenarios.ID), reason)));
+        }
+        return rows;
+    }
+
+    /** Returns whether some runs make snapshots frequent, as targeted ones do. */
+    boolean provokesSnapshots(Plugins plugins) {
+        return variesSettings()
+                && (allowsTargetedFaults() || !frequentSnapshots(plugins).isEmpty());
+    }
+
+    /**
+     * Returns the settings under which an isolated node soon needs a snapshot, apart from those that the target has.
+     */
+    Map<String, String> frequentSnapshots(Plugins plugins) {
+        Map<String, String> settings = new TreeMap<>();
+        options.find(TestKey.SYSTEM)
+                .flatMap(plugins::findSystem)
+                .filter(system -> variesSettings())
+                .ifPresent(system -> settings.putAll(TestDefaults.of(system).frequentSnapshotSettings()));
+        settings.keySet().removeAll(options.get(TestKey.SET).keySet());
+        return settings;
+    }
+
+    /**
+     * Returns the settings that enable the system's internal assertions; empty if the target already has one of them,
+     * or if its settings do not vary.
+     */
+    Map<String, String> selfChecks(Plugins plugins) {
+        Map<String, String> settings = options.find(TestKey.SYSTEM)
+                .flatMap(plugins::findSystem)
+                .map(system -> TestDefaults.of(system).selfCheckSettings())
+                .orElse(Map.of());
+        return !variesSettings()
+                        || !Collections.disjoint(
+                                settings.keySet(), options.get(TestKey.SET).keySet())
+                ? Map.of()
+                : new TreeMap<>(settings);
+    }
+
+    /**
+     * Returns whether a target from a stored plan stays within this one. It may have faults that the matrix selects but
+     * this machine lacks, which runs skip.
+     */
+    boolean covers(CampaignTarget stored, Matrix matrix) {
+        return options.equals(stored.options)
+                && !builds.differFrom(stored.builds)
+                && workloads.containsAll(stored.workloads)
+                && (explores() || !stored.explores())
+                && stored.faults.stream()
+                        .allMatch(fault ->
+                                matrix.allows(fault) && (faults.contains(fault) || leftOut.containsKey(fault)));
+    }
+
+    /** Returns whether the target has at least one workload and one fault. */
+    public boolean usable() {
+        return !workloads.isEmpty() && !faults.isEmpty();
+    }
+
+    /** Stores the targets in the campaign's directory, so that another machine can compute the coverage. */
+    public static void write(List<CampaignTarget> targets, CampaignDirectory campaign) {
+        StringBuilder lines = new StringBuilder();
+        targets.forEach(target ->
+                lines.append(Json.line(PlanFormats.TARGET.write(target))).append('\n'));
+        campaign.write(FILE, lines.toString());
+    }
+
+    /** Reads the targets that {@link #write} stored; empty if the file is missing. */
+    public static List<CampaignTarget> read(Path campaign) {
+        return JsonLines.read(campaign.resolve(FILE), PlanFormats.TARGET);
+    }
+}

@@ -1,0 +1,77 @@
+package io.schism.nightly.internal.plan;
+
+import io.schism.checkers.UsageException;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The options of {@code nightly} that select what to test. Those of a target apply to the only target of the file, or
+ * add one. Immutable.
+ *
+ * @param file the {@code nightly.yaml}
+ * @param switches the keys of the file that options set to true, such as {@code keep-settings}
+ * @param sentBuilds where a shard has received the builds, by their paths in the matrix and the options
+ */
+public record MatrixOptions(
+        Optional<Path> file,
+        Optional<String> system,
+        Optional<String> binary,
+        Optional<String> targetName,
+        Optional<String> against,
+        List<String> switches,
+        Map<String, String> sentBuilds) {
+    /**
+     * The keys of a test that a matrix can set. A campaign chooses the workload, the faults, the seed and the files of
+     * each run.
+     */
+    public static final List<TestKey<?>> TEST_KEYS = TestKey.all().stream()
+            .filter(key -> key.isOption() && key.section() != TestKey.Section.FAULTS)
+            // The other keys of a comparison have no meaning in real time.
+            .filter(key -> key.section() != TestKey.Section.COMPARISON || key.equals(TestKey.AGAINST))
+            .filter(key -> !List.<TestKey<?>>of(
+                            TestKey.WORKLOAD,
+                            TestKey.SEED,
+                            TestKey.ENDPOINTS,
+                            TestKey.RUNS,
+                            TestKey.FAIL_FAST,
+                            TestKey.KEEP_DATA)
+                    .contains(key))
+            .toList();
+
+    /** Creates the options of a campaign whose builds are where the user has named them. */
+    public MatrixOptions(
+            Optional<Path> file,
+            Optional<String> system,
+            Optional<String> binary,
+            Optional<String> targetName,
+            Optional<String> against) {
+        this(file, system, binary, targetName, against, List.of(), Map.of());
+    }
+
+    /** Returns the options that select a file as it is, or else everything. */
+    public static MatrixOptions of(Optional<Path> file) {
+        return new MatrixOptions(file, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    /**
+     * Reads the matrix, without running any program that it names.
+     *
+     * @throws UsageException if it is invalid
+     */
+    public Matrix read(Plugins plugins) {
+        return MatrixFile.read(
+                plugins,
+                file,
+                TestSpec.EMPTY
+                        .withOptional(TestKey.SYSTEM, system)
+                        .withOptional(TestKey.BINARY, binary)
+                        .withOptional(TestKey.TARGET_NAME, targetName)
+                        .withOptional(TestKey.AGAINST, against),
+                switches);
+    }
+}

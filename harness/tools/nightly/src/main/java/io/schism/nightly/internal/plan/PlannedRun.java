@@ -1,0 +1,307 @@
+package io.schism.nightly.internal.plan;
+
+import io.schism.api.system.TestDefaults;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.run.Replayer;
+import io.schism.nemesis.spi.crash.CrashPointSweep;
+import io.schism.nemesis.spi.run.Scenarios;
+import io.schism.nightly.internal.process.SharingRules;
+import io.schism.nightly.internal.report.CampaignMetrics;
+import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.results.spi.spec.FaultPlan;
+import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The specification of one run in a campaign. Immutable.
+ *
+ * @param target the name of the target
+ * @param workload the name of the workload, or {@value CampaignRun#EXPLORE}
+ * @param faults the fault labels, {@code "targeted"} or {@code "crash-point"}
+ * @param command the subcommand and, for a replay, its file
+ * @param test the test or, for a replay, what overrides its file
+ * @param extensible whether the campaign has chosen the time limit, and so may change it
+ */
+public record PlannedRun(
+        String target, String workload, List<String> faults, List<String> command, TestSpec test, boolean extensible) {
+    /** The faults of a run that provokes the installation of a snapshot. */
+    static final List<String> SNAPSHOT_FAULTS = List.of("partition@one");
+
+    private static final Duration SNAPSHOT_TIME_LIMIT = Duration.ofSeconds(42);
+    private static final Duration RANDOM_FAULT_INTERVAL = Duration.ofSeconds(2);
+
+    /** The time limit of a run with random faults, which is the shortest kind. */
+    public static final Duration RANDOM_TIME_LIMIT = Duration.ofSeconds(20);
+
+    /** A time limit that fits the scenarios of {@code --faults targeted} that provoke the main conditions. */
+    private static final Duration TARGETED_TIME_LIMIT = Duration.ofSeconds(35);
+
+    /** A time limit that leaves most of the run for crashes, after the points have been discovered. */
+    private static final Duration SWEEP_TIME_LIMIT = Duration.ofSeconds(90);
+
+    /** A sweep crashes one node at a time and then waits for all, so more nodes and their clients only slow it down. */
+    private static final int SWEEP_NODES = 3;
+
+    /** The keys of a target that also apply in lock-step. */
+    private static final Set<TestKey<?>> LOCK_STEP_KEYS = Set.of(
+            TestKey.SYSTEM, TestKey.BINARY, TestKey.SET, TestKey.KEEP_SETTINGS, TestKey.NODES, TestKey.TIME_LIMIT);
+
+    /** The time limit of a search in lock-step, which needs almost no time for setup and checking. */
+    private static final Duration EXPLORE_TIME_LIMIT = Duration.ofSeconds(60);
+
+    /**
+     * One run in this many enables the system's internal assertions. As many take frequent snapshots, and the
+     * others match production.
+     */
+    private static final int SELF_CHECK_PERIOD = 3;
+
+    /** One targeted run in this many keeps the system's production timeouts, as all runs with random faults do. */
+    private static final int PRODUCTION_TIMEOUTS_PERIOD = 4;
+
+    /** The time limit at which setup, the final phase and checking, about 30 s, take a fifth of a run. */
+    private static final Duration LONG_TIME_LIMIT = Duration.ofMinutes(2);
+
+    /** The smallest budget per target that still tests several combinations with {@link #LONG_TIME_LIMIT}. */
+    private static final Duration BUDGET_FOR_LONG_RUNS = Duration.ofMinutes(20);
+
+    /** The same for targeted runs, whose scenarios of recovery and administration do not fit into a short run. */
+    private static final Duration BUDGET_FOR_LONG_TARGETED_RUNS = Duration.ofMinutes(4);
+
+    private static final double LOWEST_RATE = 50;
+    private static final double HIGHEST_RATE = 3000;
+    /** The median latency in milliseconds below which the request rate is raised. */
+    private static final double LOW_LATENCY_MS = 20;
+    /** The median latency in milliseconds above which the request rate is lowered. */
+    private static final double HIGH_LATENCY_MS = 100;
+
+    public PlannedRun {
+        faults = List.copyOf(faults);
+        command = List.copyOf(command);
+    }
+
+    static PlannedRun of(Plugins plugins, CampaignTarget target, String workload, List<String> faults, long seed) {
+        if (CampaignRun.isExploration(workload, faults)) {
+            return exploring(target, seed);
+        }
+        TestSpec test = target.options()
+                .without(TestKey.AGAINST)
+                .with(TestKey.WORKLOAD, workload)
+                .with(TestKey.FAULTS, String.join(",", faults));
+        if (faults.equals(SNAPSHOT_FAULTS) && seed == snapshotSeed(seed)) {
+            TestSpec held = test.withPlan(new FaultPlan.Reference(TestSpec.BUILTIN + "node-left-behind"))
+                    .withSettings(target.frequentSnapshots(plugins))
+                    .with(TestKey.TIME_LIMIT, SNAPSHOT_TIME_LIMIT)
+                    .with(TestKey.SEED, seed);
+            return new PlannedRun(target.name(), workload, faults, List.of(CampaignRun.TEST), held, false);
+        }
+        boolean targeted = faults.contains(Scenarios.ID);
+        boolean sweep = faults.contains(CrashPointSweep.ID);
+        if (!targeted && !sweep) {
+            test = test.with(TestKey.OPTIONAL_FAULTS, true).with(TestKey.FAULT_INTERVAL, RANDOM_FAULT_INTERVAL);
+        }
+        if (sweep && !target.keepsSettings() && defaultNodeCount(plugins, target, workload) > SWEEP_NODES) {
+            test = test.with(TestKey.NODES, SWEEP_NODES);
+        }
+        test = test.withDefault(
+                TestKey.TIME_LIMIT, targeted ? TARGETED_TIME_LIMIT : sweep ? SWEEP_TIME_LIMIT : RANDOM_TIME_LIMIT);
+        if (targeted && seed % PRODUCTION_TIMEOUTS_PERIOD == 0) {
+            test = test.with(TestKey.KEEP_TIMEOUTS, true);
+        }
+        if (seed % SELF_CHECK_PERIOD == 1 && !targeted && !sweep) {
+            test = test.withSettings(target.frequentSnapshots(plugins));
+        } else if (seed % SELF_CHECK_PERIOD == 0) {
+            test = test.withSettings(target.selfChecks(plugins));
+        }
+        return new PlannedRun(
+                target.name(),
+                workload,
+                faults,
+                List.of(CampaignRun.TEST),
+                test.with(TestKey.SEED, seed),
+                !target.options().has(TestKey.TIME_LIMIT));
+    }
+
+    /**
+     * Returns the nearest seed with which the {@link #SNAPSHOT_FAULTS} are held until a snapshot is needed. The seed
+     * decides this, because a {@link Rerun} has nothing else to go by.
+     */
+    static long snapshotSeed(long seed) {
+        return seed - seed % 2;
+    }
+
+    /** Returns the run with which a campaign verifies that it can detect a bug. */
+    public static PlannedRun canary(TestSpec test) {
+        String settings =
+                test.get(TestKey.SET).entrySet().stream().map(String::valueOf).collect(Collectors.joining(" "));
+        return new PlannedRun(
+                "canary, " + test.get(TestKey.SYSTEM) + " with " + settings,
+                test.find(TestKey.WORKLOAD).orElse("register"),
+                List.of(),
+                List.of(CampaignRun.TEST),
+                test,
+                false);
+    }
+
+    /** Returns the system's default, or 0 if the target has an option that sets or depends on the number of nodes. */
+    private static int defaultNodeCount(Plugins plugins, CampaignTarget target, String workload) {
+        if (Stream.of(TestKey.NODES, TestKey.CONCURRENCY, TestKey.HOSTS, TestKey.COMPOSE)
+                .anyMatch(target.options()::has)) {
+            return 0;
+        }
+        return target.options()
+                .find(TestKey.SYSTEM)
+                .flatMap(plugins::findSystem)
+                .map(system -> TestDefaults.of(system).defaultNodeCount(plugins.workload(workload)))
+                .orElse(0);
+    }
+
+    /** Returns a run of {@code schism explore} on a target that {@linkplain CampaignTarget#explores is explored}. */
+    static PlannedRun exploring(CampaignTarget target, long seed) {
+        TestSpec test = target.options()
+                .only(LOCK_STEP_KEYS::contains)
+                .with(TestKey.SEED, seed)
+                .withOptional(
+                        TestKey.AGAINST, Optional.of(target.builds().against()).filter(program -> !program.isEmpty()));
+        if (target.keepsSettings()) {
+            test = test.without(TestKey.SET).withOptional(TestKey.SET_BOTH, test.find(TestKey.SET));
+        }
+        return new PlannedRun(
+                target.exploredAs(),
+                CampaignRun.EXPLORE,
+                List.of(),
+                List.of(CampaignRun.EXPLORE),
+                test.withDefault(TestKey.TIME_LIMIT, EXPLORE_TIME_LIMIT),
+                !test.has(TestKey.TIME_LIMIT));
+    }
+
+    /** Returns the replay of a regression file on a target. */
+    static PlannedRun replaying(CampaignTarget target, Path file, Replayer.Recording recording) {
+        boolean lockStep = recording.lockStep();
+        // The bug may depend on the settings of the file, so the target must not override them.
+        Map<String, String> settings = new TreeMap<>(target.options().get(TestKey.SET));
+        settings.entrySet()
+                .removeIf(own -> !recording
+                        .settings()
+                        .getOrDefault(own.getKey(), own.getValue())
+                        .equals(own.getValue()));
+        TestSpec overrides = target.replayOverrides().with(TestKey.SET, settings);
+        return new PlannedRun(
+                lockStep && target.explores() ? target.exploredAs() : target.name(),
+                CampaignRun.REPLAY + " " + file.getFileName(),
+                List.of(),
+                List.of(CampaignRun.REPLAY, file.toString()),
+                lockStep ? overrides.without(TestKey.ENV) : overrides,
+                false);
+    }
+
+    public boolean exploration() {
+        return command.get(0).equals(CampaignRun.EXPLORE);
+    }
+
+    /** Returns the subcommand with its options, given how many episodes a search may run at once. */
+    public List<String> command(int episodes) {
+        return exploration()
+                ? Stream.concat(command.stream(), Stream.of("--jobs=" + episodes))
+                        .toList()
+                : command;
+    }
+
+    /** Returns a search that may shrink its failures for as long as it has searched. */
+    public PlannedRun withLongShrinking() {
+        List<String> longer =
+                List.of(CampaignRun.EXPLORE, "--shrink-limit=" + timeLimit().toSeconds() + "s");
+        return new PlannedRun(target, workload, faults, longer, test, extensible);
+    }
+
+    /** Returns whether it may share the machine, given the runs so far. The first search of a target gets all cores. */
+    public boolean allowsNeighbors(Plugins plugins, List<CampaignRun> runs) {
+        return exploration()
+                ? runs.stream()
+                        .anyMatch(run -> run.exploration() && run.target().equals(target))
+                : SharingRules.allowsNeighbors(plugins, test);
+    }
+
+    /** Returns the progress line that precedes a search, which can be silent for minutes. */
+    public Optional<String> announcement() {
+        return exploration()
+                ? Optional.of("searching " + target + " for " + timeLimit().toSeconds() + " s")
+                : Optional.empty();
+    }
+
+    long seed() {
+        return test.get(TestKey.SEED);
+    }
+
+    /** Returns the command line that repeats the run, starting at the subcommand. */
+    public List<String> arguments() {
+        return Stream.concat(command.stream(), test.arguments().stream()).toList();
+    }
+
+    PlannedRun withTest(TestSpec other) {
+        return new PlannedRun(target, workload, faults, command, other, extensible);
+    }
+
+    public Duration timeLimit() {
+        return test.get(TestKey.TIME_LIMIT);
+    }
+
+    /** Returns this run with another time limit, in whole seconds, unless the user or a plan has fixed it. */
+    public PlannedRun withTimeLimit(Duration limit) {
+        return extensible ? withTest(test.with(TestKey.TIME_LIMIT, Duration.ofSeconds(limit.toSeconds()))) : this;
+    }
+
+    /** Estimates the wall time of a run, for a campaign that has none to measure yet. */
+    public static Duration expectedDuration(Duration budget) {
+        return budget.compareTo(BUDGET_FOR_LONG_RUNS) < 0 ? Duration.ofSeconds(45) : LONG_TIME_LIMIT.plusSeconds(30);
+    }
+
+    /** Returns this run with a longer time limit if the budget of its target allows it. The canary is unchanged. */
+    public PlannedRun lengthenedFor(Duration budget) {
+        Duration needed = faults.contains(Scenarios.ID) ? BUDGET_FOR_LONG_TARGETED_RUNS : BUDGET_FOR_LONG_RUNS;
+        return budget.compareTo(needed) >= 0 ? withTimeLimit(LONG_TIME_LIMIT) : this;
+    }
+
+    /**
+     * Returns this run with a request rate adapted to the latencies of earlier runs on the same target. Runs with an
+     * explicit rate, an unthrottled workload or no faults are unchanged.
+     */
+    public PlannedRun withAdaptedRate(Plugins plugins, List<CampaignRun> runs) {
+        double rate = faults.isEmpty() ? 0 : plugins.workload(workload).defaultRate();
+        if (rate == 0 || test.has(TestKey.RATE)) {
+            return this;
+        }
+        for (CampaignRun run : runs) {
+            double median =
+                    run.execution().metrics().getOrDefault(CampaignMetrics.P50, (LOW_LATENCY_MS + HIGH_LATENCY_MS) / 2);
+            if (run.target().equals(target) && run.request().test().has(TestKey.RATE)) {
+                rate *= median < LOW_LATENCY_MS ? 1.3 : median > HIGH_LATENCY_MS ? 0.6 : 1;
+                rate = Math.max(LOWEST_RATE, Math.min(HIGHEST_RATE, rate));
+            }
+        }
+        return withTest(test.with(TestKey.RATE, Math.rint(rate)));
+    }
+
+    /**
+     * Returns the file with which a sweep of crash points continues the earlier ones on its target; none for other
+     * runs.
+     *
+     * @param campaign the campaign's directory; the file is next to it, so that all campaigns share it
+     */
+    public Optional<String> crashPointsFile(Path campaign) {
+        String file = "crash-points-" + UUID.nameUUIDFromBytes(target.getBytes(StandardCharsets.UTF_8)) + ".jsonl";
+        return faults.contains(CrashPointSweep.ID)
+                ? Optional.of(campaign.resolveSibling(file).toString())
+                : Optional.empty();
+    }
+}

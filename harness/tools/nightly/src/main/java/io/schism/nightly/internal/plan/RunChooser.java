@@ -1,0 +1,257 @@
+package io.schism.nightly.internal.plan;
+
+import io.schism.api.spi.application.ApplicationProvider;
+import io.schism.api.spi.client.ClientWorkloads;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.nemesis.plan.FaultLabel;
+import io.schism.nemesis.spi.crash.CrashPointSweep;
+import io.schism.nemesis.spi.run.Scenarios;
+import io.schism.workloads.spi.catalog.Workloads;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Chooses runs that cover all pairs of a workload and a fault, and all pairs of fault families. Draws random candidates
+ * and takes the one whose pairs were covered least recently, as in greedy pairwise testing (Cohen, Dalal, Fredman and
+ * Patton, "The AETG system", IEEE Transactions on Software Engineering 23(7), 1997). Deterministic for the same
+ * targets, earlier runs and seed. Not thread-safe.
+ */
+final class RunChooser {
+    /** Faults per run. More faults cover more pairs, but make a failure harder to attribute. */
+    static final int FAULTS = 3;
+
+    private static final int CANDIDATES = 50;
+
+    /** One run in this many uses {@code --faults targeted}, if the target allows it. */
+    private static final int TARGETED_PERIOD = 4;
+
+    /** One run in this many uses {@code --faults crash-point}, if the target allows it. */
+    private static final int SWEEP_PERIOD = 8;
+
+    /** A target that is explored has one exploration for this many other runs, which is about a fifth of its time. */
+    private static final int EXPLORE_PERIOD = 4;
+
+    /**
+     * The faults of the first runs on each target: repeated leader loss, loss of all nodes, and restarts that force
+     * clients to fail over. Each set runs with the {@link #GENERAL} workload, or else with each of the
+     * {@link #FALLBACK_WORKLOADS}. In an experiment with 30 servers that had a seeded bug, the first two sets detected
+     * the bugs that a run with random faults missed.
+     */
+    private static final List<List<String>> INITIAL_FAULT_SETS = List.of(
+            List.of("partition@leader", "pause@leader"), List.of("kill@all", "power@all"), List.of("restart@one"));
+
+    /** The workload that covers most of a key-value API. */
+    private static final String GENERAL = "store";
+    /** The workloads to use on targets that do not support {@link #GENERAL}. */
+    private static final List<String> FALLBACK_WORKLOADS = List.of("append", "register");
+
+    /** The age, in runs, assigned to a pair that was never covered. */
+    private static final long NEVER = 1_000_000;
+
+    private final Plugins plugins;
+    private final List<CampaignTarget> targets;
+    private final long seed;
+    /** The number of the last run that covered each pair, counted from 1 across all campaigns. */
+    private final Map<String, Long> covered = new HashMap<>();
+
+    /** The number of runs per target across all campaigns. */
+    private final Map<String, Long> runs = new HashMap<>();
+
+    private final Map<String, Long> campaignRuns = new HashMap<>();
+    private long totalRuns;
+    private Optional<PlannedRun> afterExploration = Optional.empty();
+
+    /**
+     * What earlier campaigns have covered. Its size depends on the targets, and not on the number of campaigns.
+     *
+     * @param runs the number of runs per target
+     * @param covered the number of the last run that covered each pair
+     */
+    record History(Map<String, Long> runs, Map<String, Long> covered) {
+        History {
+            // Sorted, because the plan's digest depends on the order.
+            runs = Collections.unmodifiableMap(new TreeMap<>(runs));
+            covered = Collections.unmodifiableMap(new TreeMap<>(covered));
+        }
+    }
+
+    /** Creates a chooser that continues from a {@link #history}. */
+    RunChooser(Plugins plugins, List<CampaignTarget> targets, long seed, History history) {
+        this(plugins, targets, seed);
+        runs.putAll(history.runs());
+        covered.putAll(history.covered());
+        totalRuns = runs.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    RunChooser(Plugins plugins, List<CampaignTarget> targets, long seed) {
+        this.plugins = plugins;
+        this.targets = List.copyOf(targets);
+        this.seed = seed;
+    }
+
+    /** Marks the workload and fault pairs of a run as covered. The run may come from an earlier campaign. */
+    void remember(String target, String workload, List<String> faults) {
+        totalRuns++;
+        runs.merge(target, 1L, Long::sum);
+        pairs(target, workload, faults).forEach(pair -> covered.put(pair, totalRuns));
+    }
+
+    History history() {
+        return new History(runs, covered);
+    }
+
+    /**
+     * Returns the next run. It uses the target with the fewest runs relative to its weight, and covers the
+     * workload-fault and fault-family pairs that were covered least recently, or it explores that target first.
+     */
+    PlannedRun next() {
+        Optional<PlannedRun> due = afterExploration;
+        afterExploration = Optional.empty();
+        return due.orElseGet(this::choose);
+    }
+
+    private PlannedRun choose() {
+        Random random = new Random(seed + totalRuns * 0x9E3779B97F4A7C15L);
+        CampaignTarget target = targets.stream()
+                .min(Comparator.comparingDouble(this::weightedRuns))
+                .orElseThrow();
+        int previousRuns = runs.getOrDefault(target.name(), 0L).intValue();
+        List<String> general = general(target);
+        if (general.size() == 1
+                && target.allowsTargetedFaults()
+                && (previousRuns == 1 || previousRuns == TARGETED_PERIOD - 1)) {
+            // The first targeted run reaches the most, so it trades places with the second run.
+            previousRuns = TARGETED_PERIOD - previousRuns;
+        }
+        if (previousRuns < INITIAL_FAULT_SETS.size() * general.size()) {
+            List<String> drawn = new ArrayList<>(INITIAL_FAULT_SETS.get(previousRuns / general.size()));
+            drawn.retainAll(target.faults());
+            if (!drawn.isEmpty()) {
+                // The last set detects the least, so it can also start the other workloads.
+                boolean last = previousRuns / general.size() == INITIAL_FAULT_SETS.size() - 1;
+                String usual = general.get(previousRuns % general.size());
+                return plan(target, last || isProduct(target) ? untriedOr(target, usual) : usual, drawn, random);
+            }
+        }
+        if (previousRuns % TARGETED_PERIOD == TARGETED_PERIOD - 1
+                && !general.isEmpty()
+                && target.allowsTargetedFaults()) {
+            String usual = general.get(previousRuns / TARGETED_PERIOD % general.size());
+            return plan(target, isProduct(target) ? untriedOr(target, usual) : usual, List.of(Scenarios.ID), random);
+        }
+        if (previousRuns % SWEEP_PERIOD == SWEEP_PERIOD - 2 && !general.isEmpty() && target.allowsCrashPoints()) {
+            return plan(target, general.get(0), List.of(CrashPointSweep.ID), random);
+        }
+        String workload = "";
+        List<String> faults = List.of();
+        long best = -1;
+        for (int i = 0; i < CANDIDATES; i++) {
+            String candidate =
+                    target.workloads().get(random.nextInt(target.workloads().size()));
+            List<String> drawn = draw(target.faults(), random);
+            long score = pairs(target.name(), candidate, drawn).stream()
+                    .mapToLong(pair -> covered.containsKey(pair) ? totalRuns - covered.getOrDefault(pair, 0L) : NEVER)
+                    .sum();
+            if (score > best) {
+                best = score;
+                workload = candidate;
+                faults = drawn;
+            }
+        }
+        return plan(target, untriedOr(target, workload), faults, random);
+    }
+
+    /** Without {@link #GENERAL}, no workload covers the others, so one that has never run goes first. */
+    private String untriedOr(CampaignTarget target, String workload) {
+        if (target.workloads().contains(GENERAL)) {
+            return workload;
+        }
+        return Stream.concat(Stream.of(workload), target.workloads().stream())
+                .filter(name ->
+                        covered.keySet().stream().noneMatch(pair -> pair.startsWith(target.name() + "/" + name + "/")))
+                .findFirst()
+                .orElse(workload);
+    }
+
+    /** Returns the workloads of a target that reach the most failure conditions; may be empty. */
+    static List<String> general(CampaignTarget target) {
+        if (target.workloads().contains(GENERAL)) {
+            return List.of(GENERAL);
+        }
+        List<String> fallbacks =
+                FALLBACK_WORKLOADS.stream().filter(target.workloads()::contains).toList();
+        return fallbacks.isEmpty()
+                ? target.workloads().stream()
+                        .filter(RunChooser::ofProduct)
+                        .limit(1)
+                        .toList()
+                : fallbacks;
+    }
+
+    /** A product's campaign runs each declared workload before it repeats one. */
+    private static boolean isProduct(CampaignTarget target) {
+        return target.workloads().stream().allMatch(RunChooser::ofProduct);
+    }
+
+    /** Returns whether a workload is one that an adapter's client can run, or the user's own. */
+    private static boolean ofProduct(String name) {
+        return ClientWorkloads.operations("").stream()
+                        .anyMatch(workload -> workload.name().equals(name))
+                || (!name.equals(ApplicationProvider.WORKLOAD)
+                        && Workloads.all().stream()
+                                .noneMatch(workload -> workload.name().equals(name)));
+    }
+
+    private PlannedRun plan(CampaignTarget target, String workload, List<String> faults, Random random) {
+        remember(target.name(), workload, faults);
+        long count = campaignRuns.merge(target.name(), 1L, Long::sum);
+        int runSeed = random.nextInt(1_000_000);
+        PlannedRun test = PlannedRun.of(plugins, target, workload, faults, runSeed);
+        // A search finds the most per second, so each target starts with one.
+        if (target.explores() && count % EXPLORE_PERIOD == 1) {
+            afterExploration = Optional.of(test);
+            return PlannedRun.exploring(target, runSeed);
+        }
+        return test;
+    }
+
+    private double weightedRuns(CampaignTarget target) {
+        return (double) campaignRuns.getOrDefault(target.name(), 0L) / target.weight();
+    }
+
+    /** Draws random faults from distinct families. */
+    private static List<String> draw(List<String> faults, Random random) {
+        List<String> drawn = new ArrayList<>();
+        for (int tries = 0; drawn.size() < FAULTS && tries < 10 * FAULTS; tries++) {
+            String fault = faults.get(random.nextInt(faults.size()));
+            if (drawn.stream().noneMatch(other -> family(other).equals(family(fault)))) {
+                drawn.add(fault);
+            }
+        }
+        drawn.sort(null);
+        return drawn;
+    }
+
+    private static String family(String fault) {
+        return FaultLabel.parse(fault).fault();
+    }
+
+    private static List<String> pairs(String target, String workload, List<String> faults) {
+        List<String> pairs = new ArrayList<>();
+        for (int i = 0; i < faults.size(); i++) {
+            pairs.add(target + "/" + workload + "/" + faults.get(i));
+            for (int j = i + 1; j < faults.size(); j++) {
+                pairs.add(target + "/" + family(faults.get(i)) + "/" + family(faults.get(j)));
+            }
+        }
+        return pairs;
+    }
+}

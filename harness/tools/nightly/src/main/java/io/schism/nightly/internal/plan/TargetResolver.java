@@ -1,0 +1,354 @@
+package io.schism.nightly.internal.plan;
+
+import io.schism.api.environment.DoctorCheck;
+import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.environment.EnvironmentProvider;
+import io.schism.api.spi.environment.Placement;
+import io.schism.api.spi.system.Settings;
+import io.schism.api.system.Binaries;
+import io.schism.api.system.Database;
+import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.SystemOptions;
+import io.schism.api.system.SystemWorkloads;
+import io.schism.api.system.TestDefaults;
+import io.schism.base.InputException;
+import io.schism.base.spi.text.Formats;
+import io.schism.checkers.UsageException;
+import io.schism.core.spi.doctor.Doctor;
+import io.schism.core.spi.options.RunOptions;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.run.LockStepService;
+import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.nemesis.control.Control;
+import io.schism.nemesis.plan.FaultLabel;
+import io.schism.nemesis.spi.catalog.FaultCatalog;
+import io.schism.nightly.internal.plan.Matrix.Entry;
+import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.results.spi.run.RunInfo;
+import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
+import io.schism.workloads.SessionWorkload;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** Resolves a matrix into {@linkplain CampaignTarget targets}, by probing what this machine supports. */
+public final class TargetResolver {
+    /**
+     * File corruption is excluded from campaigns: etcd serves corrupted data, so such runs are invalid for a known
+     * reason.
+     */
+    private static final String CORRUPT_FILE_PREFIX = "corrupt-file:";
+
+    private final Matrix matrix;
+
+    /** Whether the programs, images and hosts that the matrix names may be used for probing. */
+    private final boolean trusted;
+
+    private final Consumer<String> progress;
+
+    private TargetResolver(Matrix matrix, boolean trusted, Consumer<String> progress) {
+        this.matrix = matrix;
+        this.trusted = trusted;
+        this.progress = progress;
+    }
+
+    /**
+     * Returns the targets that the matrix ({@code nightly.yaml}) names, or else the systems of {@code --plugin}, or
+     * else all systems on this machine. The result can include targets that are not
+     * {@linkplain CampaignTarget#usable usable}.
+     *
+     * @param progress receives what is skipped, and why
+     * @throws UsageException if a named target is invalid or unavailable; the message names the line
+     */
+    public static List<CampaignTarget> resolve(Matrix matrix, Consumer<String> progress) {
+        return new TargetResolver(matrix, true, progress).targets();
+    }
+
+    /**
+     * Like {@link #resolve}, but builds no image, executes no program and contacts no host that the matrix names. A
+     * target that would need this is not probed, so it may list faults that turn out to be unavailable.
+     */
+    public static List<CampaignTarget> preview(Matrix matrix, Consumer<String> progress) {
+        return new TargetResolver(matrix, false, progress).targets();
+    }
+
+    private List<CampaignTarget> targets() {
+        List<CampaignTarget> targets = matrix.targets().isEmpty() ? discover() : named();
+        targets.stream()
+                .filter(target -> !target.usable())
+                .forEach(target -> progress.accept("skipped " + target.name() + ": none of the "
+                        + (target.workloads().isEmpty() ? "workloads" : "faults") + " in the matrix is supported"));
+        for (CampaignTarget target : targets) {
+            target.targetedLeftOutReason()
+                    .ifPresent(reason -> progress.accept("no targeted runs on " + target.name() + ": " + reason));
+        }
+        return targets;
+    }
+
+    private List<CampaignTarget> named() {
+        List<CampaignTarget> targets = new ArrayList<>();
+        for (int i = 0; i < matrix.targets().size(); i++) {
+            Entry entry = matrix.targets().get(i);
+
+            boolean probe = trusted || !(entry.mayNameExecutables() || buildsImages(entry.environment()));
+            check(matrix.plugins().system(entry.system()), entry, i, matrix.file(), probe);
+            CampaignTarget target;
+            try {
+                target = probe ? probed(entry) : unprobed(entry);
+            } catch (EnvironmentException | InputException e) {
+                throw matrix.file().invalid(i, TestKey.ENV, String.valueOf(e.getMessage()));
+            }
+            if (targets.stream().anyMatch(other -> other.name().equals(target.name()))) {
+                throw matrix.file()
+                        .invalid(
+                                i,
+                                TestKey.TARGET_NAME,
+                                "duplicate target " + target.name()
+                                        + "; give each its own target-name, or set weight: 2 to run one more often");
+            }
+            targets.add(target);
+        }
+        return targets;
+    }
+
+    /**
+     * Validates each field of a matrix entry separately, so that an error names the field's line in the matrix file.
+     */
+    private static void check(DatabaseProvider type, Entry entry, int index, MatrixFile file, boolean probe) {
+        new TreeMap<>(entry.set()).forEach((name, value) -> {
+            try {
+                var unused = Settings.of(type.parameters(), Map.of(name, value));
+            } catch (InputException e) {
+                throw file.invalidSetting(index, name, String.valueOf(e.getMessage()));
+            }
+        });
+        entry.version().flatMap(Binaries.of(type)::unsupportedReason).ifPresent(reason -> {
+            throw file.invalid(index, TestKey.BINARY, reason);
+        });
+        if (!probe || entry.usesImages()) {
+            return;
+        }
+        try {
+            var unused = type.create(SystemOptions.local(entry.set(), entry.version()));
+        } catch (InputException | EnvironmentException e) {
+            throw file.invalid(index, TestKey.BINARY, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private List<CampaignTarget> discover() {
+        List<CampaignTarget> targets = new ArrayList<>();
+        for (EnvironmentProvider environment : matrix.plugins().environments()) {
+            if (environment.placement().onThisMachine()) {
+                DoctorCheck usable = environment.check(List.of()).get(0);
+                if (usable.passed()) {
+                    targets.addAll(discoverIn(environment.name(), trusted || !buildsImages(environment.name())));
+                } else {
+                    progress.accept("skipped " + environment.name() + ": " + usable.message());
+                }
+            }
+        }
+        return targets;
+    }
+
+    private boolean buildsImages(String environment) {
+        return matrix.plugins().environment(environment).placement() == Placement.CONTAINERS;
+    }
+
+    private List<CampaignTarget> discoverIn(String environment, boolean probe) {
+        List<CampaignTarget> targets = new ArrayList<>();
+        Plugins plugins = matrix.plugins();
+        for (DatabaseProvider system : plugins.userSystems().isEmpty() ? plugins.systems() : plugins.userSystems()) {
+            Binaries binaries = Binaries.of(system);
+            if (binaries.needsProgram() || !TestDefaults.of(system).inDefaultCampaign()) {
+                continue;
+            }
+            if (binaries.programs().isEmpty()) {
+                progress.accept("skipped " + system.name() + ": not installed; see schism doctor");
+            }
+            for (Optional<String> program : binaries.programs()) {
+                try {
+                    Entry entry = new Entry(
+                            TestSpec.EMPTY
+                                    .with(TestKey.SYSTEM, system.name())
+                                    .with(TestKey.ENV, environment)
+                                    .withOptional(TestKey.BINARY, program)
+                                    .overriddenBy(matrix.common()),
+                            1);
+                    targets.add(probe ? probed(entry) : unprobed(entry));
+                } catch (EnvironmentException missing) {
+                    progress.accept("skipped " + system.name()
+                            + program.map(" "::concat).orElse("") + ", " + environment + ": " + missing.getMessage());
+                }
+            }
+        }
+        return targets;
+    }
+
+    /**
+     * Creates a target by asking the system for its version and the environment for its faults. This executes the
+     * programs that the matrix entry names.
+     */
+    private CampaignTarget probed(Entry entry) {
+        Doctor doctor =
+                new Doctor(matrix.plugins(), entry.version(), entry.test().get(TestKey.HOSTS));
+        RunOptions run = doctor.options(entry.environment(), entry.system())
+                .with(entry.test()
+                        .only(key -> key.section() == TestKey.Section.CLUSTER)
+                        .without(TestKey.SET));
+        Database system = entry.usesImages()
+                ? run.settings(entry.set()).build().createSystem(false, progress)
+                : matrix.plugins().system(entry.system()).create(SystemOptions.local(entry.set(), entry.version()));
+        if (trusted) {
+            RunOptions trial =
+                    doctor.options(entry.environment(), entry.system()).with(run.test());
+            doctor.recognizeRaftLibrary(trial.settings(entry.set()), system, progress);
+        } else {
+            doctor.assumeRaftLibrary();
+        }
+        List<DoctorCheck> faults = entry.usesImages() || entry.test().has(TestKey.NODES)
+                ? doctor.faults(run, progress)
+                : doctor.faults(
+                        entry.environment(), entry.system(), entry.test().get(TestKey.CONFINE), progress);
+        String version = system.description().getOrDefault("version", "");
+        SystemWorkloads declared =
+                SystemWorkloads.of(matrix.plugins().system(entry.system())).withSettings(entry.set());
+        List<SessionWorkload> workloads = requested(declared).stream()
+                .filter(workload -> system.capabilities().containsAll(workload.requiredCapabilities()))
+                .toList();
+        for (SessionWorkload workload : workloads) {
+            var unused = declared.checkerOptions(workload, entry.set()); // rejects a guarantee that does not apply
+        }
+        return target(entry, version, workloads, faults);
+    }
+
+    private List<SessionWorkload> requested(SystemWorkloads system) {
+        return matrix.workloads().isEmpty()
+                ? system.nightlyWorkloads()
+                : Stream.concat(system.workloads().stream(), matrix.plugins().userWorkloads().stream())
+                        .filter(workload -> matrix.workloads().contains(workload.name()))
+                        .toList();
+    }
+
+    /** Creates a target from the matrix entry alone, assuming that every workload and fault is available. */
+    private CampaignTarget unprobed(Entry entry) {
+        List<DoctorCheck> faults = matrix.plugins().faults().families().stream()
+                .flatMap(family -> family.variants().stream()
+                        .map(variant -> new DoctorCheck(
+                                FaultLabel.of(family.name(), variant.name()),
+                                entry.test().has(TestKey.COMPOSE)
+                                        || !variant.needs().contains(Control.SERVICES),
+                                "it needs compose")))
+                .toList();
+        String version = entry.version().filter(name -> !name.contains("/")).orElse("");
+        CampaignTarget target = target(
+                entry, version, requested(SystemWorkloads.of(matrix.plugins().system(entry.system()))), faults);
+        progress.accept(target.name() + " was not probed, because --list builds and runs nothing;"
+                + " it may have fewer workloads and faults than listed");
+        return target;
+    }
+
+    private CampaignTarget target(
+            Entry entry, String release, List<SessionWorkload> workloads, List<DoctorCheck> faults) {
+        DatabaseProvider type = matrix.plugins().system(entry.system());
+        String environment = Fingerprint.environment(
+                entry.environment(),
+                entry.test().find(TestKey.COMPOSE),
+                entry.test().find(TestKey.IMAGE));
+        UnaryOperator<String> nameIn = place -> entry.test()
+                .find(TestKey.TARGET_NAME)
+                .map(own -> own + ", " + place)
+                .orElseGet(() -> Fingerprint.target(
+                        type.name(),
+                        release,
+                        entry.version(),
+                        Settings.canonical(type.parameters(), entry.set()),
+                        place));
+        String name = nameIn.apply(environment)
+                + entry.test()
+                        .find(TestKey.NODES)
+                        .map(count -> ", " + Formats.count(count, "node"))
+                        .orElse("");
+        TestSpec options = entry.test().without(TestKey.TARGET_NAME);
+        FaultCatalog catalog = matrix.plugins().faults();
+        List<String> available = available(catalog, faults);
+        for (String fault : matrix.faults()) {
+            if (!Matrix.selectsAny(fault, available)) {
+                progress.accept("skipped " + fault + " on " + name + ": " + whyUnavailable(catalog, fault, faults));
+            }
+        }
+        Map<String, String> leftOut = new TreeMap<>();
+        for (DoctorCheck fault : faults) {
+            if (!FaultLabel.parse(fault.name()).variant().isEmpty()) {
+                unavailable(catalog, fault)
+                        .or(() -> matrix.allows(fault.name())
+                                ? Optional.empty()
+                                : Optional.of(CampaignTarget.NOT_SELECTED))
+                        .ifPresent(reason -> leftOut.put(fault.name(), reason));
+            }
+        }
+        boolean wanted = matrix.explores()
+                && matrix.plugins().environment(entry.environment()).placement() == Placement.PROCESSES;
+        Optional<LockStepService> lockStep = LockStepService.installed();
+        if (wanted && lockStep.isEmpty()) {
+            leftOut.put(CampaignRun.EXPLORE, LockStepService.MISSING);
+        }
+        boolean explores =
+                wanted && lockStep.filter(service -> service.supports(type)).isPresent();
+        return new CampaignTarget(
+                name,
+                options,
+                workloads.stream().map(SessionWorkload::name).distinct().toList(),
+                available.stream().filter(matrix::allows).toList(),
+                entry.weight(),
+                leftOut,
+                explores ? nameIn.apply(RunInfo.LOCK_STEP) : "");
+    }
+
+    /**
+     * Returns the {@code family:variant} names of the faults that a campaign can use.
+     *
+     * @throws EnvironmentException if the doctor checks report that no node can be started
+     */
+    private static List<String> available(FaultCatalog catalog, List<DoctorCheck> findings) {
+        List<String> faults = new ArrayList<>();
+        for (DoctorCheck finding : findings) {
+            if (FaultLabel.parse(finding.name()).variant().isEmpty()) {
+                if (!finding.passed()) {
+                    throw new EnvironmentException(finding.message());
+                }
+            } else if (unavailable(catalog, finding).isEmpty()) {
+                faults.add(finding.name());
+            }
+        }
+        return faults;
+    }
+
+    private static String whyUnavailable(FaultCatalog catalog, String fault, List<DoctorCheck> findings) {
+        return findings.stream()
+                .filter(finding -> Matrix.selectsAny(fault, List.of(finding.name())))
+                .flatMap(finding -> unavailable(catalog, finding).stream())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Returns why a campaign cannot use the fault that this doctor check covers, or empty if it can. */
+    private static Optional<String> unavailable(FaultCatalog catalog, DoctorCheck fault) {
+        if (!fault.passed()) {
+            return Optional.of(fault.message());
+        }
+        FaultLabel label = FaultLabel.parse(fault.name());
+        if (catalog.variant(label.fault(), label.variant()).needs().contains(Control.SERVICES)) {
+            return Optional.empty(); // a target that has services is meant to test them
+        }
+        Optional<String> excluded = fault.name().startsWith(CORRUPT_FILE_PREFIX)
+                ? Optional.of("systems are not expected to survive it")
+                : catalog.variant(label.fault(), label.variant()).onlyOnDemand();
+        return excluded.map(reason -> CampaignTarget.ONLY_ON_DEMAND + " (" + reason + ")");
+    }
+}

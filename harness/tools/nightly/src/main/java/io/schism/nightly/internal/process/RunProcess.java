@@ -1,0 +1,468 @@
+package io.schism.nightly.internal.process;
+
+import static io.schism.nightly.internal.report.StoredTests.checked;
+import static io.schism.results.spi.store.StoredJson.withSameKeys;
+
+import io.schism.api.environment.EnvironmentException;
+import io.schism.base.spi.file.Owned;
+import io.schism.base.spi.json.Json;
+import io.schism.base.spi.process.JvmOptions;
+import io.schism.base.spi.secret.Secrets;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Verdict;
+import io.schism.core.spi.verdict.StoredRun;
+import io.schism.nightly.internal.format.ResumeFiles;
+import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.results.spi.format.StoredFormat;
+import io.schism.results.spi.spec.TestFile;
+import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
+import io.schism.results.spi.store.AtomicFile;
+import io.schism.results.spi.store.JsonLines;
+import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunStore;
+import io.schism.results.spi.store.RunStoreException;
+import io.schism.results.spi.store.StoredJson;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Runs Schism in a child process, which isolates the caller from crashes and hangs. Runs one process at a time. */
+public final class RunProcess implements Runner {
+    /**
+     * How long a child process may take beyond its {@code --time-limit}. It is generous, because on a busy machine a
+     * 20 s run takes up to two minutes with setup, recovery and checking.
+     */
+    private static final Duration RUN_TIMEOUT = Duration.ofMinutes(10);
+
+    private static final Duration GRACE = Duration.ofSeconds(30);
+
+    /** The exit code of a command that rejects its arguments. */
+    private static final int USAGE_ERROR = 64;
+
+    private final List<String> schism;
+    private final Path baseDirectory;
+    private final Path runs;
+    private volatile @Nullable ProcessHandle running;
+    private boolean failFast = true;
+    private Optional<Duration> stopAfter = Optional.empty();
+    private boolean cutShort;
+    private @Nullable Process child;
+    private Optional<StartedRun> last = Optional.empty();
+
+    /**
+     * The outcome of a run. Immutable.
+     *
+     * @param verdict the verdict, or null if the run ended without one
+     * @param reason the reason for the verdict, or the error
+     * @param directory the run directory, or null if there is none
+     * @param took the duration, including setup and checking
+     * @param failedFast whether the run may have been ended early by {@code --fail-fast}
+     */
+    public record ProcessOutcome(
+            @Nullable Verdict verdict,
+            String reason,
+            @Nullable Path directory,
+            Duration took,
+            boolean failedFast) {
+        public ProcessOutcome(@Nullable Verdict verdict, String reason, @Nullable Path directory, Duration took) {
+            this(verdict, reason, directory, took, false);
+        }
+    }
+
+    /**
+     * A started child process. It is stored on disk so that, if the parent Schism process is killed, the next one can
+     * adopt the run's outcome.
+     */
+    record StartedRun(long pid, Instant at, List<String> command, TestSpec test) {
+        static final StoredFormat<StartedRun> FORMAT =
+                withSameKeys(checked(ResumeFiles.Running.FORMAT, run -> Stream.of(run.test())), StartedRun.class);
+
+        StartedRun {
+            Objects.requireNonNull(test, "test");
+            Objects.requireNonNull(at, "at");
+        }
+
+        /** Returns the child process, or empty if it has exited. Ignores a newer process that has reused the PID. */
+        Optional<ProcessHandle> process() {
+            return ProcessHandle.of(pid)
+                    .filter(process -> process.info()
+                            .startInstant()
+                            .map(start -> start.isBefore(at.plusSeconds(1)))
+                            .orElse(true));
+        }
+    }
+
+    /**
+     * Creates a launcher.
+     *
+     * @param schism the command that starts Schism, without a subcommand
+     * @param baseDirectory the directory that holds {@code runs} and the output of the last run
+     */
+    public RunProcess(List<String> schism, Path baseDirectory) {
+        this(schism, baseDirectory, baseDirectory.resolve("runs"));
+    }
+
+    /** Creates a launcher whose runs are not below {@code baseDirectory}. */
+    public RunProcess(List<String> schism, Path baseDirectory, Path runs) {
+        this.runs = runs.toAbsolutePath();
+        this.schism = List.copyOf(schism);
+        this.baseDirectory = baseDirectory.toAbsolutePath();
+    }
+
+    @Override
+    public void failFast(boolean enabled) {
+        failFast = enabled;
+    }
+
+    @Override
+    public void stopAfter(Duration limit) {
+        stopAfter = Optional.of(limit);
+    }
+
+    @Override
+    public boolean cutShort() {
+        return cutShort;
+    }
+
+    @Override
+    public boolean rejectedArguments() {
+        // The handle reports the exit before the process does.
+        return child != null
+                && !child.toHandle().isAlive()
+                && child.onExit().join().exitValue() == USAGE_ERROR;
+    }
+
+    @Override
+    public Optional<Path> adapterError() {
+        return last.filter(run -> rejectedArguments())
+                .flatMap(this::directoryOf)
+                .map(RunDirectory::adapterErrorFile)
+                .filter(Files::exists);
+    }
+
+    /** Returns the test as a child runs it. Data is not kept, because there can be hundreds of failing runs. */
+    private TestSpec withFailFast(TestSpec test) {
+        return failFast && !test.has(TestKey.FAIL_FAST)
+                ? test.with(TestKey.FAIL_FAST, true).withDefault(TestKey.KEEP_DATA, false)
+                : test;
+    }
+
+    /** Returns where a child finds its test. One that no command line can repeat is kept beside the runs. */
+    private Path testFile(TestSpec test) {
+        return test.inlinePlan().isEmpty()
+                ? baseDirectory.resolve("last-test.yaml")
+                : runs.resolve("tests")
+                        .resolve(UUID.nameUUIDFromBytes(TestFile.format(test).getBytes(StandardCharsets.UTF_8))
+                                + ".yaml");
+    }
+
+    /**
+     * Runs a test. If an earlier parent process started the same run and was then killed, returns the outcome of that
+     * run instead. Call {@link #recorded} once the outcome is stored.
+     *
+     * @param arguments the subcommand, and its arguments that are not part of the test
+     * @param requested the test, which the child receives as a file; a replay has its own file, and receives options
+     */
+    @Override
+    public ProcessOutcome run(List<String> arguments, TestSpec requested) {
+        cutShort = false;
+        child = null;
+        boolean asFile = !arguments.get(0).equals(CampaignRun.REPLAY);
+        TestSpec test = (arguments.get(0).equals(CampaignRun.TEST) ? withFailFast(requested) : requested)
+                .resolvedAgainst(Path.of(""));
+        List<String> command = new ArrayList<>(schism);
+        command.addAll(arguments);
+        command.addAll(asFile ? List.of(testFile(test).toString()) : test.arguments());
+        command.addAll(List.of("--json", "--runs", runs.toString()));
+        try {
+            return adoptOrphan(command, test).orElseGet(() -> ended(start(command, test)));
+        } finally {
+            running = null;
+        }
+    }
+
+    /**
+     * Records that the caller has stored the last run's outcome, so that a later Schism process does not return that
+     * outcome again.
+     */
+    @Override
+    public void recorded() {
+        try {
+            Owned.recognized(
+                            markerFile(),
+                            own -> JsonLines.readFirst(own, StartedRun.FORMAT).isPresent())
+                    .delete();
+        } catch (IOException e) {
+            throw new EnvironmentException("cannot remove " + markerFile() + ": " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public Optional<ProcessOutcome> adopt(Instant notBefore) {
+        try {
+            return adoptOrphan(orphan -> !orphan.at().isBefore(notBefore));
+        } finally {
+            running = null;
+        }
+    }
+
+    @Override
+    public RunProcess sibling(Path directory) {
+        RunProcess sibling = new RunProcess(schism, directory, runs);
+        sibling.failFast(failFast);
+        return sibling;
+    }
+
+    private StartedRun start(List<String> command, TestSpec test) {
+        try {
+            Files.createDirectories(baseDirectory);
+            Path file = testFile(test);
+            Files.createDirectories(file.resolveSibling(""));
+            AtomicFile.write(file, TestFile.format(test));
+            ProcessBuilder builder = new ProcessBuilder(command);
+            builder.environment().putAll(Secrets.forChild());
+            child = JvmOptions.withoutInherited(builder)
+                    .redirectOutput(out().toFile())
+                    .redirectError(err().toFile())
+                    .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
+                    .start();
+            ProcessHandle process = child.toHandle();
+            running = process;
+            StartedRun startedRun = new StartedRun(process.pid(), Instant.now(), command, test);
+            last = Optional.of(startedRun);
+            try {
+                AtomicFile.write(markerFile(), Json.line(StartedRun.FORMAT.write(startedRun)));
+            } catch (RunStoreException e) {
+                // The run continues, but cannot be adopted if this process is killed.
+            }
+            return startedRun;
+        } catch (IOException e) {
+            throw new EnvironmentException("cannot start " + schism.get(0) + ": " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Awaits a run whose parent process was killed. Returns empty if there is no such run, or if it had other arguments
+     * or left no verdict.
+     */
+    private Optional<ProcessOutcome> adoptOrphan(List<String> command, TestSpec test) {
+        // A time limit depends on the budget that was left when the run started.
+        return adoptOrphan(orphan -> orphan.command().equals(command)
+                && orphan.test().without(TestKey.TIME_LIMIT).equals(test.without(TestKey.TIME_LIMIT)));
+    }
+
+    private Optional<ProcessOutcome> adoptOrphan(Predicate<StartedRun> wanted) {
+        Optional<StartedRun> startedRun =
+                JsonLines.read(markerFile(), StartedRun.FORMAT).stream().findFirst();
+        // The marker may have come from another machine, and must not make this one end an unrelated process.
+        boolean unrelated = startedRun
+                .flatMap(StartedRun::process)
+                .flatMap(process -> process.info().arguments())
+                .filter(arguments -> !List.of(arguments).contains(runs.toString()))
+                .isPresent();
+        if (startedRun.isEmpty() || unrelated) {
+            return Optional.empty();
+        }
+        ProcessOutcome ended = ended(startedRun.get());
+        return wanted.test(startedRun.get()) && ended.verdict() != null ? Optional.of(ended) : Optional.empty();
+    }
+
+    private ProcessOutcome ended(StartedRun startedRun) {
+        Optional<ProcessHandle> process = startedRun.process();
+        Duration timeout = timeout(startedRun.test());
+        boolean inTime =
+                process.map(running -> awaitOrTerminate(running, timeout)).orElse(true);
+        Duration took = Duration.between(startedRun.at(), process.isPresent() ? Instant.now() : written(out()));
+        return printed(Printed.class)
+                .filter(printed -> inTime)
+                .map(printed -> printed.after(took))
+                .or(() -> storedViolation(startedRun, took))
+                .orElseGet(() -> new ProcessOutcome(
+                        null,
+                        inTime ? lastError(err()) : "the run did not end within " + timeout.toMinutes() + " min",
+                        null,
+                        took));
+    }
+
+    /** Returns the violation that a run stored before it hung or died. A retry might not find it again. */
+    private Optional<ProcessOutcome> storedViolation(StartedRun startedRun, Duration took) {
+
+        try {
+            Optional<RunDirectory> latest = directoryOf(startedRun);
+            if (latest.isEmpty()) {
+                return Optional.empty();
+            }
+            boolean concluded = Files.exists(latest.get().verdictFile());
+            if (Files.getLastModifiedTime(
+                            concluded
+                                    ? latest.get().verdictFile()
+                                    : latest.get().interimFile())
+                    .toInstant()
+                    .isBefore(startedRun.at())) {
+                return Optional.empty();
+            }
+            // The store resolves links, but callers need a path below the directory as they named it.
+            Path directory = runs.resolve(
+                    runs.toRealPath().relativize(latest.get().path().toRealPath()));
+            boolean failsFast = startedRun.test().find(TestKey.FAIL_FAST).orElse(false);
+            Optional<String> violation = concluded
+                    ? latest.get()
+                            .readVerdict()
+                            .filter(result -> result.verdict() == Verdict.INVALID)
+                            .map(CheckResult::reason)
+                    : StoredRun.announcements(latest.get()).stream()
+                            .findFirst()
+                            .map(first -> first + ", and the run ended without a verdict; run schism check on it");
+            return violation.map(reason -> new ProcessOutcome(Verdict.INVALID, reason, directory, took, failsFast));
+        } catch (IOException | RunStoreException e) {
+            return Optional.empty(); // the run did not get that far
+        }
+    }
+
+    /** Returns the latest directory that may be that of a run. The runs of other jobs differ in seed or kind. */
+    private Optional<RunDirectory> directoryOf(StartedRun startedRun) {
+        RunStore store = RunStore.at(runs);
+        Optional<Long> seed = startedRun.test().find(TestKey.SEED);
+        if (seed.isEmpty()) {
+            return store.latest();
+        }
+        boolean searches = startedRun.command().contains(CampaignRun.EXPLORE);
+        return store.runs().stream()
+                .filter(run -> run.readInfo()
+                        .filter(info -> info.seed() == seed.get() && info.inLockStep() == searches)
+                        .isPresent())
+                .findFirst();
+    }
+
+    /** Returns the time after which a run counts as hung. */
+    static Duration timeout(TestSpec test) {
+        return RUN_TIMEOUT.plus(test.find(TestKey.TIME_LIMIT).orElse(Duration.ZERO));
+    }
+
+    /** Returns when an orphaned run wrote its verdict, which is when it ended. */
+    private static Instant written(Path out) {
+        try {
+            return Files.getLastModifiedTime(out).toInstant();
+        } catch (IOException e) {
+            return Instant.now();
+        }
+    }
+
+    /** Returns whether the process exited before the timeout, and terminates it otherwise. */
+    private boolean awaitOrTerminate(ProcessHandle process, Duration timeout) {
+        running = process;
+        if (stopAfter.filter(limit -> limit.compareTo(timeout) < 0).isPresent()
+                && !endsWithin(process, stopAfter.get())) {
+            cutShort = terminate(process);
+            return true;
+        }
+        boolean inTime = endsWithin(process, timeout);
+        if (!inTime) {
+            end(process);
+        }
+        return inTime;
+    }
+
+    /** Returns the file that receives the run's standard output, which is its verdict. */
+    private Path out() {
+        return baseDirectory.resolve("last-run.json");
+    }
+
+    private Path err() {
+        return baseDirectory.resolve("last-run.log");
+    }
+
+    /** Returns the marker file that exists from the start of a run until its outcome is recorded. */
+    private Path markerFile() {
+        return baseDirectory.resolve("running.json");
+    }
+
+    /** The part of the output of {@code test --json} that a campaign needs. */
+    private record Printed(@Nullable Verdict verdict, String reason, String directory, boolean failedFast) {
+        ProcessOutcome after(Duration took) {
+            Path run = Path.of(directory).toAbsolutePath();
+            return new ProcessOutcome(
+                    Objects.requireNonNullElse(verdict, Verdict.UNKNOWN), reason, run, took, failedFast);
+        }
+    }
+
+    /**
+     * Stops the current run, which still checks its partial history. Signals the child process only after a grace
+     * period, because the child may already have received Ctrl-C from the terminal.
+     */
+    @Override
+    public void stop() {
+        ProcessHandle process = running;
+        if (process != null) {
+            end(process);
+        }
+    }
+
+    private static void end(ProcessHandle process) {
+        if (!endsWithin(process, GRACE)) {
+            terminate(process);
+        }
+    }
+
+    /** Returns false if the process had to be killed. */
+    private static boolean terminate(ProcessHandle process) {
+        process.destroy();
+        if (!endsWithin(process, GRACE.multipliedBy(2))) {
+            process.destroyForcibly();
+            return false;
+        }
+        return true;
+    }
+
+    private static boolean endsWithin(ProcessHandle process, Duration limit) {
+        try {
+            process.onExit().get(limit.toMillis(), TimeUnit.MILLISECONDS);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e); // onExit() never completes exceptionally
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new EnvironmentException("interrupted", e);
+        }
+    }
+
+    @Override
+    public <T> Optional<T> printed(Class<T> type) {
+        try {
+            return StoredJson.readFile(out(), type);
+        } catch (RunStoreException e) {
+            return Optional.empty(); // a run that failed or was killed printed nothing, or only a part
+        }
+    }
+
+    /** Returns the run's last error message, which may be followed by the tail of a node's log. */
+    private static String lastError(Path err) {
+        try {
+            return Files.readAllLines(err).stream()
+                    .filter(line -> line.startsWith("schism: "))
+                    .reduce((first, last) -> last)
+                    .map(line -> line.substring("schism: ".length()))
+                    .orElse("the run ended without a verdict or an error message");
+        } catch (IOException e) {
+            return "the run ended without a verdict, and its log cannot be read: " + e.getMessage();
+        }
+    }
+}

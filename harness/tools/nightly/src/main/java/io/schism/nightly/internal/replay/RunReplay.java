@@ -1,0 +1,264 @@
+package io.schism.nightly.internal.replay;
+
+import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.file.ScratchFiles;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.UsageException;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.core.spi.run.Replayer;
+import io.schism.core.spi.run.Replayer.Finding;
+import io.schism.core.spi.run.Replayer.Options;
+import io.schism.core.spi.run.Replayer.Trial;
+import io.schism.nemesis.plan.PlannedFault;
+import io.schism.nightly.internal.process.RunProcess;
+import io.schism.nightly.internal.process.RunProcess.ProcessOutcome;
+import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.results.spi.spec.Expectation;
+import io.schism.results.spi.spec.FaultPlan;
+import io.schism.results.spi.spec.TestFile;
+import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
+import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunStore;
+import io.schism.results.spi.verdict.Assessment;
+import io.schism.results.spi.verdict.Failure;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Plays a {@link RunReproducer} with {@code schism test} in a child process, and compares that run with it. */
+public final class RunReplay implements Replayer.Recording {
+    private static final String CONDITIONS = "conditions";
+
+    private final RunReproducer reproducer;
+    private final Options options;
+    private volatile Optional<RunProcess> playing = Optional.empty();
+    private volatile boolean stopped;
+
+    /** A difference from the recording. It is {@code decisive} if the run then says nothing about the bug. */
+    private record Difference(String description, boolean decisive) {}
+
+    /** Prepares to play a reproducer that is trusted, or has been {@linkplain RunReproducer#validate validated}. */
+    public RunReplay(RunReproducer reproducer, Options options) {
+        this.reproducer = reproducer;
+        this.options = options;
+    }
+
+    @Override
+    public String system() {
+        return reproducer.system(options);
+    }
+
+    @Override
+    public Map<String, String> settings() {
+        return reproducer.test().get(TestKey.SET);
+    }
+
+    @Override
+    public Duration duration() {
+        return reproducer.timeLimit();
+    }
+
+    /** Returns the {@linkplain RecordedIncident#conditionsIn conditions} that a trial has met. */
+    public static List<String> conditionsOf(Trial trial) {
+        return trial.details().get(CONDITIONS) instanceof List<?> ids
+                ? ids.stream().map(String::valueOf).toList()
+                : List.of();
+    }
+
+    /** Stops at the first violation. If that is not the recorded one, which it may have cut off, plays to the end. */
+    @Override
+    public Trial play(Optional<String> binary) {
+        Trial trial = play(binary, true);
+        boolean cutOff = trial.finding() != Finding.FAILED
+                && trial.directory()
+                        .map(RunStore::open)
+                        .filter(RunDirectory::failedFast)
+                        .isPresent();
+        return cutOff && !stopped ? play(binary, false) : trial;
+    }
+
+    private Trial play(Optional<String> binary, boolean failFast) {
+        TestSpec test = test(binary);
+        List<String> command = new ArrayList<>(List.of(CampaignRun.TEST));
+        options.baselineSources().forEach(source -> command.addAll(List.of("--baseline", source)));
+        try {
+            Path scratch = ScratchFiles.directory("replay");
+            try {
+                RunProcess process = new RunProcess(options.schism(), scratch, options.runs());
+                process.failFast(failFast);
+                playing = Optional.of(process);
+                ProcessOutcome outcome = process.run(command, test);
+                if (process.rejectedArguments()) {
+                    throw new UsageException(outcome.reason());
+                }
+                Optional.ofNullable(outcome.directory()).ifPresent(this::storeAsReproducer);
+                return assess(outcome);
+            } finally {
+                ScratchFiles.remove(scratch);
+            }
+        } catch (IOException e) {
+            throw new EnvironmentException("cannot use the temporary directory: " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public void stop() {
+        stopped = true;
+        playing.ifPresent(RunProcess::stop);
+    }
+
+    /** Returns the test that a replay on a build runs. */
+    public TestSpec test(Optional<String> binary) {
+        TestSpec given = options.overrides().withOptional(TestKey.BINARY, binary);
+        reproducer.test().requireNeedsIn(given);
+        TestSpec test = reproducer.test().withDefault(TestKey.SYSTEM, system());
+        if (!comparedFaults().isEmpty()) {
+            // The comparison decides which faults are needed, so the run must not.
+            test = test.withPlan(new FaultPlan.Inline(comparedFaults().stream()
+                    .map(step -> new FaultPlan.Step(step.fault(), "", true))
+                    .toList()));
+        }
+        return test.overriddenBy(given).without(TestKey.EXPECT, TestKey.NEEDS);
+    }
+
+    /** Restores what {@link #test} has removed, so that the run's test file replays as strictly as this reproducer. */
+    private void storeAsReproducer(Path run) {
+        Path file = run.resolve(TestFile.NAME);
+        if (reproducer.test().has(TestKey.EXPECT) && Files.isRegularFile(file)) {
+            TestSpec requested = reproducer.test().overriddenBy(options.overrides());
+            RunStore.open(run)
+                    .writeTest(TestFile.read(file)
+                            .withOptional(TestKey.PLAN, requested.inlinePlan().map(FaultPlan.class::cast))
+                            .with(TestKey.EXPECT, reproducer.expected()));
+        }
+    }
+
+    /** Returns the faults that a run must repeat to say anything about the expected failure. */
+    private List<FaultPlan.Step> comparedFaults() {
+        return reproducer.test().has(TestKey.EXPECT) ? reproducer.faults() : List.of();
+    }
+
+    private Trial assess(ProcessOutcome outcome) {
+        Optional<RunDirectory> stored = Optional.ofNullable(outcome.directory()).map(RunStore::open);
+        Optional<CheckResult> result = stored.flatMap(RunDirectory::readVerdict);
+        Verdict verdict = Objects.requireNonNullElse(outcome.verdict(), Verdict.UNKNOWN);
+        if (result.isEmpty()) {
+            return trial(Finding.INCONCLUSIVE, verdict.and(Verdict.UNKNOWN), outcome.reason(), List.of(), stored);
+        }
+        List<Difference> differences = differences(stored.orElseThrow(), result.get());
+        Optional<Failure> found = stored.orElseThrow().readFailures().stream()
+                .filter(reproducer::isReproducedBy)
+                .findFirst();
+        if (found.isPresent() && verdict == Verdict.INVALID) {
+            return trial(Finding.FAILED, verdict, found.get().message(), differences, stored);
+        }
+        Optional<String> doubt = differences.stream()
+                .filter(Difference::decisive)
+                .map(difference -> "the replay diverged: " + difference.description())
+                .findFirst()
+                .or(() -> Assessment.of(result.get()).incompleteReason())
+                .or(() -> Optional.of(outcome.reason()).filter(reason -> verdict == Verdict.UNKNOWN));
+        if (verdict == Verdict.INVALID) {
+            return trial(
+                    doubt.isPresent() || stored.orElseThrow().failedFast() ? Finding.INCONCLUSIVE : Finding.PASSED,
+                    verdict,
+                    outcome.reason(),
+                    differences,
+                    stored);
+        }
+        if (doubt.isPresent()) {
+            return trial(
+                    found.isPresent() ? Finding.FAILED : Finding.INCONCLUSIVE,
+                    Verdict.UNKNOWN,
+                    doubt.get(),
+                    differences,
+                    stored);
+        }
+        // A baseline that accepts the failure decides the verdict, but does not fix the bug.
+        return trial(
+                found.isPresent() ? Finding.FAILED : Finding.PASSED,
+                verdict,
+                result.get().verdict() == Verdict.VALID ? "no violation" : outcome.reason(),
+                differences,
+                stored);
+    }
+
+    /** Lists the faults that were not injected or hit another role, and then the conditions that were not met. */
+    private List<Difference> differences(RunDirectory run, CheckResult result) {
+        Map<Integer, InjectedFault> injected = run.readInfo().stream()
+                .flatMap(info -> InjectedFault.in(run, info).stream())
+                .collect(Collectors.toMap(fault -> fault.planned().id(), fault -> fault));
+        Map<Long, String> obstacles = InjectedFault.obstaclesIn(run);
+        boolean complete = !run.failedFast();
+        List<Difference> differences = new ArrayList<>();
+        for (FaultPlan.Step step : comparedFaults()) {
+            PlannedFault planned = step.fault();
+            difference(step, injected.get(planned.id()), obstacles.get((long) planned.id()))
+                    .filter(what -> complete || injected.containsKey(planned.id()))
+                    .filter(what -> !planned.fault().equals(FaultPeriod.Family.LAG.id()))
+                    .ifPresent(what -> differences.add(new Difference(
+                            "fault " + planned.id() + " (" + planned.label() + ") " + what, !step.optional())));
+        }
+        List<String> met = RecordedIncident.conditionsIn(result);
+        reproducer.expected().conditions().stream()
+                .filter(condition -> complete && !met.contains(condition))
+                .forEach(condition ->
+                        differences.add(new Difference("the condition " + condition + " was not met", true)));
+        return differences;
+    }
+
+    private static Optional<String> difference(
+            FaultPlan.Step step, @Nullable InjectedFault fault, @Nullable String obstacle) {
+        if (fault == null) {
+            return Optional.of("was not injected" + (obstacle == null ? "" : ": " + obstacle));
+        }
+        if (!step.hits().isEmpty() && !step.hits().equals(fault.hits())) {
+            return Optional.of((fault.hits().isEmpty() ? "came while there was no leader" : "hit a " + fault.hits())
+                    + ", but the recording has it hit a " + step.hits());
+        }
+        return !step.optional() && !fault.tookEffect() ? Optional.of("had no verified effect") : Optional.empty();
+    }
+
+    private Trial trial(
+            Finding finding, Verdict verdict, String reason, List<Difference> differences, Optional<RunDirectory> run) {
+        Optional<String> divergence =
+                differences.stream().map(Difference::description).findFirst();
+        Optional<Failure.Card> card = run.stream()
+                .flatMap(directory -> directory.readCards().stream())
+                .filter(found -> verdict == Verdict.INVALID)
+                .min(Comparator.comparing(found -> !found.violation().equals(reason)));
+        List<String> summary = new ArrayList<>(List.of(
+                "",
+                verdict.id().toUpperCase(Locale.ROOT) + "  "
+                        + new RunReproducer(reproducer.test().overriddenBy(options.overrides())).describe(),
+                ""));
+        card.ifPresentOrElse(found -> summary.addAll(found.lines()), () -> summary.add("        " + reason));
+        card.ifPresent(found -> summary.add("id      " + found.id()));
+        if (verdict == Verdict.INVALID && finding != Finding.FAILED) {
+            Expectation expected = reproducer.expected();
+            summary.add("note    This is not the recorded failure"
+                    + (expected.guarantee().isEmpty() ? "." : ", which violates " + expected.guarantee() + "."));
+        }
+        divergence.ifPresent(description -> summary.add("differs " + description));
+        run.filter(directory -> card.isEmpty())
+                .ifPresent(directory -> summary.add("report  " + directory.reportFile()));
+        Map<String, Object> details = new LinkedHashMap<>();
+        card.ifPresent(found -> details.put("id", found.id()));
+        run.flatMap(RunDirectory::readVerdict)
+                .ifPresent(result -> details.put(CONDITIONS, RecordedIncident.conditionsIn(result)));
+        return new Trial(finding, verdict, reason, divergence, run.map(RunDirectory::path), summary, details);
+    }
+}

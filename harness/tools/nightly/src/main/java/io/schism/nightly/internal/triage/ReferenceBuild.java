@@ -1,0 +1,123 @@
+package io.schism.nightly.internal.triage;
+
+import io.schism.checkers.spi.check.Harm;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.nightly.internal.baseline.BugCatalog;
+import io.schism.nightly.internal.plan.CampaignTarget;
+import io.schism.nightly.internal.plan.PinnedBuilds;
+import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
+import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.verdict.Decision;
+import io.schism.results.spi.verdict.Failure;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** What a campaign knows about the failures of the reference build of one target. Not thread-safe. */
+final class ReferenceBuild {
+    private final CampaignTarget target;
+    private final Baseline knownBugs;
+    private final BugCatalog catalog;
+    private final List<ReplayedRun> replays = new ArrayList<>();
+
+    /**
+     * A failure of the tested build that is looked for in replays.
+     *
+     * @param resembles the known bugs of the reference that would fit the failure, but are recognized only in a release
+     */
+    record Sought(String id, Failure failure, Set<String> resembles) {}
+
+    ReferenceBuild(CampaignTarget target, BugCatalog catalog) {
+        this.target = target;
+        this.catalog = catalog;
+        this.knownBugs = new Baseline(catalog.baseline().stream()
+                .filter(bug -> target.builds().hasReference()
+                        && target.options().find(TestKey.SYSTEM).equals(Optional.of(bug.system()))
+                        && bug.affects(target.builds().reference().version()))
+                .toList());
+    }
+
+    CampaignTarget target() {
+        return target;
+    }
+
+    /** Returns the bugs that are listed for its version and the default settings, whether or not it is a release. */
+    Baseline knownBugs() {
+        return knownBugs;
+    }
+
+    /** Returns a test without the user's settings, which are part of the change that the reference lacks. */
+    static TestSpec without(Set<String> settings, TestSpec test) {
+        Map<String, String> others = new HashMap<>(test.get(TestKey.SET));
+        others.keySet().removeAll(settings);
+        return test.with(TestKey.SET, others);
+    }
+
+    /** Remembers a replay on the reference, which counts for every later failure. */
+    void add(ReplayedRun replay) {
+        replays.add(replay);
+    }
+
+    /** Prepares to look for a failure of a stored run. */
+    Sought seek(Decision decision, RunDirectory run) {
+        Failure failure = decision.failure();
+        return new Sought(decision.id(), failure, catalog.onlyInRelease(knownBugs.entries(), failure, run));
+    }
+
+    /**
+     * Returns whether a failure of a replay is the sought one. A known bug with the same anomaly does not stand in for
+     * it, unless that bug is recognized in only one of the two builds.
+     */
+    boolean isSame(Sought sought, Failure found) {
+        if (Fingerprint.of(target.name(), found).equals(sought.id)) {
+            return true;
+        }
+        if (!found.anomaly().equals(sought.failure.anomaly())) {
+            return false;
+        }
+        if (sought.failure.bug().isEmpty()) {
+            return sought.resembles.contains(found.bug())
+                    || isUnlisted(found.bug(), target.builds().tested());
+        }
+        return found.bug().isEmpty()
+                && isUnlisted(sought.failure.bug(), target.builds().reference());
+    }
+
+    private boolean isUnlisted(String bug, PinnedBuilds.Build build) {
+        return catalog.find(bug)
+                .filter(entry -> !entry.affects(build.version()))
+                .isPresent();
+    }
+
+    /**
+     * Returns whether the reference is known to have a failure at all. That does not make the failure old: its own
+     * trials must still show that it has not become frequent.
+     *
+     * @param runs the runs of the campaign so far
+     */
+    boolean isKnownToHave(Sought sought, List<CampaignRun> runs) {
+        // A bug that fits only under the user's settings says nothing about a reference that runs without them.
+        return (!sought.resembles.isEmpty() && target.changedSettings().isEmpty())
+                || replays.stream().anyMatch(replay -> replay.has(found -> isSame(sought, found)))
+                || hadInLockStep(sought.failure, runs);
+    }
+
+    /**
+     * Applies only to the rules of Raft. A lost write or a stall has too many causes to be equated with another.
+     * Nor does a violation count that a different known bug explains.
+     */
+    private boolean hadInLockStep(Failure failure, List<CampaignRun> runs) {
+        return Harm.of(failure.anomaly()) == Harm.BROKEN_RULE
+                && runs.stream()
+                        .filter(run -> run.target().equals(target.exploredAs()))
+                        .flatMap(run -> run.oldFindings().stream())
+                        .anyMatch(found -> found.bug().equals(failure.bug())
+                                && found.anomalies().contains(failure.anomaly()));
+    }
+}

@@ -1,0 +1,373 @@
+package io.schism.nightly.internal.triage;
+
+import static io.schism.results.spi.store.StoredJson.withSameKeys;
+
+import io.schism.base.spi.json.Json;
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.UsageException;
+import io.schism.core.spi.run.Replayer;
+import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.core.spi.verdict.StatusRule;
+import io.schism.nightly.internal.format.ResumeFiles;
+import io.schism.nightly.internal.plan.CampaignTarget;
+import io.schism.nightly.internal.plan.PinnedBuilds;
+import io.schism.nightly.internal.replay.InjectedFault;
+import io.schism.nightly.internal.replay.RecordedIncident;
+import io.schism.nightly.internal.replay.RecordedIncident.Selection;
+import io.schism.nightly.internal.replay.RunReplay;
+import io.schism.nightly.internal.replay.RunReproducer;
+import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.triage.ReferenceBuild.Sought;
+import io.schism.results.spi.format.StoredFormat;
+import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
+import io.schism.results.spi.store.AtomicFile;
+import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunStore;
+import io.schism.results.spi.store.StoredJson;
+import io.schism.results.spi.verdict.Decision;
+import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.ReferenceEvidence;
+import io.schism.results.spi.verdict.Status;
+import io.schism.results.spi.verdict.Trials;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Gathers the evidence on the undecided failures of one real-time run, by playing its faults alternately on the tested
+ * build and on the reference. Each replay counts for all of these failures. Not thread-safe.
+ */
+public final class ReferenceTrials {
+    /** How often an excerpt is tried before the trials fall back to the whole run. */
+    private static final int EXCERPT_PROBES = 2;
+
+    private static final int RECENT_FAULTS = 4;
+
+    /** An excerpt below this length repeats its faults, which costs less than another cluster. */
+    private static final Duration SHORT_EXCERPT = Duration.ofSeconds(15);
+
+    /** After this many replays, a rare failure waits for the end of the campaign, which goes on with its plan. */
+    private static final int INITIAL_REPLAYS = 10;
+
+    private static final int MAX_REPLAYS = 60;
+
+    /** How often the tested build replays a run whose failure is old elsewhere, in case it is another bug. */
+    static final int SPOT_CHECKS = 2;
+
+    /** The replays in a row that may count for no failure before the trials give up. */
+    private static final int MAX_INCONCLUSIVE = 4;
+
+    /** What the trials need of their campaign. */
+    interface Context {
+        /** Plays a test on one of the builds. */
+        ReplayedRun play(TestSpec test, PinnedBuilds.Build build);
+
+        /** Returns the {@linkplain ReferenceEvidence.Sampled#ordinal ordinal} of a further comparison. */
+        int nextOrdinal();
+
+        /** Returns the failures of a replay that neither the baseline nor a known bug of the reference covers. */
+        List<Decision> uncovered(ReplayedRun replay);
+
+        /** Returns the runs of the campaign so far. */
+        List<CampaignRun> runs();
+
+        /** Reports a line of progress. */
+        void progress(String line);
+    }
+
+    /** Which faults the trials play. It is stored, because trials of different faults must not be added up. */
+    public record Choice(boolean excerpt) {
+        public static final String FILE = "choice.json";
+        static final StoredFormat<Choice> FORMAT = withSameKeys(ResumeFiles.Choice.FORMAT, Choice.class);
+    }
+
+    /** One failure and its trials so far. */
+    private static final class Suspect {
+        final Sought sought;
+        final List<Failure> failures;
+        ReferenceEvidence.Sampled evidence;
+
+        Suspect(Sought sought, List<Failure> failures, ReferenceEvidence.Sampled evidence) {
+            this.sought = sought;
+            this.failures = failures;
+            this.evidence = evidence;
+        }
+
+        /** Returns whether the reference has the failure, or the tested build repeats it in a third of its trials. */
+        boolean isConverging() {
+            Trials build = evidence.build();
+            return evidence.seenOnReference() || (build.failed() > 0 && 3 * build.failed() >= build.played());
+        }
+    }
+
+    private final CampaignRun run;
+    private final RecordedIncident incident;
+    private final ReferenceBuild reference;
+    private final Replayer.Options options;
+    private final Context context;
+    private final List<Suspect> suspects = new ArrayList<>();
+
+    private Optional<RunReproducer> plan;
+    private int replays;
+    private int inconclusiveInARow;
+
+    /**
+     * Prepares the trials of a run.
+     *
+     * @param incident the last of its undecided failures, whose faults include those of the others
+     * @param options the options of a replay on the tested build, with the directory of these trials
+     * @throws UsageException if the recording is damaged or could name a program
+     */
+    ReferenceTrials(
+            CampaignRun run,
+            RecordedIncident incident,
+            ReferenceBuild reference,
+            Replayer.Options options,
+            Context context) {
+        incident.whole().validate(options);
+        this.run = run;
+        this.incident = incident;
+        this.reference = reference;
+        this.options = options;
+        this.context = context;
+        this.plan = StoredJson.readFile(options.runs().resolve(Choice.FILE), Choice.FORMAT)
+                .map(this::reproducer);
+    }
+
+    /**
+     * Adds a failure of a stored run, for which all further replays count. It keeps its trials from before an
+     * interruption.
+     */
+    void add(Decision decision, RunDirectory source) {
+        ReferenceEvidence.Sampled soFar = plan.isPresent()
+                        && decision.failure().comparison() instanceof ReferenceEvidence.Sampled stored
+                        && stored.played() > 0
+                ? stored
+                : newComparison();
+        suspects.add(new Suspect(reference.seek(decision, source), decision.failures(), soFar));
+    }
+
+    /** Returns the number of replays so far. */
+    int replays() {
+        return replays;
+    }
+
+    /** Returns whether these are the trials of a run. */
+    boolean areOf(CampaignRun other) {
+        return run.isSameAttempt(other);
+    }
+
+    /**
+     * Returns the record of the run with the evidence so far, including what other replays of the reference have shown.
+     */
+    CampaignRun applyTo(CampaignRun recorded) {
+        List<CampaignRun> runs = context.runs();
+        for (Suspect open : undecided()) {
+            if (reference.isKnownToHave(open.sought, runs)) {
+                open.evidence = open.evidence.knownOnReference();
+            }
+        }
+        CampaignRun compared = recorded;
+        for (Suspect suspect : suspects) {
+            compared = compared.withComparison(suspect.failures, suspect.evidence);
+        }
+        return compared;
+    }
+
+    /** Takes over what the campaign has decided, from these trials and those of its other runs. */
+    void follow(List<Decision> decisions) {
+        for (Suspect suspect : suspects) {
+            for (Decision decision : decisions) {
+                if (decision.id().equals(suspect.sought.id())
+                        && decision.failure().comparison() instanceof ReferenceEvidence.Sampled decided) {
+                    suspect.evidence = decided;
+                }
+            }
+        }
+    }
+
+    /** Returns whether a failure is a known bug or a crash at one place. Other ids name little more than a guarantee. */
+    static boolean namesBug(Failure failure) {
+        return !failure.bug().isEmpty() || namesBug(failure.anomaly());
+    }
+
+    /** Returns whether an anomaly is a crash at one place. */
+    static boolean namesBug(Anomaly anomaly) {
+        return anomaly.signature()
+                .filter(signature -> !signature.function().isEmpty())
+                .isPresent();
+    }
+
+    /** Returns whether a failure is undecided, or is old in the campaign but may be another bug in this run. */
+    static boolean needsTrials(Failure failure, ReferenceEvidence.Sampled evidence) {
+        Status status = StatusRule.of(evidence);
+        if (status != Status.OLD || namesBug(failure)) {
+            return status == Status.UNDECIDED;
+        }
+        Trials build = evidence.build();
+        boolean suspicious = build.failed() >= build.passed()
+                && build.failed() > 2 * evidence.reference().failed();
+        return StatusRule.of(evidence.withDecidingTrials(null)) == Status.UNDECIDED
+                && (suspicious || needsReference(evidence));
+    }
+
+    /** Returns whether another replay could change the verdict of the run. */
+    boolean canContinue() {
+        return !undecided().isEmpty()
+                && suspects.stream().noneMatch(each -> StatusRule.of(each.evidence) == Status.NEW)
+                && replays < MAX_REPLAYS
+                && inconclusiveInARow < MAX_INCONCLUSIVE;
+    }
+
+    /** Returns whether a decision is likely soon: the trials have just begun, or a failure is converging. */
+    boolean isPromising() {
+        return canContinue()
+                && (replays < INITIAL_REPLAYS || undecided().stream().anyMatch(Suspect::isConverging));
+    }
+
+    /** Returns whether a failure is probably old, or the tested build alone has had it in most of its trials. */
+    boolean leans() {
+        return undecided().stream()
+                .map(suspect -> suspect.evidence)
+                .anyMatch(evidence -> evidence.seenOnReference()
+                        || evidence.reference().failed() > 0
+                        || evidence.build().failed() > evidence.build().passed());
+    }
+
+    /**
+     * Plays the next replay. Call this only if the trials {@linkplain #canContinue can continue}.
+     *
+     * @throws UsageException if a build rejects the test
+     */
+    void playNext() {
+        replays++;
+        if (plan.isEmpty()) {
+            probeExcerpt();
+            return;
+        }
+        List<Suspect> open = undecided();
+        boolean onReference = open.stream().anyMatch(suspect -> needsReference(suspect.evidence));
+        ReplayedRun replay = onReference ? playOnReference(plan.get()) : playOnBuild(plan.get());
+        inconclusiveInARow++;
+        for (Suspect suspect : open) {
+            count(suspect, replay, onReference);
+        }
+        report(onReference ? "reference" : "this build", replay, open);
+        if (!onReference) {
+            addFurtherFailures(replay);
+        }
+    }
+
+    /** A reference that is known to have the failure needs no trial until the tested build repeats it. */
+    static boolean needsReference(ReferenceEvidence.Sampled evidence) {
+        boolean repeated = evidence.build().failed() + evidence.reference().failed() > 0;
+        return evidence.reference().played() < evidence.build().played() && (repeated || !evidence.seenOnReference());
+    }
+
+    /**
+     * Selects a short excerpt if it shows every failure. A probe is no trial, because selecting by it biases the rate.
+     */
+    private void probeExcerpt() {
+        ReplayedRun replay = playOnBuild(reproducer(new Choice(true)));
+        Choice choice = new Choice(suspects.stream().allMatch(suspect -> shows(replay, suspect)));
+        if (choice.excerpt || replays == EXCERPT_PROBES) {
+            AtomicFile.write(options.runs().resolve(Choice.FILE), Json.line(Choice.FORMAT.write(choice)));
+            plan = Optional.of(reproducer(choice));
+        }
+        report("this build, last faults only", replay, suspects);
+        addFurtherFailures(replay);
+    }
+
+    private RunReproducer reproducer(Choice choice) {
+        Selection whole = Selection.of(incident.faultsBeforeViolation());
+        return incident.part(choice.excerpt ? excerpt(whole) : whole);
+    }
+
+    /** Returns the last faults before the violation. */
+    private Selection excerpt(Selection whole) {
+        List<InjectedFault> main =
+                whole.faults().stream().filter(fault -> !fault.background()).toList();
+        Selection recent = whole.withFaults(main.subList(Math.max(0, main.size() - RECENT_FAULTS), main.size()));
+        return incident.part(recent).timeLimit().compareTo(SHORT_EXCERPT) < 0 ? recent.withRounds(2) : recent;
+    }
+
+    private ReplayedRun playOnBuild(RunReproducer recorded) {
+        CampaignTarget target = reference.target();
+        return context.play(
+                new RunReplay(recorded, options).test(target.options().find(TestKey.BINARY)),
+                target.builds().tested());
+    }
+
+    private ReplayedRun playOnReference(RunReproducer recorded) {
+        CampaignTarget target = reference.target();
+        TestSpec test = new RunReplay(recorded, options)
+                .test(Optional.of(target.builds().against()));
+        ReplayedRun replay = context.play(
+                ReferenceBuild.without(target.changedSettings(), test),
+                target.builds().reference());
+        reference.add(replay);
+        return replay;
+    }
+
+    /** A replay that differs from the recording still counts, because both builds have the same chance of that. */
+    private void count(Suspect suspect, ReplayedRun replay, boolean onReference) {
+        boolean failed = shows(replay, suspect);
+        if (failed || replay.incomplete().isEmpty()) {
+            ReferenceEvidence.Sampled before = suspect.evidence;
+            suspect.evidence = before.withTrials(
+                    onReference ? before.build() : before.build().plus(failed),
+                    onReference ? before.reference().plus(failed) : before.reference());
+            inconclusiveInARow = 0;
+        }
+    }
+
+    /** A failure that only a replay on the tested build has shown counts like one of the run itself. */
+    private void addFurtherFailures(ReplayedRun replay) {
+        for (Decision further : context.uncovered(replay)) {
+            if (!decidedByTrials(further.id())
+                    && suspects.stream().noneMatch(known -> known.sought.id().equals(further.id()))) {
+                RunDirectory source = RunStore.open(replay.directory().orElseThrow());
+                Failure first = further.failures().get(0);
+                String place = " (in the replay " + source.path().getFileName() + ")";
+                List<Failure> labeled = further.failures().stream()
+                        .map(failure -> failure.withMessage(failure.message() + place))
+                        .toList();
+                suspects.add(new Suspect(reference.seek(further, source), labeled, newComparison()));
+                context.progress("also " + further.id() + ": " + first.message());
+            }
+        }
+    }
+
+    private boolean decidedByTrials(String id) {
+        return run.failures().stream()
+                .anyMatch(failure -> failure.comparison() instanceof ReferenceEvidence.Sampled
+                        && Fingerprint.of(run.target(), failure).equals(id));
+    }
+
+    private ReferenceEvidence.Sampled newComparison() {
+        return new ReferenceEvidence.Sampled(Trials.NONE, Trials.NONE, false, context.nextOrdinal());
+    }
+
+    private void report(String build, ReplayedRun replay, List<Suspect> sought) {
+        List<String> shown = sought.stream()
+                .filter(each -> shows(replay, each))
+                .map(each -> each.sought.id())
+                .toList();
+        String otherwise = replay.incomplete()
+                .map(reason -> "inconclusive (" + reason + ")")
+                .orElse("not repeated");
+        context.progress(build + ": " + (shown.isEmpty() ? otherwise : "failed with " + String.join(", ", shown)));
+    }
+
+    private boolean shows(ReplayedRun replay, Suspect suspect) {
+        return replay.has(found -> reference.isSame(suspect.sought, found));
+    }
+
+    private List<Suspect> undecided() {
+        return suspects.stream()
+                .filter(each -> needsTrials(each.sought.failure(), each.evidence))
+                .toList();
+    }
+}

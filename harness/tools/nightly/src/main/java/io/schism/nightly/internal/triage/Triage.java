@@ -1,0 +1,495 @@
+package io.schism.nightly.internal.triage;
+
+import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.bugs.KnownBugs;
+import io.schism.base.InputException;
+import io.schism.checkers.spi.history.FaultPeriod;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.run.Replayer;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.core.spi.verdict.StatusRule;
+import io.schism.nightly.internal.baseline.BaselineFile;
+import io.schism.nightly.internal.baseline.BugCatalog;
+import io.schism.nightly.internal.budget.DiskBudget;
+import io.schism.nightly.internal.budget.TimeBudget;
+import io.schism.nightly.internal.plan.CampaignTarget;
+import io.schism.nightly.internal.plan.PinnedBuilds;
+import io.schism.nightly.internal.plan.PlanOptions;
+import io.schism.nightly.internal.plan.Rerun;
+import io.schism.nightly.internal.process.Runner;
+import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.report.Gate;
+import io.schism.results.spi.spec.KnownBug;
+import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
+import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunStore;
+import io.schism.results.spi.store.RunStoreException;
+import io.schism.results.spi.verdict.Decision;
+import io.schism.results.spi.verdict.ReferenceEvidence;
+import io.schism.results.spi.verdict.Status;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Compares the real-time failures of a campaign with their reference builds. Only {@link #stop} is thread-safe.
+ */
+public final class Triage {
+
+    /** The reproducers of entries may take {@code budget / CANARY_BUDGET_DIVISOR}. */
+    private static final int CANARY_BUDGET_DIVISOR = 5;
+
+    private final Plugins plugins;
+    private final BugCatalog catalog;
+    private final EntryCanaries canaries;
+    private final List<String> schism;
+    private final Function<Path, Runner> runners;
+    private final List<CampaignTarget> targets;
+    private final CampaignDirectory campaignDirectory;
+    private final TimeBudget time;
+    private final DiskBudget disk;
+    private final Consumer<String> progress;
+
+    private final Map<String, ReferenceBuild> references = new HashMap<>();
+    private final List<CampaignRun> examined = new ArrayList<>();
+    private final List<ReferenceTrials> trials = new ArrayList<>();
+
+    private final RunReports reports;
+
+    /** The distance between the ordinals of this shard's comparisons, by which all shards share one error bound. */
+    private final int ordinalStep;
+
+    /** The same for searches, some of which run at once. */
+    private final int searchOrdinalStep;
+
+    /** The ordinal of the last comparison that the campaign has begun, even if that was before an interruption. */
+    private int ordinal;
+
+    private Runnable beforeComparison = () -> {};
+    private Runnable vacate = () -> {};
+    private volatile Runnable stopTrials = () -> {};
+
+    public Triage(
+            Plugins plugins,
+            List<String> schism,
+            Function<Path, Runner> runners,
+            List<CampaignTarget> targets,
+            CampaignDirectory campaignDirectory,
+            PlanOptions plan,
+            TimeBudget time,
+            DiskBudget disk,
+            Consumer<String> progress) {
+        this.plugins = plugins;
+        this.schism = List.copyOf(schism);
+        this.campaignDirectory = campaignDirectory;
+        this.targets = List.copyOf(targets);
+        this.time = time;
+        this.disk = disk;
+        this.runners = runners;
+        this.reports = new RunReports(plugins, campaignDirectory, progress);
+        this.ordinalStep = StatusRule.ordinalStep(plan.shards());
+        this.searchOrdinalStep =
+                StatusRule.ordinalStep(plan.shards() * plan.capacity().jobs().realTime());
+        this.ordinal = campaignDirectory.runs().stream()
+                .filter(run -> !run.exploration())
+                .flatMap(run -> run.failures().stream())
+                .mapToInt(failure ->
+                        failure.comparison() instanceof ReferenceEvidence.Sampled sampled && sampled.played() > 0
+                                ? sampled.ordinal()
+                                : 0)
+                .max()
+                .orElse(0);
+        this.progress = progress;
+        this.catalog = BugCatalog.of(plugins);
+        this.canaries = new EntryCanaries(
+                time.total().dividedBy(CANARY_BUDGET_DIVISOR),
+                () -> holdsAlone(() -> time.hasTimeForRun(Duration.ZERO)),
+                line -> progress.accept("        " + line));
+    }
+
+    /** Sets what to do before the trials of a failure, during which the campaign may be killed. */
+    public void beforeComparison(Runnable action) {
+        beforeComparison = action;
+    }
+
+    /** Sets how to get the machine for a trial. The action may record further runs. */
+    public void beforeTrial(Runnable action) {
+        vacate = action;
+    }
+
+    /** Returns whether a condition holds now, and again once the other runs have ended. */
+    private boolean holdsAlone(BooleanSupplier condition) {
+        if (!condition.getAsBoolean()) {
+            return false;
+        }
+        vacate.run();
+        return condition.getAsBoolean();
+    }
+
+    /** Stops the current replay, if there is one. */
+    public void stop() {
+        stopTrials.run();
+        canaries.stop();
+    }
+
+    /**
+     * Returns the failures at which a run on a target need not stop: those that the user accepts, and those that its
+     * reference has had. The latter are still compared after the run.
+     */
+    public Baseline tolerated(CampaignTarget target, Baseline accepted) {
+        return accepted.plus(referenceOf(target).knownBugs().entries())
+                .plus(campaignDirectory.runs().stream()
+                        .filter(run -> run.target().equals(target.name()))
+                        .flatMap(run -> run.failures().stream())
+                        .filter(failure -> StatusRule.of(failure.comparison()) == Status.OLD)
+                        .map(failure -> KnownBug.of(Fingerprint.of(target.name(), failure), "the reference has it too"))
+                        .toList());
+    }
+
+    private ReferenceBuild referenceOf(CampaignTarget target) {
+        return references.computeIfAbsent(target.name(), name -> new ReferenceBuild(target, catalog));
+    }
+
+    /** Returns a real-time run with what is known without trials about its violations. */
+    public CampaignRun presume(CampaignRun run, CampaignTarget target, Gate gate) {
+        List<String> known = new Gate(referenceOf(target).knownBugs(), gate.today(), 0)
+                .decide(run).stream().filter(Decision::passes).map(Decision::id).toList();
+        CampaignRun presumed = run;
+        for (Decision decision : gate.decide(run)) {
+            if (decision.failure().exceedsLimit() || !target.builds().hasReference()) {
+                continue;
+            }
+            if (known.contains(decision.id())) {
+                presumed = presumed.withComparison(decision.failures(), new ReferenceEvidence.KnownInReference());
+            } else if (target.unchanged()) {
+                presumed = presumed.withComparison(decision.failures(), new ReferenceEvidence.SameBuild());
+            } else if (!run.canary() && !decision.passes()) {
+                presumed = presumed.withComparison(decision.failures(), ReferenceEvidence.Sampled.PENDING);
+            }
+        }
+        return presumed;
+    }
+
+    /** Returns a run that is about to be recorded as the evidence of the whole campaign decides it. */
+    public CampaignRun decide(CampaignRun run, Gate gate) {
+        return CampaignFindings.knownTo(campaignDirectory, gate)
+                .plus(CampaignFindings.of(List.of(run), gate))
+                .appliedTo(run, gate);
+    }
+
+    /** Applies the evidence of the whole campaign to all recorded runs. */
+    private void settle(Gate gate) {
+        CampaignFindings findings = CampaignFindings.knownTo(campaignDirectory, gate);
+        for (CampaignRun run : campaignDirectory.runs()) {
+            CampaignRun decided = findings.appliedTo(run, gate);
+            if (!decided.equals(run)) {
+                disk.retryIfFull(time, () -> campaignDirectory.update(decided));
+                reports.reviseIfChanged(run, decided, gate);
+            }
+        }
+        trials.forEach(series -> series.follow(gate.decide(recordOf(series::areOf))));
+    }
+
+    private CampaignRun recordOf(Predicate<CampaignRun> selected) {
+        return campaignDirectory.runs().stream().filter(selected).findFirst().orElseThrow();
+    }
+
+    /**
+     * Returns the factor for the ordinals of the next search. Only a search that has had trials uses up its part of the
+     * error bound, and the first part is left to real time.
+     */
+    public int nextSearchOrdinalStep() {
+        long compared = campaignDirectory.runs().stream()
+                .filter(run -> Stream.concat(run.oldFindings().stream(), run.undecidedFindings().stream())
+                        .anyMatch(finding -> finding.comparison() instanceof ReferenceEvidence.Sampled))
+                .count();
+        return Math.toIntExact(compared + 2) * searchOrdinalStep;
+    }
+
+    /**
+     * Starts the trials of the undecided failures that have none, including those from before an interruption, and
+     * verifies the entries that accept the others.
+     */
+    public void comparePending(Gate gate) {
+        settle(gate);
+        for (CampaignRun recorded : campaignDirectory.runs()) {
+            if (!time.stopped() && examined.stream().noneMatch(recorded::isSameAttempt)) {
+                examined.add(recorded);
+                // The trials of the runs before it may have decided its failures.
+                CampaignRun run = verifyEntries(recordOf(recorded::isSameAttempt), gate);
+                startTrials(run, gate)
+                        .ifPresent(started -> play(
+                                started,
+                                () -> started.isPromising()
+                                        && (started.leans() ? time.allowsDecisiveTrial() : time.allowsTrial()),
+                                gate));
+            }
+        }
+    }
+
+    /**
+     * Spends the rest of the budget on the failures that are still undecided, taking turns among their runs.
+     *
+     * @return whether any run has trials, whose results may have changed
+     */
+    public boolean continueUndecided(Gate gate) {
+        settle(gate);
+        // A new failure has decided the verdict, and needs the time for shrinking.
+        BooleanSupplier worthwhile = () -> time.hasTimeForRun(Duration.ZERO)
+                && campaignDirectory.runs().stream()
+                        .flatMap(run -> gate.decide(run).stream())
+                        .noneMatch(decision -> decision.status() == Status.NEW);
+        do {
+            for (ReferenceTrials open : List.copyOf(trials)) {
+                int turnEnd = open.replays() + 2;
+                play(open, () -> open.canContinue() && open.replays() < turnEnd && worthwhile.getAsBoolean(), gate);
+            }
+        } while (trials.stream().anyMatch(ReferenceTrials::canContinue) && worthwhile.getAsBoolean());
+        return !trials.isEmpty();
+    }
+
+    /** Returns whether a run is a real-time test that another build can repeat. */
+    public boolean isComparable(CampaignRun run) {
+        return run.trustedDirectory().isPresent()
+                && run.plannedTest()
+                && CampaignTarget.named(run.target(), targets)
+                        .filter(target -> target.builds().hasReference() && !target.unchanged())
+                        .isPresent();
+    }
+
+    /**
+     * Repeats an inconclusive, {@linkplain #isComparable comparable} run on the reference. Records and returns whether
+     * it is inconclusive there for the same reasons.
+     */
+    public boolean isInconclusiveOnReference(CampaignRun run, Gate gate) {
+        CampaignTarget target = CampaignTarget.named(run.target(), targets).orElseThrow();
+        Path directory = campaignDirectory.path().resolve(run.trustedDirectory().orElseThrow());
+        // The run's record may come from another machine, so only the matrix names programs and hosts.
+        Optional<TestSpec> test = Rerun.of(run)
+                .flatMap(rerun -> rerun.plan(plugins, targets))
+                .map(planned -> planned.test()
+                        .overriddenBy(run.request().test().only(Set.of(TestKey.TIME_LIMIT, TestKey.RATE)::contains))
+                        .with(TestKey.BINARY, target.builds().against()));
+        try {
+            List<String> obstacles = run.explanation().obstacles();
+            if (test.isEmpty() || obstacles.isEmpty() || !time.allowsTrial()) {
+                return false;
+            }
+            ReplayedRun replay = new Replays(target, directory, gate)
+                    .play(
+                            ReferenceBuild.without(target.changedSettings(), test.get()),
+                            target.builds().reference());
+            referenceOf(target).add(replay);
+            progress.accept("        on the reference, it is "
+                    + replay.incomplete()
+                            .map(reason -> "inconclusive: " + reason)
+                            .orElse("conclusive"));
+            boolean shared = !time.stopped() && replay.obstacles().containsAll(obstacles);
+            if (shared) {
+                campaignDirectory.update(run.withReferenceInconclusive());
+            }
+            return shared;
+        } catch (EnvironmentException | RunStoreException | InputException e) {
+            progress.accept("        it could not be tried on the reference: " + e.getMessage());
+            return false;
+        }
+    }
+
+    /** Rewrites the verdict and the report of a real-time run, so that they agree with the campaign. */
+    public void reviseReport(CampaignRun run, Gate gate) {
+        reports.revise(run, gate);
+    }
+
+    /** Returns the run without any entry whose reproducer passes. */
+    private CampaignRun verifyEntries(CampaignRun recorded, Gate gate) {
+        CampaignRun run = recorded;
+        for (Decision decision : gate.decide(recorded)) {
+            Optional<ReferenceEvidence> revised =
+                    decision.passes() ? lapse(run, decision.id(), gate.baseline()) : Optional.empty();
+            if (revised.isPresent()) {
+                run = run.withComparison(decision.failures(), revised.get());
+                campaignDirectory.update(run);
+                reviseReport(run, gate);
+            }
+        }
+        return run;
+    }
+
+    /** Returns the evidence against an accepted failure whose entry has a reproducer that passes. */
+    private Optional<ReferenceEvidence> lapse(CampaignRun run, String id, Baseline baseline) {
+        CampaignTarget target = CampaignTarget.named(run.target(), targets).orElse(null);
+        if (target == null || !run.plannedTest() || time.stopped()) {
+            return Optional.empty();
+        }
+        Optional<KnownBug> own = baseline.find(id)
+                .filter(entry -> !entry.builtin() && entry.reproducer().isPresent());
+        // The settings of a target could keep a shipped reproducer from showing a bug that the build has.
+        TestSpec overrides = own.isPresent()
+                ? target.replayOverrides()
+                : target.replayOverrides().without(TestKey.SET);
+        Replayer.Options options = new Replayer.Options(
+                plugins, schism, overrides, campaignDirectory.path().resolve("reproducers"));
+        return own.or(() -> catalog.find(id).filter(bug -> !bug.documented() && mayHaveFixed(run, bug)))
+                .flatMap(bug -> canaries.lapse(
+                        target.name(),
+                        bug.with("system", target.options().get(TestKey.SYSTEM)),
+                        own.isEmpty(),
+                        options));
+    }
+
+    /** An unmodified release keeps the bugs that are listed for its version, but a newer one may have a fix. */
+    private boolean mayHaveFixed(CampaignRun run, KnownBug bug) {
+        return run.trustedDirectory()
+                .map(campaignDirectory.path()::resolve)
+                .filter(directory -> Files.exists(directory.resolve("run.json")))
+                .flatMap(directory -> RunStore.open(directory).readInfo())
+                .filter(info -> !KnownBugs.RELEASE.equals(info.versions().get(KnownBugs.BUILD))
+                        || bug.caveat(info.softwareVersion()).isPresent())
+                .isPresent();
+    }
+
+    private boolean isRetryOf(String id, CampaignRun run) {
+        return examined.stream()
+                .anyMatch(earlier -> earlier.purpose().equals(run.purpose())
+                        && !earlier.isSameAttempt(run)
+                        && earlier.fingerprints().contains(id));
+    }
+
+    private Optional<ReferenceTrials> startTrials(CampaignRun run, Gate gate) {
+        List<Decision> undecided = gate.decide(run).stream()
+                .filter(decision -> decision.status() != Status.ACCEPTED
+                        && decision.failure().comparison() instanceof ReferenceEvidence.Sampled evidence
+                        && ReferenceTrials.needsTrials(decision.failure(), evidence))
+                .filter(decision -> decision.status() == Status.UNDECIDED || !isRetryOf(decision.id(), run))
+                .toList();
+        if (undecided.isEmpty() || !time.allowsTrial()) {
+            return Optional.empty();
+        }
+        beforeComparison.run();
+        progress.accept("        replaying it on both builds, to decide "
+                + undecided.stream().map(Decision::id).collect(Collectors.joining(", ")));
+        try {
+            FailingRun subject = FailingRun.open(
+                    plugins,
+                    targets,
+                    campaignDirectory,
+                    run,
+                    undecided.get(undecided.size() - 1).id());
+            ReferenceTrials started = new ReferenceTrials(
+                    run,
+                    subject.incident(),
+                    referenceOf(subject.target()),
+                    new Replayer.Options(
+                            plugins,
+                            schism,
+                            subject.overrides(),
+                            subject.directory().resolve(CampaignDirectory.TRIALS)),
+                    new Replays(subject.target(), subject.directory(), gate));
+            undecided.forEach(decision -> started.add(decision, RunStore.open(subject.directory())));
+            trials.add(started);
+            return Optional.of(started);
+        } catch (RunStoreException | InputException e) {
+            progress.accept("        it cannot be replayed: " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** Plays replays while a condition holds, and stores the evidence after each. */
+    private void play(ReferenceTrials series, BooleanSupplier condition, Gate gate) {
+        CampaignRun before = recordOf(series::areOf);
+        try {
+            store(series, gate);
+            while (holdsAlone(condition)) {
+                series.playNext();
+                store(series, gate);
+            }
+        } catch (EnvironmentException | RunStoreException | InputException e) {
+            trials.remove(series);
+            progress.accept("        it could not be tried on the reference: " + e.getMessage());
+        }
+        CampaignRun run = recordOf(series::areOf);
+        if (!run.failures().equals(before.failures())) {
+            reviseReport(run, gate);
+            gate.decide(run).stream()
+                    .filter(decision -> decision.failure().comparison() instanceof ReferenceEvidence.Sampled)
+                    .forEach(decision -> progress.accept("        " + decision.id() + " is "
+                            + decision.status().id() + ": " + decision.reason()));
+        }
+    }
+
+    private void store(ReferenceTrials series, Gate gate) {
+        campaignDirectory.update(series.applyTo(recordOf(series::areOf)));
+        settle(gate);
+    }
+
+    /** Plays the replays of one run, and stores them in its directory. */
+    private final class Replays implements ReferenceTrials.Context {
+        private final CampaignTarget target;
+        private final Runner runner;
+        private final Baseline covered;
+        private final LocalDate today;
+
+        Replays(CampaignTarget target, Path run, Gate gate) {
+            this.target = target;
+            this.runner = runners.apply(run.resolve(CampaignDirectory.TRIALS));
+            this.covered = gate.baseline().plus(referenceOf(target).knownBugs().entries());
+            this.today = gate.today();
+        }
+
+        @Override
+        public ReplayedRun play(TestSpec test, PinnedBuilds.Build build) {
+            List<String> command = new ArrayList<>(List.of(CampaignRun.TEST));
+            command.addAll(BaselineFile.export(covered, campaignDirectory));
+            stopTrials = runner::stop;
+            ReplayedRun replay = ReplayedRun.play(runner, command, test, build);
+            if (replay.incomplete().isEmpty() && uncovered(replay).isEmpty()) {
+                replay.directory().ifPresent(disk::reduceToSummary);
+            }
+            return replay;
+        }
+
+        @Override
+        public int nextOrdinal() {
+            ordinal += ordinalStep;
+            return ordinal;
+        }
+
+        @Override
+        public List<Decision> uncovered(ReplayedRun replay) {
+            List<FaultPeriod> faults = replay.directory()
+                    .map(RunStore::open)
+                    .map(RunDirectory::readFaults)
+                    .orElse(List.of());
+            return covered.decide(target.name(), Baseline.verifiedLabels(faults), replay.failures(), today).stream()
+                    .filter(decision ->
+                            !decision.passes() && !decision.failure().exceedsLimit())
+                    .toList();
+        }
+
+        @Override
+        public List<CampaignRun> runs() {
+            return campaignDirectory.runs();
+        }
+
+        @Override
+        public void progress(String line) {
+            progress.accept("          " + line);
+        }
+    }
+}

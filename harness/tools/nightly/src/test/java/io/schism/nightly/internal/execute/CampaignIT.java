@@ -1,0 +1,926 @@
+package io.schism.nightly.internal.execute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.schism.base.spi.json.Json;
+import io.schism.checkers.Verdict;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.verdict.Baseline;
+import io.schism.nightly.internal.baseline.BugCatalog;
+import io.schism.nightly.internal.budget.CampaignShard;
+import io.schism.nightly.internal.plan.CampaignTarget;
+import io.schism.nightly.internal.plan.Matrix;
+import io.schism.nightly.internal.plan.MatrixFile;
+import io.schism.nightly.internal.plan.MatrixOptions;
+import io.schism.nightly.internal.plan.PlanOptions;
+import io.schism.nightly.internal.plan.StoredPlan;
+import io.schism.nightly.internal.plan.TargetResolver;
+import io.schism.nightly.internal.process.ScriptedRuns;
+import io.schism.nightly.internal.replay.RecordedIncident;
+import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.report.CampaignReport;
+import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.report.Purposes;
+import io.schism.nightly.internal.report.RunExecution;
+import io.schism.nightly.internal.report.RunFindings;
+import io.schism.nightly.internal.report.RunRequest;
+import io.schism.results.spi.spec.KnownBug;
+import io.schism.results.spi.spec.TestFile;
+import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
+import io.schism.results.spi.store.RunStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs campaigns against a shell script that stands in for Schism and returns scripted verdicts. */
+@Timeout(300)
+@DisabledOnOs(OS.WINDOWS)
+class CampaignIT {
+    private static final String FAKE_SCHISM = """
+            #!/bin/sh
+            # Creates a run directory and prints its verdict, as Schism does.
+            for last; do :; done
+            run="$last/store/$$"; mkdir -p "$run"
+            """ + ScriptedRuns.WRITE_INFO + """
+            for fault in $(sed -n 's/,/ /g; s/^faults: //p' "$last/../last-test.yaml"); do
+              id=$((id + 1))
+              echo "$fault" | sed -n 's/\\(.*\\)[:@]\\(.*\\)/{"id":'$id',"event":"evidence","time":0,"verified":true,"fault":"\\1","variant":"\\2"}/p'
+            done > "$run/faults.jsonl"
+            verdict=%s
+            case $(cat "$last/../last-test.yaml") in *"read: stale"*) verdict=%s;; esac
+            echo "{\\"verdict\\": \\"$verdict\\", \\"reason\\": \\"scripted verdict\\", \\"notes\\": [], \\"checkers\\": []}" > "$run/verdict.json"
+            echo "{\\"verdict\\": \\"$verdict\\", \\"reason\\": \\"scripted verdict\\", \\"directory\\": \\"$run\\"}"
+            """;
+
+    /** A budget that covers the canary and two runs. */
+    private static final Duration BUDGET = Duration.ofHours(1);
+
+    @TempDir
+    Path runs;
+
+    private Path matrix;
+    private Optional<Path> regressions = Optional.empty();
+    private Baseline baseline = Baseline.EMPTY;
+    private PlanOptions planOptions = PlanOptions.shard(1, 1);
+    private final List<String> lines = new ArrayList<>();
+    private final AtomicLong clock = new AtomicLong();
+
+    @BeforeEach
+    void writeRatisMatrix() throws IOException {
+        matrix = Files.writeString(
+                runs.resolve("nightly.yaml"), "targets: [{system: ratis, against: none}]\nfaults: [kill, pause]\n");
+    }
+
+    @Test
+    void isValidWhenAllRunsPassAndCanaryIsDetected() throws IOException {
+        CampaignReport report = fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET);
+
+        assertThat(report.verdict()).as("%s %s", report.reason(), lines).isEqualTo(Verdict.VALID);
+        assertThat(directory().path().resolve("campaign.html"))
+                .content(StandardCharsets.UTF_8)
+                .contains("Passing workloads", "store");
+        assertThat(directory().path().resolve("junit.xml"))
+                .content(StandardCharsets.UTF_8)
+                .contains("failures=\"0\" errors=\"0\"");
+        assertThat(lines)
+                .as("the canary is not reported as a failure")
+                .noneMatch(line -> line.contains("invalid"))
+                .anyMatch(line -> line.contains("its stale reads were detected, as expected"));
+    }
+
+    @Test
+    void isUnknownWhenStoppedUntilResumedToCompletion() throws IOException {
+        CampaignReport stopped = campaign(FAKE_SCHISM.formatted("valid", "invalid"), 3, 1, 1);
+
+        assertThat(stopped.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(stopped.reason())
+                .startsWith("the campaign was stopped after ")
+                .contains("no failures in 2 runs");
+        assertThat(directory().path().resolve("junit.xml"))
+                .content(StandardCharsets.UTF_8)
+                .contains("errors=\"1\"", "the campaign was stopped");
+        assertThat(directory().path().resolve("metrics.prom"))
+                .content(StandardCharsets.UTF_8)
+                .contains("schism_campaign_verdict 2\n");
+
+        assertThat(fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET.multipliedBy(2))
+                        .verdict())
+                .isEqualTo(Verdict.VALID);
+    }
+
+    @Test
+    void isInvalidWhenStoppedAfterAFailure() throws IOException {
+        CampaignReport report = campaign(FAKE_SCHISM.formatted("invalid", "invalid"), 3, 1, 1);
+
+        assertThat(report.verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(report.reason()).isEqualTo("1 kind of failure in 2 runs: scripted verdict");
+        assertThat(report.html()).contains("the campaign was stopped");
+    }
+
+    @Test
+    void reportsUnknownWhileInProgress() throws IOException {
+        AtomicReference<String> page = new AtomicReference<>("");
+        campaign(FAKE_SCHISM.formatted("valid", "invalid"), 4, 1, 1, line -> {
+            Path report = directory().path().resolve("summary.md");
+            if (Files.exists(report)) {
+                page.set(read(report));
+            }
+        });
+
+        assertThat(page.get()).contains("unknown", "this campaign has not finished");
+    }
+
+    @Test
+    void isUnknownWhenBudgetAllowsNoRun() throws IOException {
+        fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET);
+
+        CampaignReport secondReport = fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET);
+
+        assertThat(secondReport.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(secondReport.reason()).startsWith("no run was executed: ").contains("increase --budget");
+    }
+
+    @Test
+    void isValidWhenResumedAfterItsLastRun() throws IOException {
+        campaign(FAKE_SCHISM.formatted("valid", "invalid"), 3, 1, 1);
+        planOptions = new PlanOptions(Optional.empty(), Optional.empty(), 2, 1, 1);
+
+        CampaignReport report = fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET);
+
+        assertThat(report.verdict()).as(report.reason()).isEqualTo(Verdict.VALID);
+        assertThat(directory().runs()).extracting(Purposes::numberOf).containsExactly(0, 1, 2);
+    }
+
+    @Test
+    void followsGivenPlanAndRejectsAnotherOnResume() throws IOException {
+        Files.writeString(matrix, Files.readString(matrix).replace("kill, pause", "kill"));
+        CampaignTarget target = new CampaignTarget(
+                "elsewhere",
+                TestSpec.parse("--system ratis --env local --against none"),
+                List.of("register"),
+                List.of("kill@one"),
+                1,
+                Map.of(),
+                "");
+        StoredPlan plan = StoredPlan.of(
+                Plugins.installed(),
+                directory(),
+                List.of(target),
+                Optional.of(7L),
+                Matrix.all(Plugins.installed()).gate(Baseline.EMPTY));
+        Path file = Files.writeString(runs.resolve("plan.json"), plan.json());
+        planOptions = new PlanOptions(Optional.empty(), Optional.of(file), 3, 1, 2);
+
+        fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET.multipliedBy(9));
+
+        assertThat(directory().runs()).extracting(Purposes::numberOf).containsExactly(0, 1, 3);
+        assertThat(directory().runs().get(1).target()).isEqualTo("elsewhere");
+        assertThat(CampaignShard.read(directory().path()).orElseThrow().plan()).isEqualTo(plan.digest());
+        planOptions = new PlanOptions(Optional.of(8L), Optional.empty(), 9, 1, 2);
+        assertThatThrownBy(() -> fullCampaign("", BUDGET)).hasMessageContaining("another --seed or --plan");
+    }
+
+    @Test
+    void refusesToResumeAPlanThatNamesAnotherProgram() throws IOException {
+        campaign(FAKE_SCHISM.formatted("valid", "invalid"), 2, 1, 1);
+        String plan = read(directory().path().resolve("plan.json"));
+        directory().write("plan.json", plan.replace("\"env\"", "\"binary\":\"/bin/true\",\"env\""));
+
+        assertThatThrownBy(() -> fullCampaign("", BUDGET)).hasMessageContaining("that the matrix does not offer");
+    }
+
+    @Test
+    void startsNewCampaignWhenMatrixChanges() throws IOException {
+        fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET);
+        List<CampaignRun> before = directory().runs();
+        Files.writeString(matrix, "targets: [{system: ratis}]\nworkloads: [set]\nfaults: [kill]\n");
+
+        CampaignReport report = fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET);
+
+        assertThat(report.verdict()).as(report.reason()).isEqualTo(Verdict.VALID);
+        assertThat(directory().runs()).isEqualTo(before);
+        assertThat(directory().another(2).runs().stream().filter(run -> !run.canary()))
+                .isNotEmpty()
+                .allMatch(run -> run.workload().equals("set"));
+    }
+
+    @Test
+    void reportsUntestedMatrixEntries() throws IOException {
+        Files.writeString(
+                matrix, "targets: [{system: ratis}, {system: ratis, set: {read: logged}}]\nworkloads: [lease, set]\n");
+        Matrix parsedMatrix = MatrixFile.read(Plugins.installed(), matrix);
+        List<CampaignTarget> targets = TargetResolver.resolve(parsedMatrix, lines::add);
+
+        assertThat(parsedMatrix.untested(targets, List.of(), true))
+                .startsWith("listed in the matrix but not tested: ratis 3.3.0, local; ratis 3.3.0 read=logged, local;"
+                        + " lease; set");
+    }
+
+    @Test
+    void previewShowsPlanWithoutRunning() throws IOException {
+        assertThat(Campaign.preview(
+                        Plugins.installed(),
+                        directory(),
+                        BUDGET,
+                        MatrixOptions.of(Optional.of(matrix)),
+                        PlanOptions.shard(1, 1),
+                        Baseline.EMPTY,
+                        lines::add))
+                .anyMatch(line -> line.startsWith("ratis 3.3.0, local: --system ratis"))
+                .anyMatch(line -> line.startsWith("  faults     kill (all"));
+        assertThat(directory().path()).doesNotExist();
+    }
+
+    @Test
+    void previewExecutesNoProgramAndContactsNoHost() throws IOException {
+        Path marker = runs.resolve("executed");
+        Path program =
+                Files.writeString(runs.resolve("etcd"), "#!/bin/sh\ntouch " + marker + "\necho etcd Version: 3.5.1\n");
+        assertThat(program.toFile().setExecutable(true)).isTrue();
+        Files.writeString(matrix, """
+                targets:
+                  - {system: etcd, binary: %s}
+                  - {system: etcd, set: {upgrade-to: %s}}
+                  - {system: ratis, env: ssh, hosts: [a.invalid]}
+                faults: [kill]
+                """.formatted(program, program));
+
+        assertThat(Campaign.preview(
+                        Plugins.installed(),
+                        directory(),
+                        BUDGET,
+                        MatrixOptions.of(Optional.of(matrix)),
+                        PlanOptions.shard(1, 1),
+                        Baseline.EMPTY,
+                        lines::add))
+                .anyMatch(line -> line.startsWith("etcd custom, local: "))
+                .anyMatch(line -> line.startsWith("ratis, ssh: "));
+        assertThat(lines).filteredOn(line -> line.contains("was not probed")).hasSize(3);
+        assertThat(marker).doesNotExist();
+
+        Files.writeString(matrix, "targets: [{system: etcd, binary: " + program + "}]\n");
+        var unused = TargetResolver.resolve(MatrixFile.read(Plugins.installed(), matrix), line -> {});
+        assertThat(marker).as("a real campaign probes the program").exists();
+    }
+
+    @Test
+    void previewExploresOnlyLocalTargetsThatSupportItAndThatTheMatrixLeavesOpen() throws IOException {
+        String etcd = "targets: [{system: etcd, binary: /absent/etcd}]\n";
+
+        assertThat(preview(etcd)).anyMatch(line -> line.matches(" +1 +etcd custom, lock-step +explore"));
+        assertThat(preview(etcd + "faults: [kill]\nexplore: true")).anyMatch(line -> line.endsWith(" explore"));
+        assertThat(preview("targets: [{system: ratis}]")).anyMatch(line -> line.endsWith(" explore"));
+        for (String yaml : List.of(
+                etcd + "explore: false",
+                etcd + "faults: [kill]",
+                etcd + "workloads: [store]",
+                "targets: [{system: etcd, env: ssh, hosts: [a.invalid]}]")) {
+            assertThat(preview(yaml)).as(yaml).noneMatch(line -> line.contains("explore"));
+        }
+    }
+
+    private List<String> preview(String yaml) throws IOException {
+        return Campaign.preview(
+                Plugins.installed(),
+                directory(),
+                BUDGET,
+                MatrixOptions.of(Optional.of(Files.writeString(matrix, yaml))),
+                PlanOptions.shard(1, 1),
+                Baseline.EMPTY,
+                lines::add);
+    }
+
+    @Test
+    void replacesExplorationsThatAreRejectedAsUsageErrorsAndSaysSoOnce() throws IOException {
+        CampaignReport report = campaignWhoseExplorationsExitWith(64);
+
+        assertThat(report.verdict()).as(report.reason()).isEqualTo(Verdict.VALID);
+        assertThat(lines)
+                .filteredOn(line -> line.contains("explore"))
+                .singleElement()
+                .asString()
+                .matches("skipped explore on etcd .*, lock-step: no lock-step here");
+        assertThat(directory().runs()).hasSize(9).noneMatch(CampaignRun::exploration);
+        assertThat(directory().page()).content(StandardCharsets.UTF_8).contains("no lock-step here");
+    }
+
+    @Test
+    void isUnknownWhenExplorationsFailForAnotherReason() throws IOException {
+        CampaignReport report = campaignWhoseExplorationsExitWith(70);
+
+        assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(report.reason()).containsPattern("no conclusive run on etcd .*, lock-step");
+    }
+
+    @Test
+    void withoutLockStepRunsInRealTimeAndSaysThatItDidNotSearch() throws Exception {
+        CampaignReport report = StandInLockStep.without(() -> campaignWhoseExplorationsExitWith(70));
+
+        assertThat(report.verdict()).as(report.reason()).isEqualTo(Verdict.VALID);
+        assertThat(directory().runs()).hasSize(9).noneMatch(CampaignRun::exploration);
+        assertThat(lines).anyMatch(line -> line.startsWith("not available on some targets: explore"));
+        assertThat(report.consoleLines())
+                .anyMatch(line -> line.matches("  Not available on some targets: .*explore.*"));
+        assertThat(directory().page()).content(StandardCharsets.UTF_8).contains("lock-step is not installed");
+    }
+
+    @Test
+    void withoutLockStepPlaysTheOtherRegressionFilesAndIsUnknown() throws Exception {
+        Path files = Files.createDirectories(runs.resolve("regressions"));
+        Files.writeString(files.resolve("a.schedule"), "system ratis\n");
+        Files.writeString(files.resolve("b.yaml"), "system: ratis\nsteps: [tick n1]\n");
+        Files.writeString(files.resolve("c.yaml"), "system: ratis\n");
+        regressions = Optional.of(files);
+
+        CampaignReport report = StandInLockStep.without(
+                () -> fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET.multipliedBy(2)));
+
+        String notRun = "regression schedules were not run (a.schedule, b.yaml), because lock-step is not installed";
+        assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(report.reason()).startsWith(notRun);
+        assertThat(lines).anyMatch(line -> line.startsWith(notRun));
+        assertThat(directory().runs()).filteredOn(CampaignRun::regression).hasSize(1);
+        assertThat(directory().runs()).anyMatch(CampaignRun::plannedTest);
+    }
+
+    /** Runs the first eight runs of a plan for etcd, two of which are explorations. */
+    private CampaignReport campaignWhoseExplorationsExitWith(int exitCode) throws IOException {
+        Path etcd = Files.writeString(runs.resolve("etcd"), "#!/bin/sh\necho etcd Version: 3.5.1\n");
+        assertThat(etcd.toFile().setExecutable(true)).isTrue();
+        Files.writeString(matrix, "targets: [{system: etcd, binary: " + etcd + ", against: none}]\n");
+        planOptions = new PlanOptions(Optional.empty(), Optional.empty(), 8, 1, 1);
+        String rejection =
+                "[ $1 != explore ] || { echo 'schism: no lock-step here; use test' >&2; exit " + exitCode + "; }\n";
+        return fullCampaign(
+                rejection
+                        + FAKE_SCHISM
+                                .replace("read: stale", "read: serializable")
+                                .formatted("valid", "invalid"),
+                Duration.ofDays(1));
+    }
+
+    @Test
+    void referenceDefaultsToTheReleaseAndSettingsAreAChange() throws IOException {
+        Files.writeString(matrix, "targets: [{system: ratis}]\nfaults: [kill, pause]");
+        assertThat(fullCampaign(FAKE_SCHISM.formatted("invalid", "invalid"), BUDGET)
+                        .status())
+                .isEqualTo("accepted");
+        assertThat(lines).anyMatch(line -> line.contains("survey of Apache Ratis 3.3.0 (sha256 "));
+
+        Files.writeString(matrix, "targets: [{system: ratis, set: {read: logged}}]\nfaults: [kill, pause]");
+        assertThat(fullCampaign(FAKE_SCHISM.formatted("invalid", "invalid"), BUDGET)
+                        .reason())
+                .startsWith("undecided");
+        assertThat(lines).anyMatch(line -> line.endsWith("the release that it derives from, without your settings"));
+    }
+
+    @Test
+    void referenceThatIsMissingOrIncompatibleIsNeverGreen() throws IOException {
+        assertThat(onFork("a", "", "").reason())
+                .startsWith("the default of --against is missing: there is no etcd 3.5.1");
+        assertThatThrownBy(() -> onFork("a", ", against: /absent", ""))
+                .hasMessageStartingWith("--against (/absent) cannot be used");
+
+        CampaignReport report = onFork(
+                "a",
+                ", against: " + etcd("old", "b"),
+                "for last; do :; done\n! grep -q against $last/../last-test.yaml || { echo 'schism: too old' >&2; exit 64; }\n");
+        assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(report.consoleLines()).anyMatch(line -> line.endsWith(": too old"));
+    }
+
+    @Test
+    void referenceOrBuildThatChangesStartsAnotherCampaign() throws IOException {
+        String against = ", against: " + etcd("old", "a");
+        assertThat(onFork("b", against, "").verdict()).isEqualTo(Verdict.VALID);
+        assertThat(onFork("c", against, "").verdict()).isEqualTo(Verdict.VALID);
+        etcd("old", "d");
+        assertThat(onFork("c", against, "").html()).contains("commit 000000c", "commit 000000d");
+
+        assertThat(directory().another(3).runs()).hasSameSizeAs(directory().runs());
+    }
+
+    @Test
+    void referenceDigestsAlsoCatchABuildThatIsReplacedMidway() throws IOException {
+        String replaced = FAKE_SCHISM.replace("\"versions\": {}", "\"versions\": {\"sha256\": \"other\"}");
+
+        CampaignReport report = fullCampaign(replaced.formatted("valid", "invalid"), BUDGET);
+
+        assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(report.reason()).contains("was replaced during the campaign");
+    }
+
+    @Test
+    void regressionFilesMustAllPassWithTheirOwnSettings() throws IOException {
+        Files.writeString(
+                matrix, "targets: [{system: ratis, set: {read: logged}}]\nfaults: [kill, pause]\nmax-unknown: 100%");
+        regressions = Optional.of(Files.createDirectories(runs.resolve("regressions")));
+        Path file = Files.writeString(regressions.get().resolve("a.yaml"), "system: ratis\nset: {read: default}\n");
+        String diverges = FAKE_SCHISM.formatted("$([ $1 = replay ] && echo unknown || echo valid)", "invalid");
+
+        CampaignReport report = fullCampaign(diverges, BUDGET.multipliedBy(2));
+        assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(report.reason()).startsWith("every regression file must pass, but these did not: replay a.yaml");
+        assertThat(directory().runs().get(1).request().arguments()).doesNotContain("read=logged");
+
+        Files.writeString(file, "seed: 2\n", StandardOpenOption.APPEND);
+        assertThat(fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET.multipliedBy(3))
+                        .verdict())
+                .isEqualTo(Verdict.VALID);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "durability, 1, mine, INVALID",
+        "'durability, bug: ratis-unsafe-flush', 1, mine, VALID",
+        "linearizability, 0, mine, VALID",
+        "'', 1, mine, VALID",
+        "linearizability, 0, '', UNKNOWN"
+    })
+    void onlyTheBugOfARegressionFileOverrulesTheBaselineAndTheReference(
+            String expected, int failed, String bug, Verdict verdict) throws IOException {
+        Files.writeString(matrix, "targets: [{system: ratis, set: {read: logged}}]\nfaults: [kill, pause]");
+        baseline = new Baseline(KnownBug.parse("- {id: mine, reason: r, system: ratis, match: [{anomaly: lost}]}"));
+        regressions = Optional.of(Files.createDirectories(runs.resolve("regressions")));
+        Files.writeString(
+                regressions.get().resolve("a.yaml"),
+                "system: ratis\n" + (expected.isEmpty() ? "" : "expect: {guarantee: " + expected + "}\n"));
+        String losesAnElementInReplays = FAKE_SCHISM
+                        .formatted("valid", "invalid")
+                        .replace("directory", "failed\\\": " + failed + ", \\\"directory")
+                + """
+                        [ $1 = replay ] || exit 0
+                        cp "$2" "$run/test.yaml"
+                        echo '{"verdict": "invalid", "reason": "", "notes": [], "checkers": [
+                            {"checker": "set", "verdict": "invalid", "reason": "", "evidence": [], "parts": []}],
+                          "failures": [{"checker": "set", "anomaly": "unexpected", "bug": "%1$s", "count": 1, "message": ""},
+                            {"checker": "set", "anomaly": "lost", "bug": "%1$s", "count": 1, "message": ""}]}' > "$run/verdict.json"
+                        """.formatted(bug);
+
+        CampaignReport report = fullCampaign(losesAnElementInReplays, BUDGET.multipliedBy(2));
+
+        assertThat(report.verdict()).as("%s %s", report.reason(), lines).isEqualTo(verdict);
+        assertThat(lines).noneMatch(line -> line.contains("not a run of this matrix"));
+    }
+
+    /** Runs two tests and a search on a script that passes for a fork of etcd. */
+    private CampaignReport onFork(String commit, String keys, String prologue) throws IOException {
+        Files.writeString(matrix, "targets: [{system: etcd, binary: " + etcd("fork", commit) + keys + "}]\n");
+        planOptions = new PlanOptions(Optional.of(1L), Optional.empty(), 3, 1, 1);
+        return fullCampaign(
+                prologue
+                        + FAKE_SCHISM
+                                .replace("read: stale", "read: serializable")
+                                .formatted("valid", "invalid"),
+                Duration.ofDays(1));
+    }
+
+    private Path etcd(String name, String commit) throws IOException {
+        Path etcd = Files.writeString(
+                runs.resolve(name), "#!/bin/sh\necho etcd Version: 3.5.1-acme; echo Git SHA: 000000" + commit + "\n");
+        assertThat(etcd.toFile().setExecutable(true)).isTrue();
+        return etcd;
+    }
+
+    @Test
+    void rejectsNamedFaultThatIsUnavailable() throws IOException {
+        Files.writeString(matrix, "targets: [{system: ratis}]\nfaults: [kill, \"packet:reorder\"]\n");
+
+        assertThatThrownBy(() -> fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET))
+                .hasMessageContaining("lists packet:reorder, which is not available on any target");
+        assertThat(lines).anyMatch(line -> line.startsWith("skipped packet:reorder on ratis 3.3.0, local: "));
+    }
+
+    @Test
+    void isUnknownWhenNamedFaultWasNeverVerified() throws IOException {
+        String pauseHasNoEffect = FAKE_SCHISM.replace("done >", "done | grep -v pause >");
+
+        CampaignReport report = fullCampaign(pauseHasNoEffect.formatted("valid", "invalid"), BUDGET);
+
+        assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(report.reason()).contains("but not tested: pause (increase --budget");
+    }
+
+    @Test
+    void isUnknownWhenCanaryIsNotDetected() throws IOException {
+        CampaignReport report = campaign(FAKE_SCHISM.formatted("valid", "valid"), 4, 1, 1);
+
+        assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(report.reason()).contains("the canary's stale reads were not detected");
+    }
+
+    @Test
+    void takesCanaryFromFirstTarget() throws IOException {
+        Files.writeString(matrix, "targets: [{system: etcd, binary: \"3.6\"}, {system: ratis}]\n");
+        BugCatalog catalog = BugCatalog.of(Plugins.installed());
+
+        assertThat(catalog.canary(MatrixFile.read(Plugins.installed(), matrix))
+                        .orElseThrow()
+                        .arguments())
+                .contains("read=serializable")
+                .endsWith("--binary", "3.6");
+        assertThat(catalog.canary(Matrix.all(Plugins.installed())).orElseThrow().arguments())
+                .contains("read=stale");
+    }
+
+    @Test
+    void continuesAfterRunWithoutVerdict() throws IOException {
+        CampaignReport report = campaign("#!/bin/sh\necho 'schism: disk full' >&2; exit 70\n", 4, 1, 1);
+
+        assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(directory().runs())
+                .hasSizeGreaterThan(1)
+                .allMatch(run -> run.findings().reason().equals("disk full"));
+    }
+
+    @Test
+    void skipsATargetAfterThreeHarnessErrorsAndSaysSo() throws IOException {
+        planOptions = new PlanOptions(Optional.empty(), Optional.empty(), 3, 1, 1);
+        String brokenExceptForCanary = "case $(cat \"$2\") in *stale*) ;; *) exit 70;; esac\n";
+
+        CampaignReport report =
+                fullCampaign(brokenExceptForCanary + FAKE_SCHISM.formatted("valid", "invalid"), Duration.ofDays(1));
+
+        assertThat(directory().runs()).extracting(Purposes::numberOf).containsExactly(0, 1, 1, 2, 2);
+        assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(report.reason()).startsWith("repeated harness errors made the campaign skip 1 planned run");
+    }
+
+    @Test
+    void retriesAnInconclusiveRunOnce() throws IOException {
+        String unknownOnce =
+                "$([ -e \"$0.tried\" ] && echo valid || echo unknown); case $(cat \"$2\") in *stale*) ;; *) touch \"$0.tried\";; esac";
+
+        CampaignReport report = fullCampaign(FAKE_SCHISM.formatted(unknownOnce, "invalid"), BUDGET.multipliedBy(2));
+
+        assertThat(report.verdict()).as(report.reason()).isEqualTo(Verdict.VALID);
+        assertThat(directory().runs()).extracting(Purposes::numberOf).startsWith(0, 1, 1, 2);
+    }
+
+    @Test
+    void givesUpAfterOneRetryEvenAcrossAnInterruption() throws IOException {
+        campaign(FAKE_SCHISM.formatted("unknown", "invalid"), 2, 1, 1);
+
+        CampaignReport report = campaign(FAKE_SCHISM.formatted("unknown", "invalid"), 2, 1, 1);
+
+        assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(directory().runs()).extracting(Purposes::numberOf).containsExactly(0, 1, 1, 2);
+    }
+
+    @Test
+    void passesTheLimitsToEveryRunButTheCanary() throws IOException {
+        Files.writeString(matrix, "max-p99: 2s\n", StandardOpenOption.APPEND);
+
+        fullCampaign(FAKE_SCHISM.formatted("valid", "invalid"), BUDGET);
+
+        assertThat(directory().runs())
+                .hasSize(3)
+                .allMatch(run -> run.canary()
+                        != String.join(" ", run.request().arguments()).contains("--max-p99 2s"));
+        assertThat(directory().page())
+                .content(StandardCharsets.UTF_8)
+                .contains("no limit was exceeded", "not selected in nightly.yaml");
+    }
+
+    @Test
+    void replaysTheRegressionFilesOfItsSystemFirst() throws IOException {
+        String file = TestFile.format(
+                new RecordedIncident(Plugins.installed(), RunStore.open(new ScriptedRuns(runs).run), Optional.empty())
+                        .whole()
+                        .test());
+        Path files = Files.createDirectories(runs.resolve("regressions"));
+        Files.writeString(files.resolve("a.yaml"), file.replace("etcd", "ratis").replace("serializable", "stale"));
+        Files.writeString(files.resolve("b.yaml"), file);
+        regressions = Optional.of(files);
+        String failsReplays = FAKE_SCHISM.formatted("$([ $1 = replay ] && echo invalid || echo valid)", "invalid");
+
+        CampaignReport report = fullCampaign(failsReplays, BUDGET.multipliedBy(2));
+
+        assertThat(directory().runs())
+                .extracting(run -> Integer.signum(Purposes.numberOf(run)))
+                .startsWith(0, -1, 1);
+        assertThat(report.verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(report.consoleLines()).anyMatch(line -> line.matches("NEW  \\w+  replay a.yaml on ratis.*"));
+        assertThat(lines).anyMatch(line -> line.endsWith("b.yaml: it is for etcd, which this campaign does not test"));
+
+        Files.writeString(files.resolve("c.yaml"), file.substring(0, file.indexOf("hold")));
+        assertThatThrownBy(() -> fullCampaign(failsReplays, BUDGET)).hasMessageContaining("c.yaml: line ");
+    }
+
+    @Test
+    void letsRunsFailFastAtWhatTheBaselineDoesNotAccept() throws IOException {
+        baseline = new Baseline(List.of(KnownBug.of("3fa9c2d1", "reported")));
+
+        fullCampaign(
+                FAKE_SCHISM.formatted("valid", "invalid")
+                        + "echo \"$*\" $(cat \"$last/../last-test.yaml\") >> \"$0.calls\"\n",
+                BUDGET);
+
+        assertThat(Files.readAllLines(runs.resolve("schism.calls")).get(1))
+                .contains("target-name: ratis 3.3.0, local", "--baseline ", "fail-fast: true");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void failsOnceTheReproducerOfAnEntryPasses(boolean fixed) throws IOException {
+        baseline = new Baseline(KnownBug.parse(
+                "- {id: mine, reason: r, system: ratis, match: [{anomaly: lost}], reproducer: {time-limit: 1s}}"));
+        String program = FAKE_SCHISM.formatted(
+                        "invalid; case $last in *reproducers) verdict=" + (fixed ? "valid" : "invalid") + ";; esac",
+                        "invalid")
+                + """
+                        case $last in *reproducers) rm "$run/faults.jsonl";; esac
+                        [ $verdict = valid ] || failure='{"checker": "set", "anomaly": "lost", "bug": "mine", "count": 1, "message": ""}'
+                        printf '{"verdict": "%s", "reason": "", "notes": [], "checkers": [
+                          {"checker": "set", "verdict": "%s", "reason": "", "evidence": [], "parts": []}], "failures": [%s]}' \\
+                          $verdict $verdict "$failure" > "$run/verdict.json"
+                        """;
+
+        CampaignReport report = fullCampaign(program, BUDGET);
+
+        assertThat(report.verdict())
+                .as("%s %s", report.reason(), lines)
+                .isEqualTo(fixed ? Verdict.INVALID : Verdict.VALID);
+        assertThat(lines)
+                .filteredOn(line -> line.contains("playing the reproducer of mine"))
+                .hasSize(1);
+        assertThat(report.consoleLines().toString().contains("has lapsed"))
+                .as("%s", report.consoleLines())
+                .isEqualTo(fixed);
+    }
+
+    @Test
+    void namesABuildWithoutItsPath() throws IOException {
+        MatrixOptions unnamed = new MatrixOptions(
+                Optional.empty(),
+                Optional.of("etcd"),
+                Optional.of("/builds/7/etcd"),
+                Optional.empty(),
+                Optional.empty());
+        MatrixOptions named = new MatrixOptions(
+                Optional.of(matrix), unnamed.system(), unnamed.binary(), Optional.of("our-fork"), Optional.empty());
+
+        assertThat(TargetResolver.preview(unnamed.read(Plugins.installed()), lines::add))
+                .extracting(
+                        CampaignTarget::name,
+                        target -> target.options().find(TestKey.BINARY).orElseThrow())
+                .containsExactly(tuple("etcd custom, local", "/builds/7/etcd"));
+        assertThat(named.read(Plugins.installed()).faults()).containsExactly("kill", "pause");
+        assertThat(TargetResolver.preview(named.read(Plugins.installed()), lines::add))
+                .extracting(CampaignTarget::name)
+                .containsExactly("our-fork, local");
+    }
+
+    @Test
+    void previewProbesNoContainers() throws IOException {
+        preview("targets: [{system: ratis, env: docker}]");
+
+        assertThat(lines).singleElement().asString().contains("ratis, docker was not probed");
+    }
+
+    @Test
+    void resumesAfterInterruption() throws IOException {
+        campaign(FAKE_SCHISM.formatted("valid", "invalid"), 3, 1, 1);
+        List<CampaignRun> before = directory().runs();
+        Files.writeString(directory().path().resolve("campaign.jsonl"), "{\"torn", StandardOpenOption.APPEND);
+
+        campaign(FAKE_SCHISM.formatted("valid", "invalid"), 2, 1, 1);
+
+        assertThat(directory().runs())
+                .startsWith(before.toArray(CampaignRun[]::new))
+                .hasSizeGreaterThan(before.size());
+        assertThat(directory().runs().stream().map(Purposes::numberOf)).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void adoptsOrphanedRun() throws IOException {
+        // Given a campaign that was killed during its third run, which then finished as an orphan and found a bug
+        campaign(FAKE_SCHISM.formatted("valid", "invalid"), 3, 1, 1);
+        List<String> lines = Files.readAllLines(directory().path().resolve("campaign.jsonl"));
+        CampaignRun third = directory().runs().get(2);
+        Files.write(directory().path().resolve("campaign.jsonl"), lines.subList(0, 2));
+        Files.writeString(
+                directory().path().resolve("last-run.json"),
+                Json.line(Map.of(
+                        "verdict", "invalid",
+                        "reason", "found by the orphaned run",
+                        "directory",
+                                directory().path().resolve(third.directory()).toString())));
+        List<String> command =
+                new ArrayList<>(List.of("sh", runs.resolve("schism").toString()));
+        command.addAll(
+                List.of("test", directory().path().resolve("last-test.yaml").toString()));
+        TestSpec test = third.request()
+                .test()
+                .with(TestKey.TARGET_NAME, third.target())
+                .with(TestKey.FAIL_FAST, true)
+                .with(TestKey.KEEP_DATA, true);
+        command.addAll(
+                List.of("--json", "--runs", directory().path().resolve("runs").toString()));
+        Files.writeString(
+                directory().path().resolve("running.json"),
+                Json.line(Map.of(
+                        "pid", Long.MAX_VALUE, "at", third.started().toString(), "command", command, "test", test)));
+        // When
+        campaign(FAKE_SCHISM.formatted("valid", "invalid"), 1, 1, 1);
+        // Then
+        assertThat(directory().runs().get(2).findings().reason()).isEqualTo("found by the orphaned run");
+        assertThat(directory().path().resolve("running.json")).doesNotExist();
+    }
+
+    @Test
+    void shardRunsOnlyItsShareOfThePlan() throws IOException {
+        campaign(FAKE_SCHISM.formatted("valid", "invalid"), 3, 2, 3);
+
+        assertThat(directory().runs().stream().filter(run -> !run.canary()))
+                .isNotEmpty()
+                .allMatch(run -> Purposes.numberOf(run) % 3 == 2);
+    }
+
+    @Test
+    void rejectsConcurrentCampaignInSameDirectory() throws IOException {
+        try (CampaignDirectory.Lock first = directory().lock()) {
+            assertThatThrownBy(() -> campaign(FAKE_SCHISM.formatted("valid", "invalid"), 3, 1, 1))
+                    .hasMessageContaining("another campaign is running in");
+        }
+
+        campaign(FAKE_SCHISM.formatted("valid", "invalid"), 3, 1, 1);
+        assertThat(directory().runs()).hasSize(3);
+    }
+
+    @Test
+    void skipsTargetWithoutSupportedWorkloads() throws IOException {
+        Files.writeString(matrix, "targets: [{system: ratis}]\nworkloads: [lease]\n");
+
+        assertThatThrownBy(() -> campaign(FAKE_SCHISM.formatted("valid", "invalid"), 3, 1, 1))
+                .hasMessageContaining("nothing can be tested");
+        assertThat(lines).singleElement().asString().contains("none of the workloads in the matrix is supported");
+    }
+
+    @Test
+    void spendsUnusedShrinkTimeOnRuns() throws IOException {
+        // Given a one-hour budget with ten minutes left, and a new failure that cannot be shrunk
+        directory().write("nightly.yaml", Files.readString(matrix));
+        for (int number = 1; number <= 10; number++) {
+            directory()
+                    .add(new CampaignRun(
+                            Purposes.of(number),
+                            new RunRequest("somewhere", "store", List.of(), List.of(), "", TestSpec.EMPTY),
+                            new RunExecution(
+                                    Instant.now().minus(Duration.ofMinutes(60 - 5L * number)),
+                                    Duration.ofMinutes(5).toMillis(),
+                                    false,
+                                    "runs/gone",
+                                    Map.of(),
+                                    List.of()),
+                            new RunFindings(
+                                    number == 1 ? Verdict.INVALID : Verdict.VALID, "scripted verdict", List.of(), ""),
+                            CampaignRun.Explanation.NONE));
+        }
+
+        campaign(FAKE_SCHISM.formatted("valid", "invalid"), 3, 1, 1);
+
+        assertThat(lines).filteredOn(line -> line.startsWith("cannot shrink")).hasSize(1);
+        assertThat(directory().runs()).hasSize(13);
+    }
+
+    @Test
+    void survivesFullDiskWithoutLosingRuns() throws Exception {
+        // Given a disk with room for five runs, which another process fills during the third
+        Path disk = Files.createDirectories(runs.resolve("campaigns"));
+        assumeTrue(
+                succeeds("mount", "-t", "tmpfs", "-o", "size=6m", "tmpfs", disk.toString()),
+                "needs root, to mount a small disk");
+        try {
+            String program = FAKE_SCHISM
+                    .formatted("valid", "invalid")
+                    .replace(
+                            "mkdir -p \"$run\"",
+                            "mkdir -p \"$run/nodes/n1\"; head -c 1000000 /dev/zero > \"$run/nodes/n1/output.log\" || exit 70");
+
+            campaign(
+                    program + "[ $(ls \"$last/store\" | wc -l) != 3 ] || cat /dev/zero > \"$last/../filler\"\n",
+                    9,
+                    1,
+                    1);
+
+            assertThat(lines).filteredOn(line -> line.contains("No space left")).hasSize(1);
+            assertThat(directory().runs()).hasSize(9).allMatch(run -> run.verdict() != null);
+        } finally {
+            assertThat(succeeds("umount", disk.toString())).isTrue();
+        }
+    }
+
+    private static boolean succeeds(String... command) throws IOException, InterruptedException {
+        return new ProcessBuilder(command)
+                        .redirectErrorStream(true)
+                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                        .start()
+                        .waitFor()
+                == 0;
+    }
+
+    /** Deletes the filler file, which simulates another process filling the disk. */
+    private void removeFiller() {
+        try {
+            Files.deleteIfExists(directory().path().resolve("filler"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private CampaignDirectory directory() {
+        return CampaignDirectory.named(runs, LocalDate.EPOCH.toString());
+    }
+
+    private static String read(Path file) {
+        try {
+            return Files.readString(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Runs a campaign to the end of its budget, with a fake clock on which every run takes twenty minutes. */
+    private CampaignReport fullCampaign(String program, Duration budget) throws IOException {
+        Path file = Files.writeString(runs.resolve("schism"), program);
+        Campaign campaign = new Campaign(
+                Plugins.installed(),
+                List.of("sh", file.toString()),
+                directory(),
+                budget,
+                MatrixOptions.of(Optional.of(matrix)),
+                planOptions,
+                baseline,
+                Long.MAX_VALUE,
+                line -> {
+                    lines.add(line);
+                    if (line.endsWith("min left)")) {
+                        clock.addAndGet(Duration.ofMinutes(20).toNanos());
+                    }
+                },
+                clock::get);
+        regressions.ifPresent(campaign::replayFirst);
+        return campaign.run();
+    }
+
+    /** Runs a campaign and stops it after the given number of runs, including canaries. */
+    private CampaignReport campaign(String program, int runs, int shard, int shards) throws IOException {
+        return campaign(program, runs, shard, shards, line -> {});
+    }
+
+    private CampaignReport campaign(String program, int runs, int shard, int shards, Consumer<String> listener)
+            throws IOException {
+        Path file = Files.writeString(this.runs.resolve("schism"), program);
+        AtomicReference<Campaign> campaign = new AtomicReference<>();
+        AtomicInteger completedRuns = new AtomicInteger();
+        campaign.set(new Campaign(
+                Plugins.installed(),
+                List.of("sh", file.toString()),
+                directory(),
+                Duration.ofHours(1),
+                MatrixOptions.of(Optional.of(matrix)),
+                PlanOptions.shard(shard, shards),
+                Baseline.EMPTY,
+                Long.MAX_VALUE,
+                line -> {
+                    lines.add(line);
+                    listener.accept(line);
+                    if (line.contains("freeing disk space")) {
+                        removeFiller();
+                    }
+                    if (line.endsWith("min left)") && completedRuns.incrementAndGet() == runs) {
+                        campaign.get().stop();
+                    }
+                },
+                System::nanoTime));
+        return campaign.get().run();
+    }
+}

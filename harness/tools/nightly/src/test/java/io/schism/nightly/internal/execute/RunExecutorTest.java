@@ -1,0 +1,26 @@
+package io.schism.nightly.internal.execute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.results.spi.run.Incident;
+import io.schism.results.spi.store.JsonLines;
+import io.schism.results.spi.store.RunStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RunExecutorTest {
+    @Test
+    void distinguishesAStalledRunFromOneThatWasOnlyStopped(@TempDir Path run) throws IOException {
+        Files.createFile(run.resolve("history.jsonl"));
+        assertThat(RunExecutor.hasUndecidedIncident(run)).isFalse();
+
+        JsonLines.add(
+                RunStore.open(run).incidentsFile(),
+                new Incident.Inconclusive(1, "node not ready", "n2 did not become ready"));
+
+        assertThat(RunExecutor.hasUndecidedIncident(run)).isTrue();
+    }
+}

@@ -1,0 +1,55 @@
+package io.schism.nightly.internal.triage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.Anomaly;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.nightly.internal.baseline.BugCatalog;
+import io.schism.nightly.internal.plan.CampaignTarget;
+import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.report.SampleRuns;
+import io.schism.results.spi.comparison.ReferenceComparison;
+import io.schism.results.spi.spec.TestSpec;
+import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.ReferenceEvidence;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ReferenceBuildTest {
+    private static final String LOCK_STEP = "ratis, lock-step";
+
+    @ParameterizedTest
+    @CsvSource({
+        "ack-synced, ack-synced,  '',                         true",
+        "ack-synced, ack-synced,  ratis-unsynced-first-entry, false",
+        "ack-synced, term-synced, '',                         false",
+        "lost-write, lost-write,  '',                         false"
+    })
+    void searchVouchesOnlyForTheSameUnexplainedRule(String inRealTime, String inLockStep, String bug, boolean known) {
+        CampaignTarget target =
+                new CampaignTarget("ratis, local", TestSpec.EMPTY, List.of(), List.of(), 1, Map.of(), LOCK_STEP);
+        Failure failure = new Failure("any", Anomaly.of(inRealTime), "", 1, "");
+        ReferenceComparison.Finding old = new ReferenceComparison.Finding(
+                Anomaly.of(inLockStep),
+                1,
+                "",
+                "",
+                1,
+                List.of(),
+                bug,
+                "",
+                new ReferenceEvidence.Reproduced(),
+                SampleRuns.DIAGNOSIS);
+        CampaignRun search = SampleRuns.run(1, "")
+                .at(LOCK_STEP, "")
+                .withSearch(new ReferenceComparison(
+                        new ReferenceComparison.Build("ratis", "", false, ""), 1, 1, 0, 0, List.of(old), List.of()));
+
+        assertThat(new ReferenceBuild(target, BugCatalog.of(Plugins.installed()))
+                        .isKnownToHave(new ReferenceBuild.Sought("id", failure, Set.of()), List.of(search)))
+                .isEqualTo(known);
+    }
+}
