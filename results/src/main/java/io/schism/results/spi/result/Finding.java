@@ -1,32 +1,72 @@
 package io.schism.results.spi.result;
 
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.CheckResult;
 import io.schism.checkers.spi.check.Harm;
+import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.verdict.Decision;
+import io.schism.results.spi.verdict.Diagnosis;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.Status;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The failures that have one cause. Immutable.
  *
  * @param id the name of a known bug, or a fingerprint
- * @param harm that of the first failure
- * @param failures the most harmful first; not empty
+ * @param harm the worst that was seen
+ * @param failures starting with the one that stands for all; not empty
+ * @param anomalies what the failures amount to, the most harmful first: a history that is not linearizable may amount to
+ *     a stale read. Not empty.
+ * @param episodes the number of episodes of a search that had it; 1 in real time
+ * @param diagnosis its cause, and what it needs
  */
 public record Finding(
-        String id, TestTarget target, Status status, Harm harm, List<Failure> failures, Optional<Path> reproducer) {
+        String id,
+        TestTarget target,
+        Status status,
+        Harm harm,
+        List<Failure> failures,
+        Optional<Path> reproducer,
+        List<Anomaly> anomalies,
+        long episodes,
+        Diagnosis diagnosis) {
     /** The one ranking: new first, violations before limits, unexplained before known, and then the most harmful. */
     public static final Comparator<Finding> WORST_FIRST = Comparator.comparing(Finding::status)
             .reversed()
             .thenComparing(finding -> finding.lead().exceedsLimit())
-            .thenComparing(finding -> !finding.lead().bug().isEmpty())
+            .thenComparing(Finding::explained)
             .thenComparing(Finding::harm);
 
     public Finding {
         failures = List.copyOf(failures);
+        anomalies = List.copyOf(anomalies);
+    }
+
+    /** Creates a finding that occurred once, and whose needs are not known. */
+    public Finding(
+            String id, TestTarget target, Status status, Harm harm, List<Failure> failures, Optional<Path> reproducer) {
+        this(
+                id,
+                target,
+                status,
+                harm,
+                failures,
+                reproducer,
+                failures.stream().map(Failure::anomaly).distinct().toList(),
+                1,
+                Diagnosis.of(failures.get(0).anomaly(), Optional.empty(), "", new Needs(List.of(), Map.of(), false)));
     }
 
     /** Returns the finding of the failures of one run that share an id. */
@@ -34,8 +74,79 @@ public record Finding(
         return new Finding(decision.id(), target, decision.status(), harm, decision.failures(), Optional.empty());
     }
 
+    /** Returns the harm of a failure, by its evidence in the result of its run if that lists any. */
+    public static Harm harmOf(Failure failure, CheckResult run) {
+        return failure.evidenceIn(run).map(Harm::of).orElseGet(() -> Harm.of(failure.anomaly()));
+    }
+
+    /**
+     * Groups items by the cause of their findings. Those of a known bug have one cause. Unexplained ones of one build do
+     * if they share a {@linkplain Diagnosis#cause diagnosis} or their leading anomaly, and never join a known bug.
+     */
+    public static <T> List<List<T>> group(List<T> items, Function<T, Finding> finding) {
+        return group(items, finding, item -> List.of());
+    }
+
+    /**
+     * Like {@link #group(List, Function)}, with further evidence of a common cause.
+     *
+     * @param clues returns values of which two unexplained items need to share only one, such as their set of episodes
+     */
+    public static <T> List<List<T>> group(List<T> items, Function<T, Finding> finding, Function<T, List<?>> clues) {
+        record Group<T>(Set<Object> keys, List<T> members) {}
+        Map<List<?>, List<T>> alike = new LinkedHashMap<>();
+        for (T item : items) {
+            alike.computeIfAbsent(finding.apply(item).causeKeys(clues.apply(item)), keys -> new ArrayList<>())
+                    .add(item);
+        }
+        List<Group<T>> groups = new ArrayList<>();
+        alike.forEach((keys, members) -> {
+            List<Group<T>> related = groups.stream()
+                    .filter(group -> !Collections.disjoint(group.keys, keys))
+                    .toList();
+            int position = related.isEmpty() ? groups.size() : groups.indexOf(related.get(0));
+            groups.removeAll(related);
+            Group<T> joined = new Group<>(new HashSet<>(keys), new ArrayList<>());
+            for (Group<T> group : related) {
+                joined.keys.addAll(group.keys);
+                joined.members.addAll(group.members);
+            }
+            joined.members.addAll(members);
+            groups.add(position, joined);
+        });
+        return groups.stream().map(group -> List.copyOf(group.members)).toList();
+    }
+
+    private List<?> causeKeys(List<?> clues) {
+        return explained()
+                ? List.of(bug())
+                : Stream.<Object>concat(Stream.of(diagnosis.cause(), anomaly().id()), clues.stream())
+                        .map(clue -> List.of(target.software(), clue))
+                        .toList();
+    }
+
     /** Returns the failure that stands for all. */
     public Failure lead() {
         return failures.get(0);
+    }
+
+    /** Returns the most harmful of its {@link #anomalies}. */
+    public Anomaly anomaly() {
+        return anomalies.get(0);
+    }
+
+    /** Returns the id of the known bug that explains it, or an empty string. */
+    public String bug() {
+        return lead().bug();
+    }
+
+    /** Returns whether a known bug explains it. Otherwise, it could also be an artifact of Schism. */
+    public boolean explained() {
+        return !bug().isEmpty();
+    }
+
+    /** Returns a copy with a reproducer. */
+    public Finding withReproducer(Optional<Path> file) {
+        return new Finding(id, target, status, harm, failures, file, anomalies, episodes, diagnosis);
     }
 }

@@ -6,11 +6,14 @@ import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.report.CommandLine;
+import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.Result;
+import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.verdict.Assessment;
-import io.schism.results.spi.verdict.Assessment.Result;
 import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.Status;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -221,6 +224,27 @@ public final class CampaignReport {
         return assessment().verdict();
     }
 
+    /**
+     * Returns the campaign's result, with one finding for each id, target and status of its runs' failures, and for each
+     * cause that a search has continued past. What only earlier campaigns saw is not among them.
+     */
+    public Result result() {
+        return new Result(verdict(), reason(), findings(), Scope.EMPTY);
+    }
+
+    private List<Finding> findings() {
+        List<Finding> passedOver = runs.stream()
+                .flatMap(run -> Stream.concat(
+                        run.oldFindings().stream().map(listed -> run.findingOf(listed, Status.OLD)),
+                        run.undecidedFindings().stream().map(listed -> run.findingOf(listed, Status.UNDECIDED))))
+                .sorted(Finding.WORST_FIRST)
+                .toList();
+        return Stream.concat(
+                        kinds.stream().map(kind -> kind.representative().findingOf(kind.decision())),
+                        Finding.group(passedOver, found -> found).stream().map(cause -> cause.get(0)))
+                .toList();
+    }
+
     /** Returns the three separate results. */
     public Assessment assessment() {
         List<FailureKind> violations = kinds.stream()
@@ -228,18 +252,18 @@ public final class CampaignReport {
                 .toList();
         List<FailureKind> exceeded =
                 kinds.stream().filter(kind -> kind.failure().exceedsLimit()).toList();
-        Result complete = completeness.result();
-        Result safety = result(
+        Assessment.Result complete = completeness.result();
+        Assessment.Result safety = result(
                 violations,
                 "violation",
                 kinds.size() == exceeded.size() && !survey.hasOld() && unclassified.isEmpty()
                         ? "no violations"
                         : "no violation known to be new");
         if (safety.verdict() == Verdict.VALID && failsOnNewHarm()) {
-            safety = new Result(Verdict.INVALID, describeNewHarm());
+            safety = new Assessment.Result(Verdict.INVALID, describeNewHarm());
         }
         if (safety.verdict() == Verdict.VALID && complete.verdict() != Verdict.VALID) {
-            safety = new Result(Verdict.UNKNOWN, safety.reason() + " in what was tested");
+            safety = new Assessment.Result(Verdict.UNKNOWN, safety.reason() + " in what was tested");
         }
         boolean limited = runs.stream().anyMatch(CampaignReport::hasLimits);
         return new Assessment(
@@ -258,16 +282,16 @@ public final class CampaignReport {
                 || run.failures().stream().anyMatch(Failure::exceedsLimit);
     }
 
-    private static Result result(List<FailureKind> found, String noun, String none) {
+    private static Assessment.Result result(List<FailureKind> found, String noun, String none) {
         long accepted = found.stream().filter(FailureKind::accepted).count();
         long rejected = found.size() - accepted;
         if (rejected > 0) {
-            return new Result(
+            return new Assessment.Result(
                     Verdict.INVALID,
                     Formats.count(rejected, "kind") + " of " + noun + " not in the baseline"
                             + (accepted == 0 ? "" : ", " + accepted + " accepted"));
         }
-        return new Result(
+        return new Assessment.Result(
                 Verdict.VALID,
                 accepted == 0 ? none : "only " + Formats.count(accepted, "accepted kind") + " of " + noun);
     }
@@ -361,7 +385,7 @@ public final class CampaignReport {
                     + regressions.get(0).reason();
         }
         List<String> clauses = new ArrayList<>();
-        Result complete = completeness.result();
+        Assessment.Result complete = completeness.result();
         if (!survey.newHarm().isEmpty()) {
             clauses.add(describeNewHarm());
         }
@@ -437,7 +461,7 @@ public final class CampaignReport {
     /** Summarizes in a few sentences what was not tested. The environments of one build count together. */
     List<String> summarizeUntested() {
         List<String> clauses = new ArrayList<>();
-        Result complete = completeness.result();
+        Assessment.Result complete = completeness.result();
         if (complete.verdict() != Verdict.VALID) {
             clauses.add("the campaign is incomplete: " + complete.reason());
         }

@@ -3,11 +3,14 @@ package io.schism.nightly.internal.report;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.check.Harm;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.report.PathAliases;
+import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.Need;
 import io.schism.results.spi.spec.Needs;
@@ -23,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,7 +82,8 @@ public record CampaignRun(
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Failure.Card> cards,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> obstacles,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ReferenceComparison search,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            ReferenceComparison search,
 
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean referenceInconclusive,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Diagnosis> diagnoses,
@@ -208,6 +213,47 @@ public record CampaignRun(
     /** Returns the target without its environment, such as {@code etcd 3.7.5}. */
     String software() {
         return target().replaceFirst(", .*", "");
+    }
+
+    /** Returns what was tested. */
+    public TestTarget tested() {
+        return new TestTarget(target(), Sighting.systemOf(this), software(), inLockStep());
+    }
+
+    /** Returns the finding of those of its failures that share an id. */
+    public Finding findingOf(Decision decision) {
+        List<Failure> worstFirst = decision.failures().stream()
+                .sorted(Comparator.comparing(failure -> ClientHarm.of(effectOf(failure))))
+                .toList();
+        List<Anomaly> effects = worstFirst.stream().map(this::effectOf).toList();
+        return new Finding(
+                decision.id(),
+                tested(),
+                decision.status(),
+                Harm.of(effects.get(0)),
+                decision.failures(),
+                reproducer(),
+                effects,
+                1,
+                diagnosisOf(worstFirst.get(0)));
+    }
+
+    /** Returns the finding of a failure that the run has only listed, and continued past. */
+    public Finding findingOf(ReferenceComparison.Finding listed, Status status) {
+        Failure failure = new Failure(workload(), listed.anomaly(), listed.bug(), listed.episodes(), listed.message())
+                .withComparison(listed.comparison());
+        return new Finding(
+                Fingerprint.of(target(), failure),
+                tested(),
+                status,
+                Harm.of(listed.anomaly()),
+                List.of(failure),
+                Optional.of(listed.reproducer())
+                        .filter(name -> name.matches("\\w[\\w./-]*"))
+                        .map(name -> Path.of(directory(), name)),
+                listed.anomalies(),
+                listed.episodes(),
+                listed.diagnosis());
     }
 
     /** Returns {@link RunRequest#workload}. */
