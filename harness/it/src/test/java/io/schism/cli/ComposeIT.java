@@ -139,9 +139,8 @@ class ComposeIT {
         }
         assertThat(new ObjectMapper()
                         .readTree(run().resolve("verdict.json").toFile())
-                        .findPath("unavailableFaults")
-                        .toString())
-                .contains("power");
+                        .findValuesAsText("leftOut"))
+                .contains("machine");
     }
 
     @ParameterizedTest

@@ -29,21 +29,6 @@ public final class CoverageSummary {
         return CheckResult.of(NAME, Verdict.VALID, describe(counts), details);
     }
 
-    /** Adds the families of the faults that would provoke a condition, but that the run's environment cannot inject. */
-    public static CheckResult withUnavailableFaults(CheckResult coverage, List<String> families) {
-        return families.isEmpty() ? coverage : coverage.withDetails(new Unavailable(families));
-    }
-
-    /** Returns the {@linkplain #withUnavailableFaults unavailable faults} in the result of a whole run. */
-    public static List<String> unavailableFaults(CheckResult run) {
-        return run.find(NAME)
-                .flatMap(coverage -> coverage.details(Unavailable.class))
-                .map(Unavailable::unavailableFaults)
-                .orElse(List.of());
-    }
-
-    private record Unavailable(List<String> unavailableFaults) {}
-
     /** Describes the coverage counts stored in a run's overall check result; empty if there are none. */
     public static Optional<String> in(@Nullable CheckResult run) {
         return counts(run).isEmpty() ? Optional.empty() : Optional.of(describe(counts(run)));

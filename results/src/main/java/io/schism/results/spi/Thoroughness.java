@@ -66,18 +66,6 @@ public record Thoroughness(List<Guarantee> guarantees, List<Coverage> conditions
         return clauses.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", clauses));
     }
 
-    /** Like {@link #missed}, followed by how another run can reach it without the given families of faults. */
-    public Optional<String> missedWithHint(List<String> unavailable) {
-        List<String> faults = named().flatMap(condition -> condition.provokedBy().stream())
-                .filter(fault -> !unavailable.contains(fault.split("@", 2)[0]))
-                .distinct()
-                .toList();
-        String option = faults.isEmpty() ? "targeted" : String.join(",", faults);
-        boolean needsFaults = !conditions.isEmpty() || raftRules > 0;
-        return missed().map(what ->
-                what + ". To test more, run for longer" + (needsFaults ? " or with --faults " + option : "."));
-    }
-
     private Stream<Coverage> named() {
         return conditions.stream().limit(NAMED_CONDITIONS);
     }

@@ -66,8 +66,8 @@ final class FaultEvents {
         event(fault, name, targets, new Skipped(reason));
     }
 
-    /** Records that a fault is known to have been active, but had no traffic to affect. */
-    synchronized void idle(PlannedFault fault, String name, String reason) {
+    /** Records that links were impaired while the nodes sent nothing, which shows that they do without them. */
+    synchronized void idleLinks(PlannedFault fault, String name, String reason) {
         unverified(fault, name, reason);
         exercised.add(fault);
     }

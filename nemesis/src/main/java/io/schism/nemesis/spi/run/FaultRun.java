@@ -7,6 +7,7 @@ import io.schism.nemesis.FaultException;
 import io.schism.nemesis.FaultSkippedException;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.Verification;
+import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.EventSource.Occurrence;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -408,7 +410,13 @@ final class FaultRun implements Runnable {
         if (last.verified()) {
             events.verified(planned);
         } else if (reported == null && last.idle()) {
-            events.idle(planned, name, last.message());
+            Set<Control<?>> needs =
+                    catalog.variant(planned.fault(), planned.variant()).needs();
+            if (needs.contains(Control.LINKS) || needs.contains(Control.PACKETS)) {
+                events.idleLinks(planned, name, last.message());
+            } else {
+                events.unverified(planned, name, last.message());
+            }
         } else if (reported == null) {
             // The fault had nothing to affect, or the run ended first. Report it as unverified.
             events.unverified(planned, name, "no measurable effect: " + last.message());

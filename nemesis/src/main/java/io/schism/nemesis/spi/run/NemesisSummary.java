@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
  * @param verified the number of injected faults that were verified
  * @param healed the number of injected faults that were healed
  * @param missed the faults that were skipped or had no measurable effect, in the order in which that was determined
- * @param exercised the faults that were verified, or were certainly active but had nothing to affect
+ * @param exercised the faults that were verified, or impaired links that the nodes did not use
  * @param problems the errors that occurred
  * @param latencies the injection latency of every injected fault, by family
  */

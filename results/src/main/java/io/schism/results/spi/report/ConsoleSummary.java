@@ -7,13 +7,15 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.availability.AvailabilityMetrics;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.stats.UnexpectedErrors;
-import io.schism.results.spi.CoverageSummary;
-import io.schism.results.spi.Thoroughness;
 import io.schism.results.spi.cluster.RunDiagram;
 import io.schism.results.spi.metrics.Aggregates;
 import io.schism.results.spi.metrics.OperationMetrics;
 import io.schism.results.spi.metrics.RunMetrics;
 import io.schism.results.spi.report.SummaryLayout.Priority;
+import io.schism.results.spi.result.RunScope;
+import io.schism.results.spi.result.Scope;
+import io.schism.results.spi.result.ScopeHint;
+import io.schism.results.spi.result.ScopeText;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.verdict.Failure;
@@ -217,9 +219,12 @@ public final class ConsoleSummary {
                 .filter(checker -> checker.checker().equals(ProtocolReport.NAME) && checker.verdict() == Verdict.VALID)
                 .forEach(checker -> protocol(checker, run.info()));
         if (run.result() != null && !status.equals(Verdict.INVALID.id())) {
-            Thoroughness.of(run.result())
-                    .missedWithHint(CoverageSummary.unavailableFaults(run.result()))
-                    .ifPresent(missed -> paragraph("scope", "Not tested: " + missed, ""));
+            Scope scope = RunScope.of(run.result());
+            if (!scope.gaps().isEmpty()) {
+                String hint = ScopeHint.of(scope, run.info(), run.faults()).orElse("");
+                paragraph(
+                        "scope", ("Not tested: " + String.join("; ", ScopeText.gaps(scope)) + ". " + hint).strip(), "");
+            }
         }
         RunDescription.caveats(run).forEach(concern -> paragraph(Priority.NOTE, "note", concern));
         blankLine();

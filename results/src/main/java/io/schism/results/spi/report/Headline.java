@@ -5,8 +5,6 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.linear.Linearizable;
 import io.schism.results.spi.ApplicationEvents;
-import io.schism.results.spi.metrics.OperationMetrics;
-import io.schism.results.spi.metrics.RunMetrics;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.RunVerdict;
@@ -25,15 +23,6 @@ import org.jspecify.annotations.Nullable;
  * @param results safety and limits; empty if the run had no limits
  */
 record Headline(String verdict, String glyph, String meaning, String reason, List<Assessment.Row> results) {
-    /**
-     * A valid verdict gets a weak-evidence warning if nodes served less than 1/{@code SERVED_DIVISOR} of the
-     * operations.
-     */
-    private static final int SERVED_DIVISOR = 4;
-
-    /** A valid verdict also gets that warning if one outage lasted at least 1/{@code OUTAGE_DIVISOR} of the run. */
-    private static final int OUTAGE_DIVISOR = 3;
-
     static Headline of(@Nullable CheckResult result) {
         if (result == null) {
             return new Headline(
@@ -82,23 +71,6 @@ record Headline(String verdict, String glyph, String meaning, String reason, Lis
                 meaning,
                 run.reason(),
                 plain.results.isEmpty() ? List.of() : run.assessment().summaryRows());
-    }
-
-    /** Returns a copy with a warning if the run is valid but served few operations or had a long outage. */
-    public Headline withWeaknessWarning(RunMetrics metrics, @Nullable Double longestGapMillis) {
-        OperationMetrics all = metrics.all();
-        long served = all.ok() + all.preconditionFailed();
-        double gap = longestGapMillis == null ? 0 : longestGapMillis * 1e6;
-        if (!verdict.equals(Verdict.VALID.id())
-                || (served * SERVED_DIVISOR >= all.total() && gap * OUTAGE_DIVISOR < metrics.span())) {
-            return this;
-        }
-        String warning = " The evidence is weak, however: nodes served " + Formats.count(served) + " of "
-                + Formats.count(all.total(), "operation")
-                + (gap * OUTAGE_DIVISOR < metrics.span()
-                        ? "."
-                        : ", and none for " + Formats.duration((long) gap) + ".");
-        return new Headline(verdict, glyph, meaning + warning, reason, results);
     }
 
     /** Returns the results of the individual checkers. */

@@ -2,7 +2,6 @@ package io.schism.results.spi.report;
 
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.availability.AvailabilityMetrics;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.spi.ApplicationEvents;
 import io.schism.results.spi.cluster.FaultStep;
@@ -39,13 +38,6 @@ sealed class Presentation permits StepPresentation {
                 .map(name -> "Test " + name + " on " + info.software() + ", workload ")
                 .orElse("Workload ");
         return test + info.workload();
-    }
-
-    /** Returns the headline, with a warning if the workload exercised too little. */
-    Headline qualify(Headline headline, RunMetrics metrics, AvailabilityMetrics availability) {
-        return info.workload().equals(RunInfo.NO_WORKLOAD)
-                ? headline
-                : headline.withWeaknessWarning(metrics, availability.longestGapMs());
     }
 
     /** Summarizes the run in sentences. */

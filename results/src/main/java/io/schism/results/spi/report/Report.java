@@ -177,8 +177,7 @@ public final class Report {
                 maxSections);
         RunDiagram cluster = RunDiagram.of(run, end(run));
         Presentation presentation = Presentation.of(run);
-        Headline plain = stored.verdict().map(Headline::ofVerdict).orElseGet(() -> Headline.of(run.result()));
-        Headline headline = presentation.qualify(plain, metrics, availability);
+        Headline headline = stored.verdict().map(Headline::ofVerdict).orElseGet(() -> Headline.of(run.result()));
         // What is stored does not apply if the history was checked again with another result.
         boolean invalid = run.result() != null && run.result().verdict() == Verdict.INVALID;
         Optional<BugLabel> bug = stored.bug().filter(unused -> invalid);

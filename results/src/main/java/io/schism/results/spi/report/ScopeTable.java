@@ -54,6 +54,7 @@ public record ScopeTable(List<Row> rows) {
             case WORKLOAD -> "workload";
             case FAULT -> "fault";
             case GUARANTEE -> "guarantee";
+            case LIMIT -> "limit";
             case DATA -> "data";
             case CONDITION -> "condition";
             case RULE -> "Raft rule";

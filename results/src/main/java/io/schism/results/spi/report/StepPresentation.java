@@ -1,7 +1,6 @@
 package io.schism.results.spi.report;
 
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.availability.AvailabilityMetrics;
 import io.schism.results.spi.metrics.RunMetrics;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.verdict.RunVerdict;
@@ -19,11 +18,6 @@ final class StepPresentation extends Presentation {
     @Override
     String subject() {
         return "Command " + info.workload();
-    }
-
-    @Override
-    Headline qualify(Headline headline, RunMetrics metrics, AvailabilityMetrics availability) {
-        return headline;
     }
 
     @Override

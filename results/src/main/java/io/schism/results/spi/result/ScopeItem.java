@@ -24,6 +24,8 @@ public record ScopeItem(
         WORKLOAD,
         FAULT,
         GUARANTEE,
+        /** A limit of the user, by its option. */
+        LIMIT,
         /** A range of the input, such as some hours of metrics. */
         DATA,
         /** A failure condition, by its id. */

@@ -4,6 +4,7 @@ import io.schism.base.spi.text.Formats;
 import io.schism.nemesis.spi.Coverage;
 import io.schism.results.spi.result.ScopeItem.Kind;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,13 @@ public final class ScopeText {
 
     /** Returns what follows the verdict in the first line, such as {@code without disk faults}; may be empty. */
     public static String without(Scope scope) {
-        List<String> labels = scope.ruledOut().stream().map(CheckKind::label).toList();
+        List<CheckKind> kinds = scope.ruledOut();
+        boolean noFaults = Arrays.stream(CheckKind.values())
+                .allMatch(kind -> kind.families().isEmpty() || kinds.contains(kind));
+        List<String> labels = kinds.stream()
+                .map(kind -> noFaults && !kind.families().isEmpty() ? "faults" : kind.label())
+                .distinct()
+                .toList();
         return labels.isEmpty() ? "" : "without " + list(labels, labels.size());
     }
 
@@ -66,6 +73,7 @@ public final class ScopeText {
             case WORKLOAD -> "workload" + plural;
             case FAULT -> "fault" + plural;
             case GUARANTEE -> "guarantee" + plural;
+            case LIMIT -> "limit" + plural;
             case RULE -> "Raft rule" + plural;
             default -> "";
         };

@@ -18,11 +18,8 @@ import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.ProtocolReport.Finding;
 import io.schism.checkers.spi.replica.ReplicaStates;
 import io.schism.checkers.spi.stats.Statistics;
-import io.schism.nemesis.spi.Coverage;
 import io.schism.results.RoleChange;
 import io.schism.results.SampleRuns;
-import io.schism.results.spi.CoverageSummary;
-import io.schism.results.spi.Thoroughness;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.store.StoredJson;
@@ -164,32 +161,6 @@ class ConsoleSummaryTest {
         assertThat(summaryWithRacingWrites(7)).doesNotContain("No two writes", "Not tested");
     }
 
-    @Test
-    void namesTheMissedConditionsAndTheFaultsThatProvokeThem() {
-        CheckResult coverage = CoverageSummary.result(Map.of(
-                Coverage.STALE_LEADER_READ,
-                0L,
-                Coverage.WRITE_BEFORE_POWER_FAILURE,
-                0L,
-                Coverage.CLOCK_FAULT,
-                0L,
-                Coverage.LEADER_CHANGE,
-                2L));
-
-        assertThat(Thoroughness.of(CheckResult.compose("run", List.of(coverage)))
-                        .missedWithHint(List.of()))
-                .contains(
-                        "reads at a stale leader, writes acknowledged just before a power failure and 1 more condition."
-                                + " To test more, run for longer or with --faults pause@leader,power@all");
-
-        CheckResult withoutDisks = CheckResult.compose(
-                "run", List.of(CoverageSummary.withUnavailableFaults(coverage, List.of("disk", "power"))));
-        assertThat(Thoroughness.of(withoutDisks)
-                        .missedWithHint(CoverageSummary.unavailableFaults(withoutDisks))
-                        .orElseThrow())
-                .endsWith("--faults pause@leader");
-    }
-
     private static String summaryWithRacingWrites(long count) {
         CheckResult coverage = CheckResult.of("coverage", Verdict.VALID, "", Map.of("racing-write", count));
         return ConsoleSummary.of(
@@ -220,8 +191,7 @@ class ConsoleSummaryTest {
         RunRecord run =
                 new RunRecord(SampleRuns.info(), History.of(List.of()), List.of(), result, List.of(), List.of());
 
-        assertThat(ConsoleSummary.of(run, "r", false).lines())
-                .contains("scope   Not tested: guarantee expiry (skew). To test more, run for longer.");
+        assertThat(ConsoleSummary.of(run, "r", false).lines()).contains("scope   Not tested: guarantee expiry (skew).");
         assertThat(Report.html(run, "r"))
                 .contains("<b>Not tested:</b> expiry (skew)", "a &lt;clock&gt; jumped", "n2 from 1.000 s to 2.000 s");
     }

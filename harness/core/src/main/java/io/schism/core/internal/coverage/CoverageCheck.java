@@ -51,7 +51,6 @@ public final class CoverageCheck implements IncrementalCheck {
     private long now;
     private long nextSteering;
     private volatile Set<String> lackingLoad = Set.of();
-    private volatile List<String> unavailableFaults = List.of();
 
     /**
      * Starts counting.
@@ -62,11 +61,6 @@ public final class CoverageCheck implements IncrementalCheck {
         this.info = info;
         this.cluster = cluster;
         this.races = new RaceCounter(info);
-    }
-
-    /** Records the families of faults that the run cannot inject, so that its summary does not recommend them. */
-    public void unavailableFaults(List<String> families) {
-        unavailableFaults = List.copyOf(families);
     }
 
     @Override
@@ -115,7 +109,7 @@ public final class CoverageCheck implements IncrementalCheck {
 
     @Override
     public CheckResult finish() {
-        return CoverageSummary.withUnavailableFaults(CoverageSummary.result(counts()), unavailableFaults);
+        return CoverageSummary.result(counts());
     }
 
     /**

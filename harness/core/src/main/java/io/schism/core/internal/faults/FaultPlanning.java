@@ -36,8 +36,6 @@ import io.schism.nemesis.control.SettingsControl;
 import io.schism.nemesis.control.SnapshotControl;
 import io.schism.nemesis.control.UpgradeControl;
 import io.schism.nemesis.family.Controls;
-import io.schism.nemesis.family.FaultFamily;
-import io.schism.nemesis.family.FaultFamily.Prerequisite;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
 import io.schism.nemesis.spi.event.CompactionEvents;
@@ -50,7 +48,6 @@ import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -77,6 +74,9 @@ public final class FaultPlanning {
     /** What {@link #prepare} has reported, so that a second call does not repeat it. */
     private final Set<String> reported = new HashSet<>();
 
+    /** The controls that the sources needed before they left out any fault. */
+    private final Set<Control<?>> wanted;
+
     private boolean acceptsRequests;
 
     /**
@@ -91,6 +91,7 @@ public final class FaultPlanning {
         this.events = events;
         this.selected = interactive ? new FaultsOnRequest(catalog, catalog.parse(configuration.faults())) : select();
         this.sources = lags() ? List.of(selected, FaultSource.backgroundLag(catalog)) : List.of(selected);
+        this.wanted = selected instanceof RandomFaults random ? random.wanted() : Set.copyOf(selected.needs());
     }
 
     private FaultSource select() {
@@ -275,24 +276,9 @@ public final class FaultPlanning {
                 : Optional.of("this run does not offer " + FaultLabel.of(family, variant) + "; add it to --faults");
     }
 
-    /**
-     * Returns the families of faults that are unavailable because the environment cannot mount disks or create nodes.
-     */
-    public List<String> unavailableFamilies(Environment environment, Controls controls) {
-        // Asking the other families would start probes, or blame the environment for disks that were not requested.
-        Set<Prerequisite> missing = EnumSet.noneOf(Prerequisite.class);
-        if (environment.disks().flatMap(DiskControl::lossUnsupportedReason).isPresent()) {
-            missing.add(Prerequisite.DISKS);
-        }
-        if (environment.provisioning().isEmpty()) {
-            missing.add(Prerequisite.PROVISIONING);
-        }
-        return catalog.families().stream()
-                .filter(family -> missing.contains(family.prerequisite()))
-                .filter(family -> family.variants().stream()
-                        .allMatch(variant -> variant.unsupportedReason(controls).isPresent()))
-                .map(FaultFamily::name)
-                .toList();
+    /** Returns what the started cluster can take. */
+    public Capabilities capabilities(Environment environment, Controls controls) {
+        return new Capabilities(configuration, environment, controls, wanted);
     }
 
     /** Creates a nemesis without starting it. */
@@ -326,7 +312,7 @@ public final class FaultPlanning {
                     ? Optional.empty()
                     : messages.unsupportedReason()
                             .map(reason -> "it is aimed at a role, but the system does not report its leader, and "
-                                    + reason + "; aim at @one instead, or implement Leadership");
+                                    + reason + "; aim at @one instead, or give the adapter roles() or a LeaderQuery");
         }
 
         @Override

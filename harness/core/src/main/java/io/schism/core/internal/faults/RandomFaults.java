@@ -20,6 +20,7 @@ import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.nemesis.spi.run.NemesisSummary;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -82,6 +83,15 @@ final class RandomFaults implements FaultSource {
         return needs;
     }
 
+    /** Returns the controls of the selected faults and of the default skew, whether or not they are available. */
+    Set<Control<?>> wanted() {
+        Set<Control<?>> wanted = new HashSet<>(catalog.needs(selection));
+        if (addsSkew()) {
+            wanted.add(Control.CLOCKS);
+        }
+        return wanted;
+    }
+
     @Override
     public String prepare(Context context) {
         plan = isEmpty() ? Plan.NONE : draw(context.controls(), context.timeScale(), context.skipped());
@@ -106,13 +116,14 @@ final class RandomFaults implements FaultSource {
                 : options.withRoomFor(repertoire.families().size());
         options = configuration.keepQuorum() ? options.keepingQuorum() : options;
         Plan drawn = plan(repertoire, options);
-        boolean usual = configuration.optionalFaults()
+        return addsSkew() && options.overlaps() ? withClockSkew(drawn, controls, skipped) : drawn;
+    }
+
+    private boolean addsSkew() {
+        return configuration.optionalFaults()
                 && configuration.faults().equals(TestDefaults.USUAL_FAULTS)
                 && configuration.targets().isEmpty()
-                && options.overlaps();
-        return usual && configuration.timeLimit().compareTo(SHORTEST_RUN_WITH_SKEW) >= 0
-                ? withClockSkew(drawn, controls, skipped)
-                : drawn;
+                && configuration.timeLimit().compareTo(SHORTEST_RUN_WITH_SKEW) >= 0;
     }
 
     private boolean byDefault() {
@@ -164,7 +175,8 @@ final class RandomFaults implements FaultSource {
 
     /**
      * Makes the leader's clock jump just before the first fault, by more than leases and timeouts last. A skew excuses
-     * leases that end early or late, so there is only one, and most of the run comes after it.
+     * leases that end early or late, so there is only one, and most of the run comes after it. If the
+     * leader cannot be told, any node's clock jumps.
      */
     private Plan withClockSkew(Plan drawn, Controls controls, Consumer<String> skipped) {
         PlannedFault skew = new PlannedFault(
@@ -176,11 +188,11 @@ final class RandomFaults implements FaultSource {
                 configuration.seed(),
                 Map.of(
                         PlannedFault.TARGET,
-                        Target.LEADER.id(),
+                        (controls.cluster().rolesUnsupportedReason().isEmpty() ? Target.LEADER : Target.ONE).id(),
                         "offset",
                         configuration.seed() % 2 == 0 ? "30s" : "-30s"));
         Optional<String> unsupported =
-                catalog.variant(skew.fault(), skew.variant()).unsupportedReason(controls);
+                catalog.variant(skew.fault(), skew.variant()).unsupportedReason(skew, controls);
         unsupported.ifPresent(reason -> skipped.accept(skew.fault() + ": " + reason));
         return unsupported.isPresent()
                 ? drawn
@@ -205,9 +217,16 @@ final class RandomFaults implements FaultSource {
             return isEmpty() ? Optional.empty() : unlessExercised(own, summary, "no fault was injected");
         }
         return selection.items().stream()
-                .flatMap(
-                        item -> unlessExercised(own.and(item::matches), summary, item + " was never injected").stream())
+                .flatMap(item -> unlessExercised(
+                        own.and(item::matches),
+                        summary,
+                        item + (injected(own.and(item::matches), summary) ? " met nothing" : " was never injected"))
+                        .stream())
                 .findFirst();
+    }
+
+    private static boolean injected(Predicate<PlannedFault> faults, NemesisSummary summary) {
+        return summary.missed().stream().anyMatch(missed -> missed.injected() && faults.test(missed.fault()));
     }
 
     private static Optional<String> unlessExercised(

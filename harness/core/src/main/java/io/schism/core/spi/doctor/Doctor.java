@@ -105,16 +105,11 @@ public final class Doctor {
      * @param name the name of the system
      */
     public List<DoctorCheck> faults(String environment, String name) {
-        return faults(environment, name, true, line -> {});
+        return faultsOfAnySize(options(environment, name).with(TestKey.CONFINE, true), line -> {});
     }
 
-    /**
-     * Like {@link #faults(String, String)}, and reports slow steps, such as building an image, to {@code progress}.
-     *
-     * @param confined the value of {@link TestKey#CONFINE}
-     */
-    public List<DoctorCheck> faults(String environment, String name, boolean confined, Consumer<String> progress) {
-        RunOptions run = options(environment, name).with(TestKey.CONFINE, confined);
+    /** Like {@link #faults(RunOptions, Consumer)}, on a cluster that is large enough for every fault. */
+    public List<DoctorCheck> faultsOfAnySize(RunOptions run, Consumer<String> progress) {
         return faults(hosts.isEmpty() ? run.nodes(5) : run, progress);
     }
 
@@ -164,7 +159,7 @@ public final class Doctor {
         return run;
     }
 
-    /** Like {@link #faults(String, String, boolean, Consumer)}, for a run with the given options. */
+    /** Like {@link #faults(String, String)}, for a run with the given options and settings. */
     public List<DoctorCheck> faults(RunOptions run, Consumer<String> progress) {
         Path directory = null;
         try {
@@ -172,7 +167,7 @@ public final class Doctor {
             directory = ScratchFiles.directory("doctor");
             Database system = configuration.image().isPresent()
                     ? configuration.createSystem(false, progress)
-                    : configuration.system().create(SystemOptions.local(Map.of(), program));
+                    : configuration.system().create(SystemOptions.local(configuration.settings(), program));
             try (Environment cluster = Environments.create(configuration, system, directory, true, progress)) {
                 Controls controls = FaultPlanning.controls(configuration, cluster, system, recognized);
                 Leadership.of(system).observe(controls.cluster());

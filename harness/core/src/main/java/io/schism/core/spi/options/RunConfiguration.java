@@ -373,7 +373,7 @@ public final class RunConfiguration {
         return new SystemOptions(settings(), program(), workload(), images, image(), changesVersions, progress);
     }
 
-    Optional<String> testName() {
+    public Optional<String> testName() {
         return testName;
     }
 }

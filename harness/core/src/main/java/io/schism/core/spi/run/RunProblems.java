@@ -17,6 +17,7 @@ import io.schism.core.spi.run.RunProgress.Phase;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.spi.lifecycle.Problem;
 import io.schism.nemesis.spi.run.NemesisSummary;
+import io.schism.results.spi.result.RunScope;
 import io.schism.results.spi.verdict.Assessment;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -179,9 +180,9 @@ public final class RunProblems implements ResultSource {
     /** Records the guarantees that the workload leaves out on this server. They do not affect the verdict. */
     void notTested(List<Guarantee> guarantees) {
         if (!guarantees.isEmpty()) {
-            findings.add(
-                    CheckResult.valid("scope", "the workload left out " + Formats.count(guarantees.size(), "guarantee"))
-                            .withGuarantees(guarantees));
+            findings.add(CheckResult.valid(
+                            RunScope.NAME, "the workload left out " + Formats.count(guarantees.size(), "guarantee"))
+                    .withGuarantees(guarantees));
         }
     }
 

@@ -51,6 +51,7 @@ public final class TestRun {
     private final RunContext run;
     private final ClientLoad load;
     private final FailFast failFast;
+    private final RealTimeScope scope;
     private final AtomicReference<@Nullable InputRefused> firstRefusal = new AtomicReference<>();
     private Baseline baseline = Baseline.EMPTY;
     private Consumer<RaftEvent> raftObserver = event -> {};
@@ -84,6 +85,7 @@ public final class TestRun {
         this.run = RunContext.of(configuration, line -> progressLog.accept(Secrets.mask(line)), interactive);
         this.load = new ClientLoad(run);
         this.failFast = new FailFast(run);
+        this.scope = new RealTimeScope(configuration);
         run.events().subscribeDirect(InputRefused.class, this::stopAt);
     }
 
@@ -137,14 +139,15 @@ public final class TestRun {
             } else {
                 deployment.watchLogs();
             }
-            recording.coverage.unavailableFaults(
-                    run.planning().unavailableFamilies(deployment.environment(), deployment.controls()));
+            scope.started(run.planning().capabilities(deployment.environment(), deployment.controls()));
             exercise(deployment, recording, conclusion, linkage);
         } catch (RuntimeException | Error failure) {
             run.abort(failure);
         }
         Optional<InputException> mistake = load.finish();
-        CheckResult result = failFast.confirm(conclusion.check());
+        CheckResult result = scope.addTo(
+                failFast.confirm(conclusion.check()),
+                recording.checking.options().checkers());
         RunOutcome outcome = conclusion.write(configuration().limits().addTo(result), baseline, failedFast());
         // A violation comes first, because the state that it left may have made the generator throw.
         if (mistake.isPresent() && outcome.verdict().verdict() != Verdict.INVALID) {
@@ -250,6 +253,9 @@ public final class TestRun {
         NemesisSummary summary = nemesis.summary();
         run.problems()
                 .faults(summary, endsEarly() ? Optional.empty() : run.planning().missing(summary));
+        scope.healed(
+                summary,
+                !endsEarly() && !progress().stopped() && !run.planning().interactive());
         if (!endsEarly()) {
             List<String> skipped = summary.describeSkipped();
             int shown = skipped.size() > MAX_SKIP_NOTES ? MAX_SKIP_NOTES - 1 : skipped.size();

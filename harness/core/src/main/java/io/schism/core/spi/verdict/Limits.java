@@ -5,6 +5,9 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.availability.AvailabilityMetrics;
 import io.schism.checkers.spi.stats.StatisticsMetrics;
+import io.schism.results.spi.result.Omission;
+import io.schism.results.spi.result.Scope;
+import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.Failure;
 import java.math.BigDecimal;
@@ -60,8 +63,10 @@ public record Limits(Optional<Duration> p99, Optional<Duration> outage, Optional
         List<CheckResult> parts = new ArrayList<>(run.parts().isEmpty() ? List.of(run) : run.parts());
         parts.add(limits);
         String reason = run.reason();
-        if (limits.verdict() == Verdict.INVALID && run.verdict() != Verdict.INVALID) {
-            reason = run.verdict() == Verdict.VALID ? limits.reason() : reason + "; " + limits.reason();
+        if (limits.verdict() != Verdict.VALID && run.verdict() == Verdict.VALID) {
+            reason = limits.reason();
+        } else if (limits.verdict() == Verdict.INVALID && run.verdict() == Verdict.UNKNOWN) {
+            reason += "; " + limits.reason();
         }
         return CheckResult.of(run.checker(), run.verdict().and(limits.verdict()), reason, Map.of())
                 .withParts(parts);
@@ -72,6 +77,36 @@ public record Limits(Optional<Duration> p99, Optional<Duration> outage, Optional
                 .anyMatch(part -> part.verdict() == Verdict.UNKNOWN && HARNESS_FAILURES.contains(part.checker()))) {
             return CheckResult.unknown(Assessment.LIMITS, "not checked, because the harness failed");
         }
+        List<Measurement> measurements = measure(run);
+        Map<String, String> exceeded = new LinkedHashMap<>();
+        measurements.stream().filter(Measurement::exceeded).forEach(limit -> exceeded.put(limit.id, limit.describe()));
+        if (exceeded.isEmpty()) {
+            return CheckResult.of(
+                    Assessment.LIMITS,
+                    measurements.stream().allMatch(limit -> limit.value.isPresent()) ? Verdict.VALID : Verdict.UNKNOWN,
+                    measurements.stream().map(Measurement::describe).collect(Collectors.joining("; ")),
+                    Map.of());
+        }
+        return CheckResult.of(
+                Assessment.LIMITS,
+                Verdict.INVALID,
+                String.join("; ", exceeded.values()),
+                new Failure.ExceededLimits(exceeded));
+    }
+
+    /** Returns the limits as items that the user has asked for. One without a measurement has no checked case. */
+    public Scope scope(CheckResult run) {
+        return new Scope(measure(run).stream()
+                .map(limit -> ScopeItem.checked(
+                                ScopeItem.Kind.LIMIT, "max-" + limit.id, limit.value.isPresent() ? 1 : 0)
+                        .because(
+                                Omission.Cause.NOT_REACHED,
+                                "too few operations to measure it; raise the time limit or the rate")
+                        .requested())
+                .toList());
+    }
+
+    private List<Measurement> measure(CheckResult run) {
         AvailabilityMetrics availability = AvailabilityMetrics.in(run);
         List<Measurement> measurements = new ArrayList<>();
         p99.ifPresent(limit -> measurements.add(
@@ -85,18 +120,7 @@ public record Limits(Optional<Duration> p99, Optional<Duration> outage, Optional
                 Optional.ofNullable(availability.errorsWithoutFault())
                         .map(share ->
                                 new Value(String.format(Locale.ROOT, "%.2f %%", share * 100), share > limit / 100)))));
-        Map<String, String> exceeded = new LinkedHashMap<>();
-        measurements.stream().filter(Measurement::exceeded).forEach(limit -> exceeded.put(limit.id, limit.describe()));
-        if (exceeded.isEmpty()) {
-            return CheckResult.valid(
-                    Assessment.LIMITS,
-                    measurements.stream().map(Measurement::describe).collect(Collectors.joining("; ")));
-        }
-        return CheckResult.of(
-                Assessment.LIMITS,
-                Verdict.INVALID,
-                String.join("; ", exceeded.values()),
-                new Failure.ExceededLimits(exceeded));
+        return measurements;
     }
 
     private static Measurement time(String id, String label, Duration limit, Optional<Double> millis) {

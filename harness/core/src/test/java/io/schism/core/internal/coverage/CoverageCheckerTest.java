@@ -15,7 +15,7 @@ import io.schism.nemesis.spi.Coverage;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.spi.CoverageSummary;
-import io.schism.results.spi.Thoroughness;
+import io.schism.results.spi.result.RunScope;
 import io.schism.results.spi.run.RunInfo;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -285,7 +285,8 @@ class CoverageCheckerTest {
 
         CheckResult result = new CoverageChecker(alone, faults, roles, snapshots).check(history(), Budget.ofDefaults());
 
-        assertThat(Thoroughness.of(CheckResult.compose("run", List.of(result))).conditions())
+        assertThat(RunScope.of(CheckResult.compose("run", List.of(result))).gaps())
+                .map(gap -> Coverage.fromKey(gap.id()).orElseThrow())
                 .contains(Coverage.FULL_CLUSTER_STOP)
                 .doesNotContain(Coverage.STALE_LEADER, Coverage.LEADER_CHANGE, Coverage.ISOLATED_NODE_READ);
     }

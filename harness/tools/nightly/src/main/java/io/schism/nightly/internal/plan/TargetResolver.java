@@ -199,8 +199,7 @@ public final class TargetResolver {
                 new Doctor(matrix.plugins(), entry.version(), entry.test().get(TestKey.HOSTS));
         RunOptions run = doctor.options(entry.environment(), entry.system())
                 .with(entry.test()
-                        .only(key -> key.section() == TestKey.Section.CLUSTER)
-                        .without(TestKey.SET));
+                        .only(key -> key.section() == TestKey.Section.CLUSTER || key.equals(TestKey.PROTOCOL)));
         Database system = entry.usesImages()
                 ? run.settings(entry.set()).build().createSystem(false, progress)
                 : matrix.plugins().system(entry.system()).create(SystemOptions.local(entry.set(), entry.version()));
@@ -213,8 +212,7 @@ public final class TargetResolver {
         }
         List<DoctorCheck> faults = entry.usesImages() || entry.test().has(TestKey.NODES)
                 ? doctor.faults(run, progress)
-                : doctor.faults(
-                        entry.environment(), entry.system(), entry.test().get(TestKey.CONFINE), progress);
+                : doctor.faultsOfAnySize(run.with(TestKey.CONFINE, entry.test().get(TestKey.CONFINE)), progress);
         String version = system.description().getOrDefault("version", "");
         SystemWorkloads declared =
                 SystemWorkloads.of(matrix.plugins().system(entry.system())).withSettings(entry.set());

@@ -1,0 +1,130 @@
+package io.schism.core.spi.run;
+
+import io.schism.base.spi.text.Formats;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Checker;
+import io.schism.checkers.Guarantee;
+import io.schism.checkers.spi.raft.ProtocolMode;
+import io.schism.checkers.spi.raft.ProtocolReport;
+import io.schism.core.internal.faults.Capabilities;
+import io.schism.core.spi.options.RunConfiguration;
+import io.schism.core.spi.verdict.WorkDone;
+import io.schism.nemesis.plan.PlannedFault;
+import io.schism.nemesis.spi.Coverage;
+import io.schism.nemesis.spi.run.NemesisSummary;
+import io.schism.results.spi.result.CheckKind;
+import io.schism.results.spi.result.Omission;
+import io.schism.results.spi.result.Omission.Cause;
+import io.schism.results.spi.result.RunScope;
+import io.schism.results.spi.result.Scope;
+import io.schism.results.spi.result.ScopeItem;
+import io.schism.results.spi.result.ScopeItem.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Collects the scope of a run in real time, as the run proceeds. Not thread-safe. */
+final class RealTimeScope {
+    /** The guarantee that faults which restart nodes exist to test. */
+    private static final String AFTER_RESTART = "same-state-after-restart";
+
+    private static final Set<String> RESTARTING = Set.of("kill", "power", "restart");
+
+    private final RunConfiguration configuration;
+    private final List<ScopeItem> items = new ArrayList<>();
+    private boolean restartsRequested;
+    private boolean complete;
+
+    RealTimeScope(RunConfiguration configuration) {
+        this.configuration = configuration;
+    }
+
+    /** Records what the started cluster rules out. */
+    void started(Capabilities capabilities) {
+        // A running cluster gets no faults although the user has not turned them off.
+        boolean turnedOff = configuration.faults().equals("none")
+                && configuration.plan().isEmpty()
+                && configuration.endpoints().isEmpty();
+        for (CheckKind kind : CheckKind.values()) {
+            kind.families().stream().findFirst().ifPresent(typical -> {
+                Optional<Omission> omission =
+                        turnedOff || (kind == CheckKind.MESSAGE_FAULTS && configuration.protocol() == ProtocolMode.OFF)
+                                ? Optional.empty()
+                                : capabilities.ruledOut(typical);
+                items.add(omission.map(why -> ScopeItem.leftOut(kind, why.cause(), why.detail()))
+                        .orElseGet(() -> ScopeItem.checked(Kind.CHECK, kind.id(), 0)));
+            });
+        }
+        for (Coverage condition : Coverage.values()) {
+            condition
+                    .provokedBy()
+                    .flatMap(capabilities::ruledOut)
+                    .ifPresent(why -> items.add(ScopeItem.leftOut(Kind.CONDITION, condition.id(), why.cause(), "")));
+        }
+    }
+
+    /**
+     * Records the faults after they have been healed.
+     *
+     * @param asPlanned whether the workload ran for its planned time, so that the run has to show enough work
+     */
+    void healed(NemesisSummary summary, boolean asPlanned) {
+        complete = asPlanned;
+        for (PlannedFault fault : summary.exercised()) {
+            items.add(ScopeItem.checked(Kind.FAULT, fault.fault(), 1));
+            CheckKind.ofFamily(fault.fault()).ifPresent(kind -> items.add(ScopeItem.checked(Kind.CHECK, kind.id(), 1)));
+            restartsRequested |= !configuration.optionalFaults() && RESTARTING.contains(fault.fault());
+        }
+        summary.missed()
+                .forEach(missed -> items.add(
+                        ScopeItem.leftOut(Kind.FAULT, missed.fault().fault(), Cause.NOT_REACHED, missed.reason())));
+    }
+
+    /**
+     * Returns the result of the run with its scope, which may make it unknown.
+     *
+     * @param checkers those of the history
+     */
+    CheckResult addTo(CheckResult result, List<Checker> checkers) {
+        List<ScopeItem> all = new ArrayList<>(items);
+        Optional<ProtocolReport> protocol =
+                result.find(ProtocolReport.NAME).flatMap(part -> part.details(ProtocolReport.class));
+        if (configuration.protocol() == ProtocolMode.OFF) {
+            all.add(ScopeItem.leftOut(CheckKind.RAFT_RULES, Cause.NOT_REACHED, "--protocol off"));
+        } else if (protocol.isPresent()) {
+            all.add(raftRules(protocol.get()));
+        } else {
+            // The nodes are not expected to speak Raft.
+            all.removeIf(item -> item.id().equals(CheckKind.MESSAGE_FAULTS.id()));
+        }
+        if (complete) {
+            all.addAll(WorkDone.of(
+                            result,
+                            configuration.workload(),
+                            configuration.testName().isEmpty())
+                    .items());
+            all.addAll(WorkDone.ofGuarantees(result, configuration.workload(), checkers)
+                    .items());
+            all.addAll(configuration.limits().scope(result).items());
+            result.allGuarantees().stream()
+                    .filter(guarantee -> restartsRequested && guarantee.id().equals(AFTER_RESTART))
+                    .filter(guarantee -> guarantee.excusedCases() > 0)
+                    .map(Guarantee::id)
+                    .forEach(id ->
+                            all.add(ScopeItem.checked(Kind.GUARANTEE, id, 0).requested()));
+        }
+        return RunScope.add(result, new Scope(all));
+    }
+
+    /** A check that broke off, or left out a part of the trace, does not count as made. */
+    static ScopeItem raftRules(ProtocolReport report) {
+        if (report.notChecked().isEmpty()) {
+            return ScopeItem.checked(Kind.CHECK, CheckKind.RAFT_RULES.id(), report.messages());
+        }
+        String extent =
+                report.messages() == 0 ? "" : "incomplete after " + Formats.count(report.messages(), "message") + ": ";
+        return ScopeItem.leftOut(
+                CheckKind.RAFT_RULES, Cause.TARGET, extent + report.notChecked().get(0));
+    }
+}
