@@ -10,6 +10,7 @@ import io.schism.cli.spi.console.Subcommand;
 import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.execute.Campaign;
+import io.schism.nightly.internal.execute.CampaignSetup;
 import io.schism.nightly.internal.kubernetes.KubernetesCampaign;
 import io.schism.nightly.internal.kubernetes.Manifests;
 import io.schism.nightly.internal.kubernetes.PortableCommand;
@@ -208,7 +209,7 @@ public final class NightlyCommand extends Subcommand {
             return runOnKubernetes(directory, matrix, planOptions, accepted, limit);
         }
         if (list) {
-            Campaign.preview(plugins(), directory, budget, matrix, planOptions, accepted, out::println)
+            CampaignSetup.preview(plugins(), directory, budget, matrix, planOptions, accepted, out::println)
                     .forEach(out::println);
             out.flush();
             return ExitCode.VALID.number();

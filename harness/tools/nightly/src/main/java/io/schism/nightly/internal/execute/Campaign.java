@@ -13,7 +13,6 @@ import io.schism.nightly.internal.budget.TimeBudget;
 import io.schism.nightly.internal.plan.CampaignPlan;
 import io.schism.nightly.internal.plan.CampaignTarget;
 import io.schism.nightly.internal.plan.Matrix;
-import io.schism.nightly.internal.plan.MatrixFile;
 import io.schism.nightly.internal.plan.MatrixOptions;
 import io.schism.nightly.internal.plan.PinnedBuilds;
 import io.schism.nightly.internal.plan.PlanOptions;
@@ -40,7 +39,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -75,6 +73,7 @@ public final class Campaign {
     private final DiskBudget disk;
     private final Consumer<String> progress;
     private final Runner process;
+    private final RunRecorder recorder;
     private final RunExecutor executor;
     private final JobScheduler scheduler;
     private final Triage triage;
@@ -162,30 +161,19 @@ public final class Campaign {
             BiFunction<Matrix, Consumer<String>, List<CampaignTarget>> findTargets,
             Function<Path, Runner> runners) {
         long startNanos = clock.getAsLong();
-        Matrix written = matrix.read(plugins);
-        this.matrix = written.withBuildsAt(matrix.sentBuilds());
+        CampaignSetup setup =
+                CampaignSetup.of(plugins, campaignDirectory, matrix, planOptions, baseline, findTargets, progress);
+        this.matrix = setup.matrix();
         this.planOptions = planOptions;
         this.baseline = baseline;
         this.gate = this.matrix.gate(baseline);
-        // Several targets can have the same thing to say.
-        Set<String> said = ConcurrentHashMap.newKeySet();
-        List<CampaignTarget> found = findTargets.apply(this.matrix, line -> {
-            if (said.add(line)) {
-                progress.accept(line);
-            }
-        });
-        this.campaignDirectory = directoryFor(campaignDirectory, written, found, progress);
-        this.storedPlan = loadOrMakePlan(found);
+        this.campaignDirectory = setup.directory();
+        this.storedPlan = setup.plan();
         this.targets = storedPlan.targets();
         this.resumed = CampaignShard.read(this.campaignDirectory.path())
                 .filter(CampaignShard::resumable)
                 .isPresent();
-        this.time = new TimeBudget(
-                this.campaignDirectory,
-                budget,
-                targets.stream().filter(CampaignTarget::usable).count(),
-                clock,
-                startNanos);
+        this.time = setup.timeBudget(budget, clock, startNanos);
         this.sizer = new RunSizer(time, targets);
         this.disk = DiskBudget.withEarlier(this.campaignDirectory, keep, gate, progress);
         this.progress = progress;
@@ -193,6 +181,8 @@ public final class Campaign {
         this.triage = new Triage(
                 plugins, schism, runners, targets, this.campaignDirectory, planOptions, time, disk, progress);
         this.shrinker = new CampaignShrinker(plugins, schism, targets, this.campaignDirectory, time, progress);
+        RunPreparer preparer = new RunPreparer(plugins, targets, triage, this.campaignDirectory, time);
+        this.recorder = new RunRecorder(plugins, targets, triage, this.campaignDirectory, time, disk, progress);
         this.executor = new RunExecutor(
                 this.matrix,
                 targets,
@@ -202,53 +192,13 @@ public final class Campaign {
                 planOptions.capacity().jobs(),
                 time,
                 sizer,
-                disk,
+                preparer,
+                recorder,
                 progress);
-        this.scheduler =
-                new JobScheduler(plugins, this.campaignDirectory, executor, time, gate, planOptions.capacity());
+        this.scheduler = new JobScheduler(
+                plugins, this.campaignDirectory, executor, preparer, recorder, time, gate, planOptions.capacity());
         triage.beforeTrial(scheduler::vacate);
         shrinker.useMachine(planOptions.capacity(), scheduler::vacate);
-    }
-
-    /** Returns the first of a directory and its numbered siblings that has no runs of another matrix or build. */
-    private static CampaignDirectory directoryFor(
-            CampaignDirectory first, Matrix matrix, List<CampaignTarget> targets, Consumer<String> progress) {
-        CampaignDirectory directory = first;
-        for (int number = 2; !directory.runs().isEmpty(); number++) {
-            if (MatrixFile.of(matrix.plugins(), directory).definesSameCampaign(matrix)
-                    && StoredPlan.in(directory.path())
-                            .flatMap(plan -> plan.otherBuilds(targets))
-                            .isEmpty()) {
-                return directory;
-            }
-            directory = first.another(number);
-        }
-        if (!directory.name().equals(first.name())) {
-            progress.accept("campaign " + first.name() + " had another build or matrix, so this is a new one");
-        }
-        return directory;
-    }
-
-    /** Returns the plan that the campaign has followed so far, or else the given one, or else a new one. */
-    private StoredPlan loadOrMakePlan(List<CampaignTarget> found) {
-        Optional<StoredPlan> given = planOptions.file().map(StoredPlan::read);
-        Optional<StoredPlan> followed =
-                campaignDirectory.runs().isEmpty() ? Optional.empty() : StoredPlan.in(campaignDirectory.path());
-        followed.ifPresent(plan -> {
-            if (given.filter(other -> !other.digest().equals(plan.digest())).isPresent()
-                    || planOptions.seed().filter(seed -> seed != plan.seed()).isPresent()) {
-                throw new UsageException("campaign " + campaignDirectory.name()
-                        + " was started with another --seed or --plan; choose a new --name");
-            }
-        });
-
-        if (found.stream().noneMatch(CampaignTarget::usable)) {
-            throw new EnvironmentException("nothing can be tested on this machine; see the skipped targets above");
-        }
-        Optional<StoredPlan> stored = followed.or(() -> given);
-        stored.ifPresent(plan -> plan.requireWithin(matrix, found));
-        return stored.orElseGet(
-                () -> StoredPlan.of(matrix.plugins(), campaignDirectory, found, planOptions.seed(), gate));
     }
 
     /** Writes the plan to a file, for shards on other machines, and returns its description. */
@@ -283,41 +233,6 @@ public final class Campaign {
         return campaignDirectory;
     }
 
-    /**
-     * Describes what a campaign with these arguments would run. Writes nothing, executes no program that the matrix
-     * names, and contacts none of its hosts.
-     *
-     * @throws UsageException if the matrix is invalid
-     */
-    public static List<String> preview(
-            Plugins plugins,
-            CampaignDirectory campaignDirectory,
-            Duration budget,
-            MatrixOptions matrix,
-            PlanOptions planOptions,
-            Baseline baseline,
-            Consumer<String> progress) {
-        return new Campaign(
-                        plugins,
-                        List.of(),
-                        campaignDirectory,
-                        budget,
-                        matrix,
-                        planOptions,
-                        baseline,
-                        Long.MAX_VALUE,
-                        progress,
-                        System::nanoTime,
-                        TargetResolver::preview,
-                        directory -> new RunProcess(List.of(), directory))
-                .plan();
-    }
-
-    private List<String> plan() {
-        long runs = sizer.estimateRuns(campaignDirectory.runs());
-        return new CampaignPlan(matrix.plugins(), storedPlan).lines(Math.min(runs, planOptions.maxRuns()));
-    }
-
     private CampaignReport runLocked() {
         disk.retryIfFull(time, () -> {
             matrix.file().write(campaignDirectory);
@@ -339,7 +254,7 @@ public final class Campaign {
         triage.comparePending(gate);
 
         CampaignPlan plan = new CampaignPlan(matrix.plugins(), storedPlan);
-        Steering steering = new Steering(matrix, storedPlan.targets(), executor::unexplorableReason);
+        Steering steering = new Steering(matrix, storedPlan.targets(), recorder::unexplorableReason);
         Set<Purpose> completed = executor.completed(gate);
         if (!campaignDirectory.runs().isEmpty()) {
             progress.accept(
@@ -365,7 +280,7 @@ public final class Campaign {
                     ? steering.replaceIfImpossible(planned)
                     : steering.adjust(planned, campaignDirectory.runs());
             boolean shares = scheduler.awaitTurn(purpose, planned);
-            if (executor.adapterFailure().isPresent()) {
+            if (recorder.adapterFailure().isPresent()) {
                 break;
             }
             Optional<PlannedRun> sized = nextAttempt(purpose, planned);
@@ -399,8 +314,9 @@ public final class Campaign {
         if (campaignDirectory.runs().stream().anyMatch(CampaignRun::canary)) {
             executor.canary(gate, () -> time.fitsBeforeDeadline(time.neededForCanary()));
         }
-        scheduler.cleanKilledRuns(progress);
-        executor.removeLeakedContainers();
+        CampaignCleaner cleaner = new CampaignCleaner(matrix.plugins(), campaignDirectory, progress);
+        cleaner.cleanKilledRuns();
+        cleaner.removeLeakedContainers();
         disk.releaseData();
         disk.enforce();
         return report(earlier, missing(), time.stopped());
@@ -417,7 +333,7 @@ public final class Campaign {
     private boolean execute(Purpose purpose, PlannedRun planned, Steering steering) {
         planned.announcement().ifPresent(progress);
         boolean counts = executor.executeWithRetry(purpose, planned, gate);
-        Optional<String> reason = executor.unexplorableReason(planned.target());
+        Optional<String> reason = recorder.unexplorableReason(planned.target());
         if (reason.isEmpty()) {
             return counts;
         }
@@ -440,7 +356,7 @@ public final class Campaign {
         if (time.stopped()) {
             return "the campaign was stopped after " + time.describeElapsed();
         }
-        Optional<String> unproven = executor.adapterFailure()
+        Optional<String> unproven = recorder.adapterFailure()
                 .or(() -> unplayable)
                 .or(() -> Regressions.unproven(regressions, campaignDirectory.runs(), gate));
         if (unproven.isPresent()) {
@@ -514,7 +430,6 @@ public final class Campaign {
      * this before {@link #run}.
      */
     public void failFast(boolean enabled) {
-
         process.failFast(enabled);
     }
 }

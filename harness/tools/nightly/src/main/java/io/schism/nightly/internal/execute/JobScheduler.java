@@ -1,10 +1,7 @@
 package io.schism.nightly.internal.execute;
 
-import io.schism.api.environment.EnvironmentException;
-import io.schism.api.spi.environment.EnvironmentProvider;
 import io.schism.base.spi.thread.DaemonThread;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.core.spi.run.KilledRuns;
 import io.schism.nightly.internal.budget.TimeBudget;
 import io.schism.nightly.internal.execute.CampaignJob.Assignment;
 import io.schism.nightly.internal.execute.CampaignJob.Attempt;
@@ -17,17 +14,12 @@ import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Gate;
 import io.schism.nightly.internal.report.Purpose;
-import io.schism.results.spi.run.RunInfo;
-import io.schism.results.spi.store.OwnedRun;
-import io.schism.results.spi.store.RunDirectory;
-import io.schism.results.spi.store.RunStoreException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -46,6 +38,8 @@ final class JobScheduler {
     private final Plugins plugins;
     private final CampaignDirectory campaignDirectory;
     private final RunExecutor executor;
+    private final RunPreparer preparer;
+    private final RunRecorder recorder;
     private final TimeBudget time;
     private final Gate gate;
     private final MachineCapacity capacity;
@@ -61,12 +55,16 @@ final class JobScheduler {
             Plugins plugins,
             CampaignDirectory campaignDirectory,
             RunExecutor executor,
+            RunPreparer preparer,
+            RunRecorder recorder,
             TimeBudget time,
             Gate gate,
             MachineCapacity capacity) {
         this.plugins = plugins;
         this.campaignDirectory = campaignDirectory;
         this.executor = executor;
+        this.preparer = preparer;
+        this.recorder = recorder;
         this.time = time;
         this.gate = gate;
         this.capacity = capacity;
@@ -98,7 +96,7 @@ final class JobScheduler {
             // The machine's load was not measured while the campaign was down, so overload excuses no failure.
             job.runner()
                     .adopt(assignment.started())
-                    .flatMap(outcome -> executor.record(new Attempt(job, assignment, outcome), Overloads.NONE, gate))
+                    .flatMap(outcome -> recorder.record(new Attempt(job, assignment, outcome), Overloads.NONE, gate))
                     .ifPresent(run -> completedRuns++);
         }
         job.release();
@@ -128,12 +126,12 @@ final class JobScheduler {
     void start(Purpose purpose, PlannedRun planned) {
         int number = running.freeJob();
         int episodes = Math.max(1, capacity.jobs().lockStep() / running.limit());
-        running.start(number, executor.prepare(job(number), executor.assignment(purpose, planned), episodes, gate));
+        running.start(number, preparer.prepare(job(number), preparer.assignment(purpose, planned), episodes, gate));
     }
 
     private void recordNext() {
         running.poll().ifPresent(ended -> {
-            if (executor.record(ended.result(), ended.overloads(), gate).isPresent()) {
+            if (recorder.record(ended.result(), ended.overloads(), gate).isPresent()) {
                 completedRuns++;
                 unexamined.add(ended.result().assignment());
             }
@@ -168,39 +166,6 @@ final class JobScheduler {
             } catch (PinnedBuilds.ReplacedException e) {
                 progress.accept("another run does not count: " + e.getMessage());
             }
-        }
-    }
-
-    /**
-     * Removes the mounts, containers and data of the runs that were killed before their teardown, as {@code schism
-     * clean} does. A run that was recorded with a violation keeps its data. Call this after {@link #finish}.
-     */
-    void cleanKilledRuns(Consumer<String> progress) {
-        try {
-            for (OwnedRun run : KilledRuns.in(campaignDirectory.path().resolve("runs"))) {
-                if (!run.isLive(true)) {
-                    clean(run, progress);
-                }
-            }
-        } catch (EnvironmentException | RunStoreException e) {
-            progress.accept("cannot clean up after a killed run: " + e.getMessage());
-        }
-    }
-
-    private void clean(OwnedRun killed, Consumer<String> progress) {
-        RunDirectory run = killed.directory();
-        String name = String.valueOf(run.path().getFileName());
-        String used = run.readInfo().map(RunInfo::environment).orElse("");
-        for (EnvironmentProvider environment : plugins.environments()) {
-            if (environment.name().equals(used)) {
-                environment.clean(Optional.of(name), List.of(), progress).ifPresent(progress);
-            }
-        }
-        boolean recorded = campaignDirectory.runs().stream()
-                .flatMap(each -> each.trustedDirectory().stream())
-                .anyMatch(directory -> directory.endsWith(name));
-        if (!recorded) {
-            KilledRuns.removeNodeData(killed, true).forEach(progress);
         }
     }
 

@@ -1,46 +1,25 @@
 package io.schism.nightly.internal.execute;
 
-import io.schism.api.environment.EnvironmentException;
-import io.schism.api.environment.provider.OwnEnvironment;
-import io.schism.api.spi.environment.EnvironmentProvider;
-import io.schism.api.spi.environment.Placement;
-import io.schism.checkers.Verdict;
 import io.schism.core.spi.options.Jobs;
-import io.schism.core.spi.verdict.Baseline;
-import io.schism.nightly.internal.baseline.BaselineFile;
 import io.schism.nightly.internal.baseline.BugCatalog;
-import io.schism.nightly.internal.budget.DiskBudget;
 import io.schism.nightly.internal.budget.RunSizer;
 import io.schism.nightly.internal.budget.TimeBudget;
-import io.schism.nightly.internal.execute.CampaignJob.Assignment;
 import io.schism.nightly.internal.execute.CampaignJob.Attempt;
 import io.schism.nightly.internal.plan.CampaignTarget;
 import io.schism.nightly.internal.plan.Matrix;
-import io.schism.nightly.internal.plan.PinnedBuilds;
 import io.schism.nightly.internal.plan.PlannedRun;
-import io.schism.nightly.internal.plan.Regressions;
 import io.schism.nightly.internal.plan.Rerun;
 import io.schism.nightly.internal.process.Overloads;
-import io.schism.nightly.internal.process.RunProcess.ProcessOutcome;
 import io.schism.nightly.internal.process.Runner;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Gate;
 import io.schism.nightly.internal.report.Purpose;
 import io.schism.nightly.internal.triage.Triage;
-import io.schism.results.spi.run.Incident;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
-import io.schism.results.spi.store.RunLines;
-import io.schism.results.spi.store.RunStore;
-import io.schism.results.spi.store.RunStoreException;
-import io.schism.results.spi.verdict.Decision;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,7 +29,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Prepares the runs of a campaign, executes those that run alone, and records all of them. Not thread-safe. */
+/** Executes the runs that have the machine to themselves, and decides when a run is repeated. Not thread-safe. */
 final class RunExecutor {
     private static final int MAX_CANARY_ATTEMPTS = 4;
     private static final int MAX_ATTEMPTS = 2;
@@ -73,13 +52,9 @@ final class RunExecutor {
     private final Jobs jobs;
     private final TimeBudget time;
     private final RunSizer sizer;
-    private final DiskBudget disk;
+    private final RunPreparer preparer;
+    private final RunRecorder recorder;
     private final Consumer<String> progress;
-
-    /** Why {@code schism explore} has rejected a target, by its name in lock-step. */
-    private final Map<String, String> unexplorable = new HashMap<>();
-
-    private Optional<String> adapterFailure = Optional.empty();
 
     RunExecutor(
             Matrix matrix,
@@ -90,7 +65,8 @@ final class RunExecutor {
             Jobs jobs,
             TimeBudget time,
             RunSizer sizer,
-            DiskBudget disk,
+            RunPreparer preparer,
+            RunRecorder recorder,
             Consumer<String> progress) {
         this.matrix = matrix;
         this.targets = targets;
@@ -100,7 +76,8 @@ final class RunExecutor {
         this.jobs = jobs;
         this.time = time;
         this.sizer = sizer;
-        this.disk = disk;
+        this.preparer = preparer;
+        this.recorder = recorder;
         this.progress = progress;
     }
 
@@ -139,7 +116,7 @@ final class RunExecutor {
      * inconclusive retry, the reference runs the same test.
      *
      * @return false if the run does not count, because the end of the campaign interrupted it or its target turned out
-     *     to be {@linkplain #unexplorableReason unexplorable}
+     *     to be {@linkplain RunRecorder#unexplorableReason unexplorable}
      */
     boolean executeWithRetry(Purpose purpose, PlannedRun planned, Gate gate) {
         if (executeAndRecord(purpose, planned, gate).isEmpty()) {
@@ -171,7 +148,7 @@ final class RunExecutor {
     private boolean prepareRetry(Purpose purpose, Gate gate) {
         triage.comparePending(gate);
         List<CampaignRun> attempts = attempts().getOrDefault(purpose, List.of());
-        return adapterFailure.isEmpty()
+        return recorder.adapterFailure().isEmpty()
                 && needsAttempt(attempts, gate)
                 && (attempts.size() == 1 || !triage.isInconclusiveOnReference(attempts.get(attempts.size() - 1), gate));
     }
@@ -198,16 +175,6 @@ final class RunExecutor {
         return gate.retries(last) && attempts.size() < (onlyOnBuild ? MAX_COMPARED_ATTEMPTS : MAX_ATTEMPTS);
     }
 
-    /** Returns why this machine or the settings of a target rule out lock-step, once a run has shown that they do. */
-    Optional<String> unexplorableReason(String exploredAs) {
-        return Optional.ofNullable(unexplorable.get(exploredAs));
-    }
-
-    /** Returns why the campaign must end: the user's adapter has failed at a workload that it has never completed. */
-    Optional<String> adapterFailure() {
-        return adapterFailure;
-    }
-
     /** Returns the purposes of the runs that need no further attempt. */
     Set<Purpose> completed(Gate gate) {
         return attempts().entrySet().stream()
@@ -217,223 +184,9 @@ final class RunExecutor {
     }
 
     private Optional<CampaignRun> executeAndRecord(Purpose purpose, PlannedRun planned, Gate gate) {
-        Supplier<Attempt> execution = prepare(firstJob, assignment(purpose, planned), jobs.lockStep(), gate);
-        return record(execution.get(), Overloads.NONE, gate);
-    }
-
-    /** Returns an attempt that starts now. */
-    Assignment assignment(Purpose purpose, PlannedRun planned) {
-        return new Assignment(
-                purpose, planned.withAdaptedRate(matrix.plugins(), campaignDirectory.runs()), Instant.now());
-    }
-
-    /**
-     * Records an attempt, and releases its job. Returns empty if it does not count.
-     *
-     * @param overloads when its neighbors may have starved it
-     */
-    Optional<CampaignRun> record(Attempt attempt, Overloads overloads, Gate gate) {
-        CampaignJob job = attempt.job();
-        Runner process = job.runner();
-        PlannedRun planned = attempt.assignment().planned();
-        CampaignRun run;
-        try {
-            run = recordOf(attempt, gate);
-        } catch (PinnedBuilds.ReplacedException e) {
-            job.release();
-            throw e;
-        }
-        if (planned.exploration() && process.rejectedArguments() && !rejectsOnlyReference(job, planned)) {
-            job.release();
-            // The rest of a usage error is advice for those who typed the command.
-            String reason = run.findings().reason().replaceFirst("; .*", "");
-            unexplorable.put(planned.target(), reason);
-            progress.accept("skipped explore on " + planned.target() + ": " + reason);
-            return Optional.empty();
-        }
-        if (adapterFailure.isEmpty() && !hasWorked(planned)) {
-            adapterFailure =
-                    process.adapterError().map(file -> attempt.outcome().reason() + " (see " + file + ")");
-        }
-        if (time.stopped() && run.inconclusive() && run.failures().isEmpty()) {
-            // The interruption must not leave an inconclusive run in a campaign that is resumed later.
-            discard(job, run);
-            progress.accept("the interrupted run was inconclusive, and is repeated when the campaign resumes");
-            return Optional.empty();
-        }
-        if (process.cutShort()
-                && !run.canary()
-                && run.inconclusive()
-                && !gate.rejects(run)
-                && run.trustedDirectory()
-                        .map(campaignDirectory.path()::resolve)
-                        .filter(RunExecutor::hasUndecidedIncident)
-                        .isEmpty()) {
-            discard(job, run);
-            progress.accept("the budget ended during " + run.workload() + " on " + run.target()
-                    + ", which had found nothing new and does not count");
-            return Optional.empty();
-        }
-        Path directory = attempt.outcome().directory();
-        CampaignRun counted =
-                directory == null ? run : run.withStarved(failure -> overloads.mayExplain(failure, directory));
-        return Optional.of(store(job, triage.decide(counted, gate), gate));
-    }
-
-    private boolean hasWorked(PlannedRun planned) {
-        return campaignDirectory.runs().stream()
-                .anyMatch(run -> run.verdict() != null
-                        && run.target().equals(planned.target())
-                        && run.workload().equals(planned.workload()));
-    }
-
-    private CampaignRun store(CampaignJob job, CampaignRun run, Gate gate) {
-        disk.retryIfFull(time, () -> campaignDirectory.add(run));
-        job.release();
-        triage.reviseReport(run, gate);
-        disk.releaseData();
-        long left = time.left().toMinutes();
-        progress.accept(String.format(
-                "%-8s %4d s  %-22s %-18s %s%s",
-                gate.status(run),
-                run.duration().toSeconds(),
-                run.target(),
-                run.workload(),
-                String.join(" ", run.request().faults()),
-                "  (" + (left >= 60 ? left / 60 + " h " : "") + left % 60 + " min left)"));
-        if (run.canary() && !run.hasFailure()) {
-            progress.accept("        " + run.outcome());
-            return run;
-        }
-        for (Decision decision : gate.decide(run)) {
-            progress.accept("        " + decision.status().id() + " " + gate.label(decision, run) + ": "
-                    + decision.failure().message());
-        }
-        if (run.inconclusive()) {
-            progress.accept("        " + (run.hasFailure() ? "also inconclusive: " : "")
-                    + run.findings().incomplete());
-        }
-        return run;
-    }
-
-    private void discard(CampaignJob job, CampaignRun run) {
-        job.release();
-        disk.releaseData(run);
-    }
-
-    /**
-     * Returns whether a rejected search works without its reference, which must then keep the campaign from passing.
-     */
-    private boolean rejectsOnlyReference(CampaignJob job, PlannedRun planned) {
-        if (CampaignTarget.named(planned.target(), targets)
-                .filter(target -> target.builds().hasReference() && !target.unchanged())
-                .isEmpty()) {
-            return false;
-        }
-        job.release();
-        Runner process = job.runner();
-        var unused = process.run(
-                planned.command(),
-                planned.test().without(TestKey.AGAINST).with(TestKey.TIME_LIMIT, Duration.ofSeconds(1)));
-        return !process.rejectedArguments();
-    }
-
-    /** Returns whether a run saw a stall or an exit that it could not rule out as a failure of the system. */
-    static boolean hasUndecidedIncident(Path directory) {
-        return RunLines.INCIDENTS.read(RunStore.open(directory).incidentsFile()).stream()
-                .anyMatch(Incident.Inconclusive.class::isInstance);
-    }
-
-    /**
-     * Returns the execution of an attempt, which may happen on another thread.
-     *
-     * @param episodes how many episodes it runs at once, if it is a search
-     */
-    Supplier<Attempt> prepare(CampaignJob job, Assignment assignment, int episodes, Gate gate) {
-        Purpose purpose = assignment.purpose();
-        PlannedRun planned = assignment.planned();
-        job.runner().stopAfter(time.untilDeadline());
-
-        Optional<CampaignTarget> target = CampaignTarget.named(planned.target(), targets);
-        Optional<CampaignTarget> inRealTime =
-                target.filter(found -> found.name().equals(planned.target()));
-        try {
-            if (purpose instanceof Purpose.Planned) {
-                job.assign(assignment);
-            }
-            List<String> command = new ArrayList<>(planned.command(episodes));
-            if (planned.exploration()) {
-                command.add("--ordinal-step=" + triage.nextSearchOrdinalStep());
-            }
-            TestSpec inCampaign = planned.test()
-                    .withOptional(TestKey.CRASH_POINTS, planned.crashPointsFile(campaignDirectory.path()));
-            if (!(purpose instanceof Purpose.Canary)) {
-                // A run ends at its first new failure, so it must reach the same ids and decisions as the campaign.
-                inCampaign = inCampaign.with(TestKey.TARGET_NAME, planned.target());
-                Baseline tolerated = inRealTime
-                        .map(found -> triage.tolerated(found, gate.baseline()))
-                        .orElse(gate.baseline());
-                command.addAll(BaselineFile.export(tolerated, job.directory()));
-            }
-            if (purpose instanceof Purpose.Planned && inRealTime.isPresent()) {
-                inCampaign = withFailureHandling(inCampaign, inRealTime.get());
-            }
-            TestSpec test = inCampaign;
-            return () -> job.execute(assignment, command, test);
-        } catch (EnvironmentException | RunStoreException e) {
-            return () -> job.failed(assignment, e);
-        }
-    }
-
-    /** A survey continues past every failure. Other local runs keep their data, in case their failure is new. */
-    private TestSpec withFailureHandling(TestSpec test, CampaignTarget target) {
-        if (target.unchanged()) {
-            return test.withDefault(TestKey.FAIL_FAST, false);
-        }
-        boolean hasLocalData =
-                matrix.plugins().environment(test.get(TestKey.ENV)).placement() == Placement.PROCESSES
-                        && !(matrix.plugins().system(test.get(TestKey.SYSTEM)) instanceof OwnEnvironment);
-        return hasLocalData ? test.withDefault(TestKey.KEEP_DATA, true) : test;
-    }
-
-    /** Returns the record of a run, with what is known about its failures without trials. */
-    private CampaignRun recordOf(Attempt attempt, Gate gate) {
-        Purpose purpose = attempt.assignment().purpose();
-        PlannedRun planned = attempt.assignment().planned();
-        ProcessOutcome outcome = attempt.outcome();
-        Runner process = attempt.job().runner();
-        Optional<CampaignTarget> target = CampaignTarget.named(planned.target(), targets);
-        Optional<FinishedRun.ReplayCounts> replay = purpose instanceof Purpose.Regression && outcome.directory() != null
-                ? process.printed(FinishedRun.ReplayCounts.class)
-                : Optional.empty();
-        Optional<FinishedRun.SearchCounts> searched = planned.exploration() && outcome.directory() != null
-                ? process.printed(FinishedRun.SearchCounts.class)
-                : Optional.empty();
-        FinishedRun finished = new FinishedRun(
-                purpose,
-                planned,
-                target.map(CampaignTarget::options).orElse(TestSpec.EMPTY),
-                attempt.assignment().started(),
-                outcome,
-                replay,
-                searched);
-        CampaignRun run = finished.read(
-                campaignDirectory,
-                matrix.plugins(),
-                target.map(CampaignTarget::builds).orElse(PinnedBuilds.UNKNOWN));
-        if (planned.exploration()) {
-            return run; // a search has compared its own failures
-        }
-        // The crash of a canary is old if it is a known bug of the reference, or if no target is changed.
-        CampaignRun presumed = target.or(() -> targets.stream().min(Comparator.comparing(CampaignTarget::unchanged)))
-                .map(found -> triage.presume(run, found, gate))
-                .orElse(run);
-        return run.regression()
-                ? Regressions.compare(
-                        presumed,
-                        finished.playedTest(),
-                        replay.map(counts -> counts.failed() > 0).orElse(true))
-                : presumed;
+        Supplier<Attempt> execution =
+                preparer.prepare(firstJob, preparer.assignment(purpose, planned), jobs.lockStep(), gate);
+        return recorder.record(execution.get(), Overloads.NONE, gate);
     }
 
     boolean isBackingOff(String target) {
@@ -448,34 +201,5 @@ final class RunExecutor {
                         .started()
                         .plus(TARGET_BACKOFF)
                         .isAfter(Instant.now());
-    }
-
-    /** Removes the containers of runs that lost contact with their engine, if the engine is reachable again. */
-    void removeLeakedContainers() {
-        for (EnvironmentProvider environment : matrix.plugins().environments()) {
-            if (environment.placement() == Placement.CONTAINERS) {
-                removeLeakedContainers(environment);
-            }
-        }
-    }
-
-    private void removeLeakedContainers(EnvironmentProvider environment) {
-        try {
-            for (CampaignRun run : campaignDirectory.runs()) {
-                String name = String.valueOf(Path.of(run.directory()).getFileName());
-                if (run.verdict() == Verdict.UNKNOWN
-                        && run.request().test().find(TestKey.ENV).equals(Optional.of(environment.name()))
-                        && environment
-                                .clean(
-                                        Optional.of(name),
-                                        List.of(),
-                                        line -> progress.accept(line + ", leaked by " + name))
-                                .isPresent()) {
-                    return;
-                }
-            }
-        } catch (EnvironmentException e) {
-            progress.accept(String.valueOf(e.getMessage()));
-        }
     }
 }

@@ -27,7 +27,7 @@ public final class Steering {
     private final List<CampaignTarget> targets;
     private final Function<String, Optional<String>> unexplorableReason;
 
-    /** Creates the steering for the targets of a plan. See {@code RunExecutor.unexplorableReason}. */
+    /** Creates the steering for the targets of a plan. See {@code RunRecorder.unexplorableReason}. */
     public Steering(
             Matrix matrix, List<CampaignTarget> targets, Function<String, Optional<String>> unexplorableReason) {
         this.matrix = matrix;

@@ -245,7 +245,7 @@ class CampaignIT {
 
     @Test
     void previewShowsPlanWithoutRunning() throws IOException {
-        assertThat(Campaign.preview(
+        assertThat(CampaignSetup.preview(
                         Plugins.installed(),
                         directory(),
                         BUDGET,
@@ -272,7 +272,7 @@ class CampaignIT {
                 faults: [kill]
                 """.formatted(program, program));
 
-        assertThat(Campaign.preview(
+        assertThat(CampaignSetup.preview(
                         Plugins.installed(),
                         directory(),
                         BUDGET,
@@ -307,7 +307,7 @@ class CampaignIT {
     }
 
     private List<String> preview(String yaml) throws IOException {
-        return Campaign.preview(
+        return CampaignSetup.preview(
                 Plugins.installed(),
                 directory(),
                 BUDGET,

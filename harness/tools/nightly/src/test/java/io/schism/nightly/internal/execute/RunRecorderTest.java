@@ -11,16 +11,16 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class RunExecutorTest {
+class RunRecorderTest {
     @Test
     void distinguishesAStalledRunFromOneThatWasOnlyStopped(@TempDir Path run) throws IOException {
         Files.createFile(run.resolve("history.jsonl"));
-        assertThat(RunExecutor.hasUndecidedIncident(run)).isFalse();
+        assertThat(RunRecorder.hasUndecidedIncident(run)).isFalse();
 
         JsonLines.add(
                 RunStore.open(run).incidentsFile(),
                 new Incident.Inconclusive(1, "node not ready", "n2 did not become ready"));
 
-        assertThat(RunExecutor.hasUndecidedIncident(run)).isTrue();
+        assertThat(RunRecorder.hasUndecidedIncident(run)).isTrue();
     }
 }
