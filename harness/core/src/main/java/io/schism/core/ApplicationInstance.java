@@ -153,9 +153,10 @@ public final class ApplicationInstance {
     /** Resets the open connections once, which interrupts watches and calls. Returns false if there was none. */
     public boolean reset() {
         long time = cluster.nanos();
-        boolean connected = links.reset() > 0;
+        int connections = links.reset();
+        boolean connected = connections > 0;
         if (connected) {
-            log.add(new ApplicationEvents.Event(name, "connections reset", time, Optional.of(time)));
+            record("reset", Formats.count(connections, "connection") + " reset", "connections reset", time, time);
             log.output(name, "schism: connections reset");
         }
         return connected;
@@ -206,8 +207,9 @@ public final class ApplicationInstance {
         }
         long begun = cluster.nanos();
         ActiveFault fault = injection.get();
+        Verification verification;
         try {
-            Verification verification = fault.verify();
+            verification = fault.verify();
             if (!verification.verified()) {
                 throw new IllegalStateException(
                         "the " + family + " of " + name + " was not verified: " + verification.message());
@@ -223,7 +225,7 @@ public final class ApplicationInstance {
             public void close() {
                 synchronized (ApplicationInstance.this) {
                     if (active.containsValue(this)) {
-                        heal(family, label, fault, begun);
+                        heal(family, label, fault, verification.message(), begun);
                     }
                 }
             }
@@ -232,12 +234,18 @@ public final class ApplicationInstance {
         return injected;
     }
 
-    private void heal(String family, String label, ActiveFault fault, long begun) {
+    private void heal(String family, String label, ActiveFault fault, String evidence, long begun) {
         long healed = cluster.nanos(); // taken first, so that it precedes what the instance does next
         fault.close();
         active.remove(family);
-        log.add(new ApplicationEvents.Event(name, label, begun, Optional.of(healed)));
+        record(family, evidence, label, begun, healed);
         log.output(name, "schism: " + family + " healed");
+    }
+
+    private void record(String family, String evidence, String label, long begun, long healed) {
+        ApplicationEvents.Event fault = new ApplicationEvents.Event(name, label, begun, Optional.of(healed));
+        log.add(fault);
+        cluster.recordOnInstance(family, evidence, fault);
     }
 
     /** Heals the faults and releases the process. */

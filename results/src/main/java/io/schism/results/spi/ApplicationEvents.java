@@ -24,6 +24,9 @@ public record ApplicationEvents(List<Event> events) {
     /** The name of the result of the test's own code. */
     public static final String RESULT = "test";
 
+    /** The family under which {@code faults.jsonl} lists the faults on instances. They are no faults of the cluster. */
+    public static final String FAULT_FAMILY = "application-instance";
+
     private static final int MAX_DESCRIBED = 8;
     private static final int MAX_BEFORE_FAULT = 3;
     private static final int MAX_DESCRIBED_FAULTS = 3;

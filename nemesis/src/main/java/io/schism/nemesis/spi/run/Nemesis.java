@@ -187,7 +187,7 @@ public final class Nemesis implements AutoCloseable {
     }
 
     /** Returns an ID that no other fault of the run has. Thread-safe. */
-    synchronized int nextId() {
+    public synchronized int nextId() {
         return ++lastId;
     }
 

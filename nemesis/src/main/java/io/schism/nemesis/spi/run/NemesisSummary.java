@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A summary of the faults of one run. Immutable.
@@ -62,6 +63,15 @@ public record NemesisSummary(
      */
     public boolean hasNoProblems() {
         return problems.isEmpty();
+    }
+
+    /** Returns a copy with more faults, which others have injected, verified and healed. */
+    public NemesisSummary plus(List<PlannedFault> faults) {
+        int more = faults.size();
+        List<PlannedFault> all =
+                Stream.concat(exercised.stream(), faults.stream()).toList();
+        return new NemesisSummary(
+                planned + more, injected + more, verified + more, healed + more, missed, all, problems, latencies);
     }
 
     /** Returns the number of skipped faults. */

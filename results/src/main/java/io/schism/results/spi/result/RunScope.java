@@ -1,5 +1,6 @@
 package io.schism.results.spi.result;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.Verdict;
@@ -62,6 +63,13 @@ public final class RunScope {
     /** Returns the whole scope of a run. */
     public static Scope of(CheckResult run) {
         List<ScopeItem> items = new ArrayList<>(stored(run).items());
+        if (items.isEmpty()) {
+            // A run that was killed, or is of an earlier version, has stored none.
+            run.find(ProtocolReport.NAME)
+                    .flatMap(protocol -> protocol.details(ProtocolReport.class))
+                    .filter(report -> !report.notChecked().isEmpty())
+                    .ifPresent(report -> items.add(raftRules(report)));
+        }
         run.allGuarantees().forEach(guarantee -> items.add(itemOf(guarantee)));
         CoverageSummary.counts(run).forEach((condition, count) -> {
             if (count != null) {
@@ -102,6 +110,19 @@ public final class RunScope {
         return obstacle.isPresent() && run.verdict() == Verdict.VALID
                 ? whole.withVerdict(Verdict.UNKNOWN, part.reason())
                 : whole;
+    }
+
+    /** Returns the check of Raft's rules. One that broke off, or left out a part of the trace, does not count. */
+    public static ScopeItem raftRules(ProtocolReport report) {
+        if (report.notChecked().isEmpty()) {
+            return ScopeItem.checked(Kind.CHECK, CheckKind.RAFT_RULES.id(), report.messages());
+        }
+        String extent =
+                report.messages() == 0 ? "" : "incomplete after " + Formats.count(report.messages(), "message") + ": ";
+        return ScopeItem.leftOut(
+                CheckKind.RAFT_RULES,
+                Omission.Cause.TARGET,
+                extent + report.notChecked().get(0));
     }
 
     private static Optional<CheckResult> part(CheckResult run) {

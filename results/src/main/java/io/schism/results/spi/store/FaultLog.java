@@ -3,6 +3,7 @@ package io.schism.results.spi.store;
 import io.schism.base.spi.json.Json;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.nemesis.spi.lifecycle.FaultEvent;
+import io.schism.results.spi.ApplicationEvents;
 import io.schism.results.spi.format.FaultLine;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,7 +36,7 @@ final class FaultLog {
     }
 
     private void add(FaultLine line) {
-        if (line.id() != 0) {
+        if (line.id() != 0 && !line.fault().equals(ApplicationEvents.FAULT_FAMILY)) {
             List<FaultLine> lines = events.computeIfAbsent(line.id(), id -> new ArrayList<>());
             lines.add(line);
             faults.put(line.id(), window(lines));

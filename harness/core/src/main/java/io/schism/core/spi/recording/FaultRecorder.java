@@ -46,7 +46,7 @@ public final class FaultRecorder implements AutoCloseable {
         this.faults = new JsonLines(file);
         this.leaders = new LeaderRecorder(recorder);
         events.subscribeDirect(ReplicaObserved.class, event -> leaders.observed(event.observation()));
-        events.subscribeDirect(FaultChanged.class, event -> faults.append(RunLines.faultLine(event.fault())));
+        events.subscribeDirect(FaultChanged.class, event -> log(event.fault()));
         events.subscribeDirect(FaultChanged.class, event -> addToHistory(event.fault()));
         events.subscribeDirect(HarnessFailed.class, this::recordFailure);
         events.subscribeDirect(StallDetector.Stalled.class, stall -> recordStall(stall.since(), stall.time()));
@@ -58,6 +58,11 @@ public final class FaultRecorder implements AutoCloseable {
         record(repair, Phase.BEGUN);
         work.run();
         record(repair, Phase.HEALED);
+    }
+
+    /** Writes an event to {@code faults.jsonl} alone, so that no checker allows for it. */
+    public void log(FaultEvent event) {
+        faults.append(RunLines.faultLine(event));
     }
 
     private void addToHistory(FaultEvent event) {

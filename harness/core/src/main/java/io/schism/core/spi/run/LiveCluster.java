@@ -12,15 +12,21 @@ import io.schism.core.spi.recording.InterimVerdict;
 import io.schism.core.spi.recording.RunRecording;
 import io.schism.nemesis.control.ClusterView;
 import io.schism.nemesis.control.Node;
+import io.schism.nemesis.plan.PlannedFault;
+import io.schism.nemesis.spi.lifecycle.FaultEvent;
 import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.results.RoleChange;
+import io.schism.results.spi.ApplicationEvents;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.store.RunDirectory;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
 
 /**
  * The cluster of a run whose workload has started; see {@link TestRun#cluster}. Once the run has left
@@ -31,6 +37,7 @@ public final class LiveCluster {
     private final Deployment deployment;
     private final RunRecording recording;
     private final Nemesis nemesis;
+    private final List<PlannedFault> onInstances = new CopyOnWriteArrayList<>();
 
     LiveCluster(RunContext run, Deployment deployment, RunRecording recording, Nemesis nemesis) {
         this.run = run;
@@ -138,6 +145,41 @@ public final class LiveCluster {
             throw new UsageException(reason);
         });
         return nemesis.inject(family, variant, parameters);
+    }
+
+    /**
+     * Records a fault on an instance of the user's application, which has been verified and healed. It exempts no node
+     * from a check.
+     *
+     * @param kind such as {@code partition}
+     * @param evidence describes the measurement that verified it
+     */
+    public void recordOnInstance(String kind, String evidence, ApplicationEvents.Event fault) {
+        int id = nemesis.nextId();
+        Duration begun = Duration.ofNanos(fault.timeNanos());
+        PlannedFault planned = new PlannedFault(
+                id,
+                begun,
+                Duration.ofNanos(fault.end()).minus(begun),
+                ApplicationEvents.FAULT_FAMILY,
+                kind,
+                id,
+                Map.of());
+        String name = fault.instance() + ": " + fault.text();
+        BiConsumer<Long, FaultEvent.Details> log =
+                (time, what) -> recording.faults.log(new FaultEvent(planned, time, name, List.of(), what));
+        log.accept(
+                fault.timeNanos(),
+                new FaultEvent.Begun(
+                        Duration.ZERO, Duration.ZERO, FaultEvent.Before.UNKNOWN, List.of(), List.of(), List.of()));
+        log.accept(fault.timeNanos(), new FaultEvent.Evidence(true, evidence, Map.of()));
+        log.accept(fault.end(), new FaultEvent.Healed(Duration.ZERO, 1));
+        onInstances.add(planned);
+    }
+
+    /** Returns the faults that have been {@linkplain #recordOnInstance recorded on instances}. */
+    List<PlannedFault> faultsOnInstances() {
+        return List.copyOf(onInstances);
     }
 
     /** Starts healing a fault that {@link #inject} returned. Does nothing if it has ended. */

@@ -1,6 +1,5 @@
 package io.schism.core.spi.run;
 
-import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Guarantee;
@@ -12,6 +11,7 @@ import io.schism.core.spi.verdict.WorkDone;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.spi.Coverage;
 import io.schism.nemesis.spi.run.NemesisSummary;
+import io.schism.results.spi.ApplicationEvents;
 import io.schism.results.spi.result.CheckKind;
 import io.schism.results.spi.result.Omission;
 import io.schism.results.spi.result.Omission.Cause;
@@ -73,7 +73,9 @@ final class RealTimeScope {
         complete = asPlanned;
         for (PlannedFault fault : summary.exercised()) {
             items.add(ScopeItem.checked(Kind.FAULT, fault.fault(), 1));
-            CheckKind.ofFamily(fault.fault()).ifPresent(kind -> items.add(ScopeItem.checked(Kind.CHECK, kind.id(), 1)));
+            boolean onInstance = fault.fault().equals(ApplicationEvents.FAULT_FAMILY);
+            CheckKind.ofFamily(onInstance ? fault.variant() : fault.fault())
+                    .ifPresent(kind -> items.add(ScopeItem.checked(Kind.CHECK, kind.id(), 1)));
             restartsRequested |= !configuration.optionalFaults() && RESTARTING.contains(fault.fault());
         }
         summary.missed()
@@ -93,7 +95,7 @@ final class RealTimeScope {
         if (configuration.protocol() == ProtocolMode.OFF) {
             all.add(ScopeItem.leftOut(CheckKind.RAFT_RULES, Cause.NOT_REACHED, "--protocol off"));
         } else if (protocol.isPresent()) {
-            all.add(raftRules(protocol.get()));
+            all.add(RunScope.raftRules(protocol.get()));
         } else {
             // The nodes are not expected to speak Raft.
             all.removeIf(item -> item.id().equals(CheckKind.MESSAGE_FAULTS.id()));
@@ -115,16 +117,5 @@ final class RealTimeScope {
                             all.add(ScopeItem.checked(Kind.GUARANTEE, id, 0).requested()));
         }
         return RunScope.add(result, new Scope(all));
-    }
-
-    /** A check that broke off, or left out a part of the trace, does not count as made. */
-    static ScopeItem raftRules(ProtocolReport report) {
-        if (report.notChecked().isEmpty()) {
-            return ScopeItem.checked(Kind.CHECK, CheckKind.RAFT_RULES.id(), report.messages());
-        }
-        String extent =
-                report.messages() == 0 ? "" : "incomplete after " + Formats.count(report.messages(), "message") + ": ";
-        return ScopeItem.leftOut(
-                CheckKind.RAFT_RULES, Cause.TARGET, extent + report.notChecked().get(0));
     }
 }

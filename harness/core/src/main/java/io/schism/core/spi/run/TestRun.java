@@ -250,7 +250,7 @@ public final class TestRun {
         if (!progress().stopped()) {
             nemesis.retryHealing(recovery::restartHalted);
         }
-        NemesisSummary summary = nemesis.summary();
+        NemesisSummary summary = nemesis.summary().plus(cluster().orElseThrow().faultsOnInstances());
         run.problems()
                 .faults(summary, endsEarly() ? Optional.empty() : run.planning().missing(summary));
         scope.healed(

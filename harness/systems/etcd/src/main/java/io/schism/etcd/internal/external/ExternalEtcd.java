@@ -86,7 +86,18 @@ public final class ExternalEtcd implements Database, Leadership, RoleQuery, Life
     private final long revisionOffset;
     private final Sandbox sandbox;
     private final List<StatusResponse> statuses;
-    private final Set<EtcdIssue> checkedIssues = EnumSet.of(EtcdIssue.PROGRESS, EtcdIssue.FUTURE_WATCHES);
+
+    /** The issues that the versions of the endpoints do not have. */
+    private final Set<EtcdIssue> absentIssues = EnumSet.allOf(EtcdIssue.class);
+
+    /** Those of them whose triggers are safe in a cluster that others use. */
+    private final Set<EtcdIssue> checkedIssues = EnumSet.of(
+            EtcdIssue.PROGRESS,
+            EtcdIssue.FUTURE_WATCHES,
+            EtcdIssue.LOCK_WITHOUT_KEY,
+            EtcdIssue.LEASES,
+            EtcdIssue.LEASES_OF_KEYS);
+
     private volatile Set<OptionalApi> missing = Set.of();
     private volatile boolean used;
 
@@ -132,8 +143,9 @@ public final class ExternalEtcd implements Database, Leadership, RoleQuery, Life
             EtcdVersion version = status.map(StatusResponse::getVersion)
                     .flatMap(EtcdVersion::tryParse)
                     .orElse(OLDEST);
-            checkedIssues.retainAll(EtcdIssue.checkedIssues(version, Set.of()));
+            absentIssues.retainAll(EtcdIssue.checkedIssues(version, Set.of()));
         }
+        checkedIssues.retainAll(absentIssues);
     }
 
     /** Returns the cluster's revision, after checking that all endpoints respond and belong to one cluster. */
@@ -241,7 +253,7 @@ public final class ExternalEtcd implements Database, Leadership, RoleQuery, Life
         missing = cluster.missing(
                 OptionalApi.usedBy(context.workload().orElse("")), context.address(), context.timeout());
         List<Guarantee> notTested = new ArrayList<>(OptionalApi.notTested(missing));
-        notTested.addAll(EtcdIssue.avoided(context.workload().orElse(""), checkedIssues));
+        notTested.addAll(EtcdIssue.avoided(context.workload().orElse(""), absentIssues));
         if (missing.contains(OptionalApi.PROGRESS)) {
             checkedIssues.remove(EtcdIssue.PROGRESS);
         }
