@@ -173,6 +173,7 @@ final class EtcdObserver implements AutoCloseable {
             Life life = new Life(key, id, leases.computeIfAbsent(id, this::inspect), time);
             lives.add(life);
             living.put(key, life);
+            describe(life, "its key " + key + " was created", time);
         }
     }
 

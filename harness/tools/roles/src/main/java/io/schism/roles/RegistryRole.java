@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Every instance registers once, and reports whenever the result of its lookup changes. */
 record RegistryRole<C>(Etcd.Connector<C> register, Etcd.Lookup<C> lookUp) implements Role {
@@ -82,14 +83,23 @@ record RegistryRole<C>(Etcd.Connector<C> register, Etcd.Lookup<C> lookUp) implem
         for (String name : names) {
             String view = history.latest(name, Kind.LISTED).map(Report::text).orElse("");
             if (!view.equals(expected)) {
-                return violation(
+                return Optional.of(new RoleViolation(
                         "stale-view",
                         "Stale view: " + name + " listed [" + view + "], but etcd had [" + expected + "]",
                         now,
-                        name);
+                        Stream.concat(Stream.of(name), misjudged(history, RoleInstance.idsIn(List.of(view)), live))
+                                .distinct()
+                                .toList()));
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns the instances whose start or end a view has missed. */
+    private static Stream<String> misjudged(RoleHistory history, Set<String> listed, Set<String> live) {
+        return history.reports(Kind.STARTED)
+                .filter(start -> listed.contains(start.text()) != live.contains(start.text()))
+                .map(Report::instance);
     }
 
     private static Optional<RoleViolation> violation(String anomaly, String message, long time, String instance) {

@@ -6,6 +6,7 @@ import static io.schism.roles.RoleHistory.Kind.STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class RegistryRoleTest {
@@ -14,6 +15,10 @@ class RegistryRoleTest {
     private static final String B = "198.18.100.102";
 
     private static String anomaly(String viewOfA, String... etcd) {
+        return mismatch(viewOfA, etcd).map(RoleViolation::anomaly).orElse("none");
+    }
+
+    private static Optional<RoleViolation> mismatch(String viewOfA, String... etcd) {
         RoleHistory history = new Script()
                 .report(1, "a", STARTED, A)
                 .report(1, "b", STARTED, OLD_B)
@@ -22,15 +27,20 @@ class RegistryRoleTest {
                 .report(4, "a", LISTED, viewOfA)
                 .report(4, "b", LISTED, A + ", " + B)
                 .until(10);
-        return RegistryRole.mismatch(history, List.of("a", "b"), List.of(etcd), 0)
-                .map(RoleViolation::anomaly)
-                .orElse("none");
+        return RegistryRole.mismatch(history, List.of("a", "b"), List.of(etcd), 0);
     }
 
     @Test
     void findsIdsInKeysAndInValues() {
         assertThat(anomaly(A + ", " + B, "/s/" + A + ":80=", "/s/2={\"host\":\"" + B + "\"}", "/other=1"))
                 .isEqualTo("none");
+    }
+
+    @Test
+    void staleViewInvolvesTheInstancesThatItMisjudges() {
+        assertThat(mismatch(A + ", " + OLD_B + ", " + B, A, B).orElseThrow().instances())
+                .containsExactly("a", "b");
+        assertThat(mismatch(B, A, B).orElseThrow().instances()).containsExactly("a");
     }
 
     @Test
