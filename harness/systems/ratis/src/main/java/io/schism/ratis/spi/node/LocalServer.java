@@ -338,6 +338,10 @@ public final class LocalServer {
                 || cause instanceof RejectedExecutionException
                 || (cause instanceof StatusRuntimeException
                         && String.valueOf(cause.getMessage()).contains("current state is CLOS"))
+                // gRPC has no code for a call whose peer is killed while it is being written.
+                || (cause instanceof StatusRuntimeException closed
+                        && closed.getStatus().getCode() == Status.Code.UNKNOWN
+                        && "channel closed".equals(closed.getStatus().getDescription()))
                 || (cause instanceof StatusRuntimeException rpc
                         && (rpc.getStatus().getCode() == Status.Code.UNAVAILABLE
                                 || rpc.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED));

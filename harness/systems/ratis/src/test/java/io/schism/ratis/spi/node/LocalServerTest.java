@@ -19,6 +19,14 @@ class LocalServerTest {
     }
 
     @Test
+    void reportsUnavailableWhenChannelToKilledLeaderCloses() {
+        assertThat(LocalServer.kind(
+                        Status.UNKNOWN.withDescription("channel closed").asRuntimeException(), false))
+                .isEqualTo(Kind.UNAVAILABLE);
+        assertThat(LocalServer.kind(Status.UNKNOWN.asRuntimeException(), false)).isEqualTo(Kind.OTHER);
+    }
+
+    @Test
     void keepsOtherFailuresUnexpected() {
         assertThat(LocalServer.kind(Status.INTERNAL.asRuntimeException(), false))
                 .isEqualTo(Kind.OTHER);
