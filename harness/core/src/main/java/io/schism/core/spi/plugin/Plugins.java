@@ -125,7 +125,8 @@ public final class Plugins {
 
     /** A workload that an adapter declares belongs to that system, even if a static field holds it. */
     private static boolean declares(DatabaseProvider system, ModelWorkload<?, ?> workload) {
-        return system instanceof Adapter adapter
+        Object declarer = system instanceof ClusterProvider provider ? provider.cluster() : system;
+        return declarer instanceof Adapter adapter
                 && adapter.supportedWorkloads().ownWorkload(workload.name()).equals(Optional.of(workload));
     }
 

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("ci")
 class UserPluginsTest {
@@ -114,17 +116,25 @@ class UserPluginsTest {
                 .hasMessageStartingWith("two workloads have the name mine");
     }
 
-    @Test
-    void acceptsWorkloadFieldThatItsAdapterDeclares() throws IOException {
-        Path source = Files.writeString(classes.resolve("Declaring.java"), """
+    @ParameterizedTest
+    @ValueSource(strings = {"extends MyStore", "implements io.schism.api.cluster.Cluster"})
+    void acceptsWorkloadFieldThatItsAdapterDeclares(String supertype) throws IOException {
+        Path source = Files.writeString(
+                classes.resolve("Declaring.java"),
+                """
                 import io.schism.api.cluster.Guarantees;
                 import io.schism.api.workload.ModelWorkload;
-                public class Declaring extends MyStore {
+                public class Declaring %s {
+                    %s
                     static final ModelWorkload<?, ?> MINE =
                             ModelWorkload.of("mine", 0, node -> "client").read("peek", (client, key) -> 0, n -> n);
                     public Guarantees supportedWorkloads() { return Guarantees.of(MINE); }
                 }
-                """);
+                """.formatted(
+                                supertype,
+                                supertype.startsWith("extends")
+                                        ? ""
+                                        : "public void start() {} public io.schism.api.cluster.ClusterClient client() { return (f, arguments) -> 0; }"));
         String path = classes + File.pathSeparator + System.getProperty("java.class.path");
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-cp", path, source.toString()))
                 .isZero();
