@@ -14,10 +14,12 @@ import io.schism.checkers.spi.history.Literal;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,15 +66,19 @@ final class EvidenceBuilder {
         int target = calls.returnedAt(failing);
         List<@Nullable Object> states = new ArrayList<>();
         counterexample.states().forEach(state -> states.add(model.toJson(state)));
+        List<TracingSearch.Node> orders = states.isEmpty() ? List.of() : orders(calls, target, meter);
+        String anomaly = reason.message() == null && isStaleRead(calls.actionOf(target), counterexample, orders)
+                ? ViolationReason.STALE_READ
+                : reason.anomaly();
         Linearizable.Proof proof = new Linearizable.Proof(
                 model.toJson(initial),
                 reason.replacedBy() == History.NONE ? Optional.empty() : Optional.of(index(reason.replacedBy())),
                 states,
-                states.isEmpty() ? List.of() : paths(calls, target, meter),
+                paths(calls, orders),
                 calls.size(),
                 before,
                 confirmed);
-        String message = reason.anomaly() + ": " + formatter().failingCall(calls.invoked(target)) + ", but "
+        String message = anomaly + ": " + formatter().failingCall(calls.invoked(target)) + ", but "
                 + reasonClause(target, reason, counterexample, states);
         List<Operation> operations = operations(calls, reason.context());
         String heading =
@@ -83,7 +89,7 @@ final class EvidenceBuilder {
                 message,
                 explanation,
                 operations,
-                Records.toJson(call(failing), proof, new Evidence.Label(reason.anomaly())),
+                Records.toJson(call(failing), proof, new Evidence.Label(anomaly)),
                 null);
     }
 
@@ -133,19 +139,24 @@ final class EvidenceBuilder {
             // call.
             return "at every possible linearization point " + conflictingCalls(counterexample.calls(), target);
         }
+        List<@Nullable Object> responses = new ArrayList<>();
+        counterexample.states().forEach(state -> responses.addAll(action.legalResponses(state)));
+        List<String> expected = responses.isEmpty()
+                ? states.stream()
+                        .map(state -> state instanceof String text
+                                ? '"' + text + '"'
+                                : formatter().value(state))
+                        .toList()
+                : responses.stream().map(formatter()::value).distinct().toList();
         String more =
-                states.size() > MAX_LISTED ? " or " + Formats.count(states.size() - MAX_LISTED, "other value") : "";
+                expected.size() > MAX_LISTED ? " or " + Formats.count(expected.size() - MAX_LISTED, "other value") : "";
         String caveat = counterexample.unobserved() == 0
                 ? ""
                 : "; " + Formats.count(counterexample.unobserved(), "unobserved indeterminate operation")
                         + " cannot explain it either";
-        return "in every legal order of the operations up to that point, the state is "
-                + states.stream()
-                        .limit(MAX_LISTED)
-                        .map(state -> state instanceof String text
-                                ? '"' + text + '"'
-                                : formatter().value(state))
-                        .collect(Collectors.joining(" or "))
+        return "in every legal order of the operations up to that point, "
+                + (responses.isEmpty() ? "the state is " : "the model returns ")
+                + expected.stream().limit(MAX_LISTED).collect(Collectors.joining(" or "))
                 + more + caveat;
     }
 
@@ -202,16 +213,36 @@ final class EvidenceBuilder {
         return List.copyOf(lines.values());
     }
 
-    /** Returns some of the orders in which the calls can take effect before the failing call returns. */
-    private List<List<Linearizable.Step>> paths(Calls calls, int failing, BudgetMeter meter) {
-        List<TracingSearch.Node> last;
+    /**
+     * Returns whether a read returned what the model would have returned earlier, but no longer does. This is for
+     * models that state their responses; the others say who wrote what, which gives a {@link ViolationReason}.
+     */
+    private static boolean isStaleRead(
+            Action read, HistoryShrinker.Counterexample counterexample, List<TracingSearch.Node> orders) {
+        return read.effect() == Action.Effect.READS
+                && counterexample.states().stream()
+                        .allMatch(state -> read.after(state).isEmpty()
+                                && !read.legalResponses(state).isEmpty())
+                && orders.stream()
+                        .flatMap(last -> Stream.iterate(last, Objects::nonNull, TracingSearch.Node::before))
+                        .anyMatch(step ->
+                                !read.after(step.configuration().state()).isEmpty());
+    }
+
+    /** Returns the ends of some orders in which the calls can take effect before the failing call returns. */
+    private List<TracingSearch.Node> orders(Calls calls, int failing, BudgetMeter meter) {
         try {
-            last = TracingSearch.until(calls, failing, initial, meter.withSteps(SEARCH_STEP_LIMIT));
+            List<TracingSearch.Node> last =
+                    TracingSearch.until(calls, failing, initial, meter.withSteps(SEARCH_STEP_LIMIT));
+            return last.subList(0, Math.min(MAX_PATHS, last.size()));
         } catch (BudgetExceededException e) {
-            return List.of(); // The paths are optional and do not affect the verdict.
+            return List.of(); // The orders are optional and do not affect the verdict.
         }
+    }
+
+    private List<List<Linearizable.Step>> paths(Calls calls, List<TracingSearch.Node> orders) {
         List<List<Linearizable.Step>> paths = new ArrayList<>();
-        for (TracingSearch.Node node : last.subList(0, Math.min(MAX_PATHS, last.size()))) {
+        for (TracingSearch.Node node : orders) {
             List<Linearizable.Step> steps = new ArrayList<>();
             for (TracingSearch.Node step = node;
                     step.before() != null && steps.size() < MAX_PATH_STEPS;

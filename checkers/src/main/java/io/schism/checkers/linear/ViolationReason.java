@@ -47,6 +47,8 @@ record ViolationReason(
     /** The anomaly name to use if no more specific one applies. */
     static final String NOT_LINEARIZABLE = "Not linearizable";
 
+    static final String STALE_READ = "Stale read";
+
     private static final int MAX_DECIDING_CALLS = 12;
     private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}_-]+");
 
@@ -266,7 +268,7 @@ record ViolationReason(
                 message += "; " + formatter.call(calls.invoked(offers[0])) + " had been applied earlier, because "
                         + formatter.call(calls.invoked(observer)) + " observed it";
             }
-            String anomaly = targetAction.effect() == Effect.READS ? "Stale read" : NOT_LINEARIZABLE;
+            String anomaly = targetAction.effect() == Effect.READS ? STALE_READ : NOT_LINEARIZABLE;
             ViolationReason reason = new ViolationReason(anomaly, message, deciding, List.of(), calls.invoked(other));
             return lost(reason, token, other).orElse(reason);
         }

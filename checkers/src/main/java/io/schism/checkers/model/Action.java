@@ -27,6 +27,14 @@ public interface Action {
     }
 
     /**
+     * Returns the responses that would be legal in the given state, as JSON values, for the violation message. Defaults
+     * to an empty list, and the message then shows the state.
+     */
+    default List<@Nullable Object> legalResponses(Object state) {
+        return List.of();
+    }
+
+    /**
      * Returns the state immediately after this call if that is the same wherever the call is legal, as it is after a
      * read or a write of a register, and otherwise null. The checker can then find a violation among the calls that
      * follow, even if the earlier ones are too hard to search.

@@ -4,6 +4,7 @@ import static io.schism.checkers.spi.availability.CompletionTimes.MIN_IDLE_NANOS
 
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.spi.history.GeneratedCall;
 import io.schism.checkers.spi.liveness.Attempt;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -25,7 +26,7 @@ import java.util.function.Function;
  * But while a lock is held, every write is declined, and that is no outage. So a declined write interrupts an outage
  * only if nothing contradicts it: neither its own node nor a majority of the nodes was stuck at that time. A node is
  * stuck from its first to its last failed write of the outage, and while it keeps a write waiting. A write that has no
- * precondition is never declined: if it is rejected, it has failed.
+ * precondition is never declined: if it is rejected, it has failed. Of a user's write, its model says that.
  *
  * <p>A declined write is decided after 30 s at the latest, from what is known by then. Not thread-safe.
  */
@@ -83,7 +84,7 @@ final class ServedWrites {
             return;
         }
         Attempt attempt = new Attempt(invocation, event, time);
-        if (attempt.declined() && attempt.progressed()) {
+        if (attempt.declined() && attempt.progressed() && !isUnconditional(invocation)) {
             declined.add(event);
             if (time - attempt.start() >= MIN_IDLE_NANOS) {
                 waitOf(invocation, time).ifPresent(waits::add);
@@ -99,6 +100,12 @@ final class ServedWrites {
         if (!declined.isEmpty() && time - declined.getFirst().time() > MAX_UNDECIDED_NANOS) {
             decideUntil(time - MAX_UNDECIDED_NANOS / 2, time);
         }
+    }
+
+    private static boolean isUnconditional(Operation invocation) {
+        return GeneratedCall.of(invocation.value())
+                .filter(GeneratedCall::unconditional)
+                .isPresent();
     }
 
     /** Returns the number of declined writes that have counted as served. */

@@ -10,12 +10,15 @@ import org.jspecify.annotations.Nullable;
  * The value of an invocation that a user defined. The name of such an operation says nothing about its meaning.
  *
  * @param readOnly whether the operation is a {@linkplain OperationKind#READ read}
+ * @param unconditional whether it is a write that its model gives no lasting reason to decline
  * @param argument the argument as a JSON value, or null if there is none
  * @param seed the seed from which the user's generator produces the argument
  */
-public record GeneratedCall(boolean readOnly, @Nullable Object argument, long seed) {
+public record GeneratedCall(
+        boolean readOnly, boolean unconditional, @Nullable Object argument, long seed) {
 
     static final String READ_ONLY = "readOnly";
+    private static final String UNCONDITIONAL = "unconditional";
     private static final String ARGUMENT = "argument";
     private static final String SEED = "seed";
 
@@ -25,7 +28,8 @@ public record GeneratedCall(boolean readOnly, @Nullable Object argument, long se
                         && fields.get(READ_ONLY) instanceof Boolean readOnly
                         && fields.get(SEED) instanceof Long seed
                         && fields.containsKey(ARGUMENT)
-                ? Optional.of(new GeneratedCall(readOnly, fields.get(ARGUMENT), seed))
+                ? Optional.of(new GeneratedCall(
+                        readOnly, Boolean.TRUE.equals(fields.get(UNCONDITIONAL)), fields.get(ARGUMENT), seed))
                 : Optional.empty();
     }
 
@@ -40,6 +44,9 @@ public record GeneratedCall(boolean readOnly, @Nullable Object argument, long se
         fields.put(ARGUMENT, argument);
         fields.put(READ_ONLY, readOnly);
         fields.put(SEED, seed);
+        if (unconditional) {
+            fields.put(UNCONDITIONAL, true);
+        }
         return fields;
     }
 }

@@ -9,6 +9,7 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.checkers.spi.availability.AvailabilityMetrics.Downtime;
 import io.schism.checkers.spi.availability.AvailabilityMetrics.Part;
+import io.schism.checkers.spi.history.GeneratedCall;
 import io.schism.checkers.spi.liveness.Outages;
 import io.schism.checkers.spi.liveness.Outages.Requests;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Process {@code p} runs on node {@code p mod 3}. Times are in milliseconds. */
@@ -75,6 +77,19 @@ class ServedWritesTest {
         write(0, 7_000, 7_001, null);
 
         assertThat(outage()).isEqualTo(100);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 7000", "false, 100"})
+    void declinedWriteOfAModelIsAnOutageIfItIsUnconditional(boolean unconditional, double outage) {
+        Object call = new GeneratedCall(false, unconditional, null, 1).toJson();
+        for (long time = 0; time <= 7_000; time += 100) {
+            boolean applied = time % 7_000 == 0;
+            add(time, 0, Type.INVOKE, "increment", call, null);
+            add(time + 1, 0, applied ? Type.OK : Type.FAIL, "increment", call, applied ? null : "conflict: aborted");
+        }
+
+        assertThat(outage()).isEqualTo(outage);
     }
 
     @Test

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -34,6 +35,9 @@ record ModelRun<C, S>(ClientSource<C> clients, FunctionalModel<C, S> model, bool
 
     /** How many arguments are drawn for the final calls of each read; duplicates are dropped. */
     private static final int FINAL_DRAWS = 20;
+
+    /** How many calls deep the model is explored to find its unconditional writes. */
+    private static final long MAX_PROBED_CALLS = 1_000;
 
     @Override
     public String name() {
@@ -77,28 +81,32 @@ record ModelRun<C, S>(ClientSource<C> clients, FunctionalModel<C, S> model, bool
     @Override
     public Generator generator(WorkloadOptions options) {
         model.validate();
+        Set<String> unconditional = model.unconditionalWrites(
+                independentKeys ? Math.min(options.operationsPerKey(), MAX_PROBED_CALLS) : MAX_PROBED_CALLS);
         if (!independentKeys) {
-            return instance(options.concurrency(), options.nodes());
+            return instance(options.concurrency(), options.nodes(), unconditional);
         }
         int threads = options.threadsPerKey();
         // A key is also retired after many indeterminate calls, each of which can double the cost of the check.
-        Generator calls = Generators.processLimit(2 * threads + 2, instance(threads, options.nodes()));
+        Generator calls = Generators.processLimit(2 * threads + 2, instance(threads, options.nodes(), unconditional));
         return Generators.perKey(
                 threads, Long.MAX_VALUE, number -> number, key -> Generators.limit(options.operationsPerKey(), calls));
     }
 
     /** Reserves a reader on each node if it can, so that an isolated node is still read while its writes block. */
-    private Generator instance(int threads, int nodes) {
+    private Generator instance(int threads, int nodes, Set<String> unconditional) {
         List<ModelOperation<C, S, ?>> reads = operations(true);
         List<ModelOperation<C, S, ?>> writes = operations(false);
         return reads.isEmpty() || writes.isEmpty() || threads < 2 * nodes
-                ? anyOf(model.operations())
-                : Generators.reserve(threads / 2, anyOf(reads), anyOf(writes));
+                ? anyOf(model.operations(), unconditional)
+                : Generators.reserve(threads / 2, anyOf(reads, unconditional), anyOf(writes, unconditional));
     }
 
-    private Generator anyOf(List<ModelOperation<C, S, ?>> operations) {
-        return Generators.repeat(
-                random -> operations.get(random.nextInt(operations.size())).generate(random));
+    private Generator anyOf(List<ModelOperation<C, S, ?>> operations, Set<String> unconditional) {
+        return Generators.repeat(random -> {
+            ModelOperation<C, S, ?> operation = operations.get(random.nextInt(operations.size()));
+            return operation.generate(random, unconditional.contains(operation.name()));
+        });
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.schism.api.cluster.NotAppliedException;
 import io.schism.api.system.ClientContext;
 import io.schism.base.InputException;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
@@ -14,6 +15,7 @@ import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationJson;
+import io.schism.checkers.spi.history.GeneratedCall;
 import io.schism.checkers.spi.history.OperationKind;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.WorkloadOptions;
@@ -30,12 +32,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class ModelWorkloadTest {
@@ -121,6 +128,51 @@ class ModelWorkloadTest {
         assertThat(problems(accounts(Bug.FORGETS_LATE_DEPOSITS)))
                 .extracting(CheckResult::verdict)
                 .containsExactly(Verdict.INVALID);
+    }
+
+    @Test
+    void marksTheWritesThatTheModelGivesNoReasonToDecline() {
+        var workload = constant(0)
+                .write("increment", (client, key) -> null, n -> n + 1)
+                .write("put", any -> any.upTo(4), (client, key, value) -> null, (n, value) -> value)
+                .write("cas", any -> any.upTo(4), (client, key, from) -> null, (n, from) -> n.equals(from) ? 9 : n)
+                .write("take", (client, key) -> null, n -> Math.max(0, n - 1));
+        var names = constant(Set.<Integer>of())
+                .write(
+                        "register",
+                        any -> any.upTo(99),
+                        (client, key, name) -> null,
+                        (taken, name) ->
+                                Stream.concat(taken.stream(), Stream.of(name)).collect(Collectors.toSet()));
+
+        assertThat(run(workload, 200, Duration.ofMinutes(1)))
+                .filteredOn(ModelWorkloadTest::isUnconditional)
+                .extracting(Operation::f)
+                .containsOnly("increment", "put");
+        assertThat(run(names, 20, Duration.ofMinutes(1))).noneMatch(ModelWorkloadTest::isUnconditional);
+    }
+
+    private static boolean isUnconditional(Operation call) {
+        return GeneratedCall.of(call.value())
+                .filter(GeneratedCall::unconditional)
+                .isPresent();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, Stale read", "maybe, Not linearizable"})
+    void violationShowsTheExpectedResponse(String onceHeld, String label) {
+        var workload = ModelWorkload.of("latch", false, node -> new AtomicBoolean())
+                .read("is-free", (held, key) -> held.get() ? onceHeld : "true", held -> String.valueOf(!held))
+                .write("hold", (held, key) -> held.getAndSet(true), held -> true);
+
+        assertThat(problems(workload).stream().flatMap(CheckResult::allEvidence))
+                .singleElement()
+                .satisfies(found -> {
+                    assertThat(found.anomaly()).isEqualTo(Anomaly.NONLINEARIZABLE);
+                    assertThat(found.message())
+                            .startsWith(label + ": is-free")
+                            .containsPattern("the model returns .?false");
+                });
     }
 
     @Test
