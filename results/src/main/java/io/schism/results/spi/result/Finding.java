@@ -42,12 +42,16 @@ public record Finding(
         List<Anomaly> anomalies,
         long episodes,
         Diagnosis diagnosis) {
+    /** The last step of {@link #WORST_FIRST}: by {@link #risk}, and then by the harm that was seen. */
+    public static final Comparator<Finding> MOST_HARMFUL =
+            Comparator.comparing(Finding::risk).thenComparing(Finding::harm);
+
     /** The one ranking: new first, violations before limits, unexplained before known, and then the most harmful. */
     public static final Comparator<Finding> WORST_FIRST = Comparator.comparing(Finding::status)
             .reversed()
             .thenComparing(finding -> finding.lead().exceedsLimit())
             .thenComparing(Finding::explained)
-            .thenComparing(Finding::harm);
+            .thenComparing(MOST_HARMFUL);
 
     public Finding {
         failures = List.copyOf(failures);
@@ -143,6 +147,13 @@ public record Finding(
     /** Returns whether a known bug explains it. Otherwise, it could also be an artifact of Schism. */
     public boolean explained() {
         return !bug().isEmpty();
+    }
+
+    /** Returns its harm, or that which its known bug has done elsewhere if that is worse. */
+    public Harm risk() {
+        return explained() && !anomalies.contains(diagnosis.leadsTo())
+                ? Collections.min(List.of(harm, Harm.of(diagnosis.leadsTo())))
+                : harm;
     }
 
     /** Returns a copy with a reproducer. */

@@ -19,6 +19,7 @@ import io.schism.core.internal.recognition.Recognition;
 import io.schism.core.spi.jvm.Heap;
 import io.schism.results.spi.logtext.LogFormat;
 import io.schism.results.spi.report.Report;
+import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.run.Cause;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.KnownBug;
@@ -100,13 +101,14 @@ public record CheckedRun(
                 .map(failure -> failure.withComparison(
                         attributionToLibrary(failure).orElseGet(() -> comparisons.apply(failure))))
                 .toList();
+        TestTarget target = TestTarget.of(Fingerprint.target(record.info(), system), record.info());
         List<Decision> decisions = baseline.decide(
-                Fingerprint.target(record.info(), system),
+                target.name(),
                 Baseline.verifiedLabels(record.faults()),
                 Failure.chronological(failures),
                 LocalDate.now(ZoneId.systemDefault()));
         CheckResult result = withHidden(recognized.result(), bugs, failures);
-        List<Decision> ordered = WorstFirst.order(withCaveats(decisions, bugs), result);
+        List<Decision> ordered = WorstFirst.order(withCaveats(decisions, bugs), target, result);
         CheckResult led =
                 ordered.isEmpty() ? result : WorstFirst.leadWith(ordered.get(0).failure(), result);
         Optional<Cause> cause = led.equals(result)

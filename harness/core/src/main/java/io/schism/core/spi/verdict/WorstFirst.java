@@ -4,6 +4,8 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.check.Harm;
+import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
 import java.util.Comparator;
@@ -19,39 +21,30 @@ final class WorstFirst {
     private WorstFirst() {}
 
     /**
-     * Orders decisions: the new ones first, then those that no known bug explains, then the most harmful. Among equals,
-     * the checker that found one earliest comes first, and its own order decides the rest.
+     * Orders decisions by {@link Finding#WORST_FIRST}. Among equals, the checker that found one earliest comes first, and
+     * its own order decides the rest.
      *
      * @param decisions the decisions in chronological order
      */
-    static List<Decision> order(List<Decision> decisions, CheckResult result) {
-        record Ranked(Decision decision, Harm harm, int position) {
-            Failure failure() {
-                return decision.failure();
-            }
-
+    static List<Decision> order(List<Decision> decisions, TestTarget target, CheckResult result) {
+        record Ranked(Decision decision, Finding finding, int position) {
             List<Object> source() {
-                return List.of(harm, failure().checker());
+                return List.of(finding.harm(), finding.lead().checker());
             }
         }
         List<Evidence> listed = result.allEvidence().toList();
         List<Ranked> all = decisions.stream()
-                .map(decision -> {
-                    Optional<Evidence> evidence = decision.failure().evidenceIn(result);
-                    return new Ranked(
-                            decision,
-                            evidence.map(Harm::of)
-                                    .orElseGet(() -> Harm.of(decision.failure().anomaly())),
-                            evidence.map(listed::indexOf).orElse(listed.size()));
-                })
+                .map(decision -> new Ranked(
+                        decision,
+                        Finding.of(decision, target, Finding.harmOf(decision.failure(), result)),
+                        decision.failure()
+                                .evidenceIn(result)
+                                .map(listed::indexOf)
+                                .orElse(listed.size())))
                 .toList();
         List<List<Object>> sources = all.stream().map(Ranked::source).toList();
         return all.stream()
-                .sorted(Comparator.comparing((Ranked each) -> each.decision().status())
-                        .reversed()
-                        .thenComparing(each -> each.failure().exceedsLimit())
-                        .thenComparing(each -> !each.failure().bug().isEmpty())
-                        .thenComparing(Ranked::harm)
+                .sorted(Comparator.comparing(Ranked::finding, Finding.WORST_FIRST)
                         .thenComparingInt(each -> sources.indexOf(each.source()))
                         .thenComparingInt(Ranked::position))
                 .map(Ranked::decision)

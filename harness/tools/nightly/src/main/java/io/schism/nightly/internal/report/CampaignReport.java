@@ -7,6 +7,7 @@ import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.Opening;
 import io.schism.results.spi.result.Result;
 import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.spec.KnownBug;
@@ -204,6 +205,11 @@ public final class CampaignReport {
         return run.directory().isEmpty() || summarized ? "" : run.directory() + "/" + CampaignRun.REPORT;
     }
 
+    /** Returns the command that describes a bug of the catalog. Unlike a path of the manual, it works anywhere. */
+    static String detailsCommand(String bug) {
+        return CommandLine.schism(List.of("replay", "--list", bug));
+    }
+
     /** Returns the card of a failure, with a path of its report that a shell can open. */
     Failure.Card consoleCard(FailureKind kind) {
         Failure.Card card = kind.card();
@@ -240,7 +246,7 @@ public final class CampaignReport {
                 .sorted(Finding.WORST_FIRST)
                 .toList();
         return Stream.concat(
-                        kinds.stream().map(kind -> kind.representative().findingOf(kind.decision())),
+                        kinds.stream().map(FailureKind::finding),
                         Finding.group(passedOver, found -> found).stream().map(cause -> cause.get(0)))
                 .toList();
     }
@@ -543,9 +549,13 @@ public final class CampaignReport {
         return Page.plain("Nightly campaign " + name + ": " + status(), "campaign", this);
     }
 
-    /** Returns the class of the page's banner. New harm is never green, even if it does not fail the campaign. */
+    /** Returns the class of the page's banner. It is never green above a row with harm, even a remembered one. */
     String banner() {
-        return (verdict() == Verdict.VALID && !survey.newHarm().isEmpty() ? Verdict.UNKNOWN : verdict()).id();
+        boolean harmful = survey.causes().stream().anyMatch(cause -> cause.harm() != ClientHarm.NONE);
+        return Opening.of(result())
+                .color()
+                .and(harmful ? Verdict.UNKNOWN : Verdict.VALID)
+                .id();
     }
 
     String glyph() {

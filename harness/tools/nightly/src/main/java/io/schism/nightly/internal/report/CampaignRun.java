@@ -3,10 +3,10 @@ package io.schism.nightly.internal.report;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.check.Harm;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.nemesis.plan.FaultLabel;
+import io.schism.nightly.internal.format.TargetNames;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.report.PathAliases;
 import io.schism.results.spi.result.Finding;
@@ -212,12 +212,12 @@ public record CampaignRun(
 
     /** Returns the target without its environment, such as {@code etcd 3.7.5}. */
     String software() {
-        return target().replaceFirst(", .*", "");
+        return tested().software();
     }
 
     /** Returns what was tested. */
     public TestTarget tested() {
-        return new TestTarget(target(), Sighting.systemOf(this), software(), inLockStep());
+        return TargetNames.read(target(), request.test().find(TestKey.SYSTEM), exploration(), canary());
     }
 
     /** Returns the finding of those of its failures that share an id. */
@@ -230,7 +230,7 @@ public record CampaignRun(
                 decision.id(),
                 tested(),
                 decision.status(),
-                Harm.of(effects.get(0)),
+                ClientHarm.rankOf(effects.get(0)),
                 decision.failures(),
                 reproducer(),
                 effects,
@@ -246,7 +246,7 @@ public record CampaignRun(
                 Fingerprint.of(target(), failure),
                 tested(),
                 status,
-                Harm.of(listed.anomaly()),
+                ClientHarm.rankOf(listed.anomaly()),
                 List.of(failure),
                 Optional.of(listed.reproducer())
                         .filter(name -> name.matches("\\w[\\w./-]*"))
@@ -461,7 +461,7 @@ public record CampaignRun(
 
     /** Returns whether this is a search, or the replay of a schedule. */
     boolean inLockStep() {
-        return exploration() || target().endsWith(RunInfo.LOCK_STEP);
+        return tested().inLockStep();
     }
 
     /** Returns whether a workload and its faults stand for a run of {@code schism explore}. */

@@ -44,6 +44,11 @@ enum ClientHarm {
         };
     }
 
+    /** Returns the harm by which an anomaly is ranked. A cycle that amounts to a stale read counts as one. */
+    static Harm rankOf(Anomaly anomaly) {
+        return of(anomaly) == STALE_READ ? Harm.WRONG_RESULT : Harm.of(anomaly);
+    }
+
     @JsonValue
     String id() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -132,8 +132,9 @@ public record EarlierCampaigns(List<Campaign> campaigns, List<String> warnings) 
      * workload in which the failure has occurred. Empty if the builds are unknown.
      *
      * @param later the runs of the current campaign
+     * @param named the build that the reader has just been told of
      */
-    String describeBuilds(String id, List<CampaignRun> later) {
+    String describeBuilds(String id, List<CampaignRun> later, String named) {
         List<CampaignRun> all = Stream.concat(runs().stream(), later.stream())
                 .filter(run -> !run.build().isEmpty())
                 .toList();
@@ -154,7 +155,8 @@ public record EarlierCampaigns(List<Campaign> campaigns, List<String> warnings) 
         }
         return firstBad.isEmpty()
                 ? ""
-                : "first bad " + firstBad + (lastGood.isEmpty() ? "" : "; last good " + lastGood);
+                : (firstBad.equals(named) ? "the first bad one" : "first bad " + firstBad)
+                        + (lastGood.isEmpty() ? "" : "; last good " + lastGood);
     }
 
     /** A run that another violation has ended says nothing about the failures that it lacks. */

@@ -7,6 +7,7 @@ import io.schism.results.spi.comparison.SideBySide;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.report.SideBySideCard;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
@@ -29,11 +30,11 @@ import org.jspecify.annotations.Nullable;
  * The failures of a campaign that have the same fingerprint, the same target and the same status. Trials that
  * show a failure to be new do so for all environments of its build.
  *
+ * @param finding that of the representative run, with a reproducer that is relative to the campaign's directory
  * @param representative the representative run: preferably one with a reproducer, whose report is about this
  *     failure, with a known cause and few faults
  * @param occurrences how often it occurred
  * @param card what every output shows of it
- * @param reproducer the link to its schedule or its shrunk run, or empty
  * @param picture the diagram of the violation as a data URI, or empty
  * @param builds both builds in the steps of a failure in lock-step; null if they were not compared
  * @param entry the entry in the baseline; null if there is none
@@ -41,10 +42,10 @@ import org.jspecify.annotations.Nullable;
  * @param expired whether the entry has expired
  */
 record FailureKind(
+        Finding finding,
         CampaignRun representative,
         Occurrences occurrences,
         Failure.Card card,
-        String reproducer,
         String picture,
         @Nullable SideBySide builds,
         @Nullable KnownBug entry,
@@ -53,14 +54,9 @@ record FailureKind(
 
     private static final String PICTURE = "picture.svg";
 
-    /**
-     * Puts violations before exceeded limits, unexplained before known bugs, the most harmful first, new before old,
-     * earlier before later in a run, and accepted last.
-     */
-    private static final Comparator<FailureKind> URGENCY = Comparator.comparing(FailureKind::accepted)
-            .thenComparing(FailureKind::undecided)
-            .thenComparing(kind -> kind.failure().exceedsLimit())
-            .thenComparing(kind -> !kind.bug().isEmpty())
+    /** Among findings of equal rank: by their label, new before ongoing, earlier in a run before later, frequent first. */
+    private static final Comparator<FailureKind> CARD_ORDER = Comparator.comparing(
+                    FailureKind::finding, Finding.WORST_FIRST)
             .thenComparing(FailureKind::harm)
             .thenComparing(kind -> !kind.isNew())
             .thenComparing(FailureKind::precedingFailures)
@@ -140,6 +136,7 @@ record FailureKind(
             KnownBug entry = gate.baseline().find(id).orElse(null);
             Optional<Path> reproducer = reproducer(directory, representative, id);
             kinds.add(new FailureKind(
+                    representative.findingOf(decision).withReproducer(reproducer),
                     representative,
                     new Occurrences(
                             workloads,
@@ -154,9 +151,8 @@ record FailureKind(
                             directory,
                             representative,
                             decision,
-                            earlier.describeBuilds(id, runs),
+                            earlier.describeBuilds(id, runs, representative.build()),
                             CampaignReport.command(directory, representative, reproducer)),
-                    reproducer.map(Path::toString).orElse(""),
                     leads(representative, id) ? picture(directory, representative) : "",
                     TargetChange.storedBy(representative, directory)
                             .map(ChangeReport::failure)
@@ -165,7 +161,7 @@ record FailureKind(
                     decision,
                     entry != null && entry.expired(gate.today())));
         }
-        kinds.sort(URGENCY);
+        kinds.sort(CARD_ORDER);
         return kinds;
     }
 
@@ -193,9 +189,7 @@ record FailureKind(
                 events,
                 stored.map(Failure.Card::consequences).orElse(""),
                 // Only a new failure has a first bad build.
-                builds.isEmpty() || decision.status() != Status.NEW
-                        ? run.build()
-                        : run.build() + "; " + builds.replace("first bad " + run.build(), "the first bad one"),
+                builds.isEmpty() || decision.status() != Status.NEW ? run.build() : run.build() + "; " + builds,
                 CampaignReport.report(directory, run),
                 command);
     }
@@ -225,9 +219,12 @@ record FailureKind(
     }
 
     ClientHarm harm() {
-        return Collections.min(decision.failures().stream()
-                .map(failure -> ClientHarm.of(representative.effectOf(failure)))
-                .toList());
+        return ClientHarm.of(finding.anomaly());
+    }
+
+    /** Returns the link to its schedule or its shrunk run, or empty. */
+    String reproducer() {
+        return finding.reproducer().map(Path::toString).orElse("");
     }
 
     /** Returns the failure in the representative run. */
@@ -300,7 +297,7 @@ record FailureKind(
                         ? ": " + known.reason()
                                 + (known.workaround().isEmpty() ? "" : ". To avoid it, " + known.workaround())
                         : "")
-                + (definedByUser ? "." : ". See docs/reference/bugs.md#" + bug() + ".");
+                + (definedByUser ? "." : ". For details, run " + CampaignReport.detailsCommand(bug()) + ".");
     }
 
     /** Returns {@code old}, {@code undecided}, {@code accepted}, {@code expired}, {@code new} or {@code ongoing}. */

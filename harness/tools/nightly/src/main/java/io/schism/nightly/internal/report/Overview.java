@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.report;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.checkers.Anomaly;
 import io.schism.nightly.internal.report.Sighting.Exposure;
 import io.schism.results.spi.verdict.Diagnosis;
 import java.util.ArrayList;
@@ -66,16 +67,19 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
     static Overview of(CampaignReport campaign) {
         Survey survey = campaign.survey();
         List<Row> news = Stream.of(
-                        campaign.regressions().stream().map(kind -> rowOf(kind, campaign)),
+                        rowsOf(campaign.regressions(), campaign),
                         survey.newHarm().stream().map(cause -> rowOf("new", List.of(cause))),
-                        campaign.rejected().stream()
-                                .filter(FailureKind::undecided)
-                                .map(kind -> rowOf(kind, campaign)),
+                        rowsOf(
+                                campaign.rejected().stream()
+                                        .filter(FailureKind::undecided)
+                                        .toList(),
+                                campaign),
                         campaign.unclassified().stream().map(cause -> rowOf("undecided", List.of(cause))))
                 .flatMap(rows -> rows)
                 .toList();
-        List<List<SurveyedCause>> others = collapseUnexplained(
-                survey.causes().stream().filter(cause -> !cause.newHarm()).toList());
+        List<List<SurveyedCause>> others = collapseUnexplained(survey.causes().stream()
+                .filter(cause -> !cause.newHarm() && !hasCard(cause, campaign))
+                .toList());
         List<Row> risks = rowsWith(Exposure.OWN_SETTINGS, others);
         int shownNews = Math.min(news.size(), MAX_ROWS - Math.min(MIN_RISKS, risks.size()));
         int shownRisks = Math.min(risks.size(), MAX_ROWS - shownNews);
@@ -100,6 +104,15 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
                         risks.subList(0, shownRisks)),
                 new Answer("untested", "What was not tested?", campaign.summarizeUntested(), List.of()),
                 further);
+    }
+
+    /** Returns whether a known bug has a row among the news, because it counts against the same software elsewhere. */
+    private static boolean hasCard(SurveyedCause cause, CampaignReport campaign) {
+        return cause.explained()
+                && campaign.rejected().stream()
+                        .map(FailureKind::finding)
+                        .anyMatch(found -> found.bug().equals(cause.id())
+                                && found.target().software().equals(cause.software()));
     }
 
     private static Answer fold(String id, String heading, List<Row> rows) {
@@ -157,22 +170,31 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
                     + title;
         }
         SurveyedCause.Symptom lead = first.lead();
-        String needs = lead.describeNeeds() + "; " + lead.seen();
-        if (lead.harm() != first.harm()) {
-            needs = "this harm is known from its report; the runs saw only "
-                    + (lead.harm() == ClientHarm.NONE
-                            ? "a broken Raft rule"
-                            : lead.anomaly().id()) + " (" + needs + ")";
-        }
         return new Row(
                 tag,
                 first.harm().label(),
                 title,
                 first.software(),
-                sentence(needs),
+                describeNeeds(first.harm(), lead.anomaly(), lead.describeNeeds() + "; " + lead.seen()),
                 tag.equals("undecided") ? "Replay it on both builds." : actionOn(first),
                 "",
                 causes);
+    }
+
+    /**
+     * Returns the needs as a sentence, which says if the runs saw less than the row's harm. A history that is not
+     * linearizable may show any wrong result, so it is not known to be less.
+     */
+    private static String describeNeeds(ClientHarm harm, Anomaly seen, String needs) {
+        ClientHarm shown = ClientHarm.of(seen);
+        if (shown == harm) {
+            return sentence(needs);
+        }
+        if (seen.equals(Anomaly.NONLINEARIZABLE)) {
+            return sentence("the runs saw a history that is not linearizable (" + needs + ")");
+        }
+        return sentence("this harm is known from its report; the runs saw only "
+                + (shown == ClientHarm.NONE ? "a broken Raft rule" : seen.id()) + " (" + needs + ")");
     }
 
     private static String actionOn(SurveyedCause cause) {
@@ -187,19 +209,35 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
         return cause.advice().isEmpty() ? "No fix or workaround is known." : sentence(cause.advice());
     }
 
-    private static Row rowOf(FailureKind kind, CampaignReport campaign) {
-        Sighting sighting = Sighting.of(campaign.directory(), kind.representative(), kind.decision());
+    /** Returns one row for each id, although a known bug has a card for each target. */
+    private static Stream<Row> rowsOf(List<FailureKind> kinds, CampaignReport campaign) {
+        return kinds.stream()
+                .collect(Collectors.groupingBy(FailureKind::id, LinkedHashMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .map(alike -> rowOf(alike, campaign));
+    }
+
+    private static Row rowOf(List<FailureKind> alike, CampaignReport campaign) {
+        FailureKind kind = alike.get(0);
+        Sighting sighting = new Sighting(campaign.directory(), kind.representative(), kind.finding());
         Diagnosis diagnosis = sighting.finding().diagnosis();
         boolean limit = kind.failure().exceedsLimit();
         return new Row(
                 kind.status(),
-                limit ? "Limit" : sighting.harm().label(),
+                limit ? "Limit" : sighting.risk().label(),
                 limit ? kind.reason() : diagnosis.title(),
-                sighting.software(),
+                alike.stream()
+                        .map(each -> each.finding().target().software())
+                        .distinct()
+                        .collect(Collectors.joining(", ")),
                 limit
                         ? ""
-                        : sentence(diagnosis.needs().summarize() + "; seen in "
-                                + (sighting.realTime() ? "real time" : "lock-step")),
+                        : describeNeeds(
+                                sighting.risk(),
+                                sighting.anomaly(),
+                                diagnosis.needs().summarize() + "; seen in "
+                                        + (sighting.realTime() ? "real time" : "lock-step")),
                 diagnosis.advice().isEmpty()
                         ? "Replay it as the card " + kind.id() + " shows."
                         : sentence(diagnosis.advice()),
@@ -209,6 +247,11 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
 
     static String sentence(String clause) {
         return clause.substring(0, 1).toUpperCase(Locale.ROOT) + clause.substring(1) + ".";
+    }
+
+    /** Returns whether any answer has a row. */
+    boolean hasRows() {
+        return Stream.concat(answers().stream(), further.stream()).anyMatch(answer -> !answer.rows.isEmpty());
     }
 
     /** Returns the three answers, in order. */

@@ -1,10 +1,8 @@
 package io.schism.nightly.internal.report;
 
 import io.schism.checkers.Anomaly;
-import io.schism.results.spi.comparison.ReferenceComparison.Finding;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.spec.Needs;
-import io.schism.results.spi.spec.TestKey;
-import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.Status;
 import java.nio.file.Path;
@@ -15,14 +13,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * One cause in one run: a failure in real time, or some episodes of a search. Immutable.
+ * A {@link Finding} with the run that had it. Immutable.
  *
- * @param campaign the directory of the campaign that made the run
- * @param status {@link Status#ACCEPTED} also stands for a broken rule of Raft that a release is excused for
+ * @param campaign the directory of the campaign that made the run, to which the finding's reproducer is relative
  */
-record Sighting(Path campaign, CampaignRun run, Finding finding, Status status) {
-    /** Harm to the user's own cluster comes first, then the worst harm, then the best evidence of what it needs. */
-    static final Comparator<Sighting> URGENCY = Comparator.comparing(Sighting::exposure)
+record Sighting(Path campaign, CampaignRun run, Finding finding) {
+    /** Chooses the example of a cause: the worst harm to the user's own cluster, with the best evidence of its needs. */
+    static final Comparator<Sighting> BEST_EXAMPLE = Comparator.comparing(Sighting::exposure)
             .thenComparing(Sighting::risk)
             .thenComparing(Sighting::harm)
             .thenComparing(sighting -> !sighting.needs().shrunk())
@@ -38,54 +35,49 @@ record Sighting(Path campaign, CampaignRun run, Finding finding, Status status) 
         NO_HARM
     }
 
-    /** Returns the failures of a run that do not count against the tested build. */
-    static Stream<Sighting> passingIn(Path campaign, CampaignRun run, Gate gate) {
+    /** Returns all findings of a run. A broken rule of Raft that a release is excused for counts as accepted. */
+    static Stream<Sighting> in(Path campaign, CampaignRun run, Gate gate) {
         return Stream.of(
-                        run.oldFindings().stream().map(found -> new Sighting(campaign, run, found, Status.OLD)),
-                        gate.decide(run).stream()
-                                .filter(decision ->
-                                        decision.passes() && !decision.failure().exceedsLimit())
-                                .map(decision -> of(campaign, run, decision)),
-                        run.excusedFindings().stream()
-                                .map(found -> new Sighting(campaign, run, found, Status.ACCEPTED)))
-                .flatMap(sightings -> sightings);
+                        run.oldFindings().stream().map(listed -> run.findingOf(listed, Status.OLD)),
+                        gate.decide(run).stream().map(run::findingOf),
+                        run.excusedFindings().stream().map(listed -> run.findingOf(listed, Status.ACCEPTED)),
+                        run.undecidedFindings().stream().map(listed -> run.findingOf(listed, Status.UNDECIDED)))
+                .flatMap(findings -> findings)
+                .map(finding -> new Sighting(campaign, run, finding));
     }
 
-    /** Returns the failures with one id in a run, led by the most harmful. */
-    static Sighting of(Path campaign, CampaignRun run, Decision decision) {
-        List<Failure> worstFirst = decision.failures().stream()
-                .sorted(Comparator.comparing(failure -> ClientHarm.of(run.effectOf(failure))))
-                .toList();
-        Failure worst = worstFirst.get(0);
-        Finding finding = new Finding(
-                run.effectOf(worst),
-                1,
-                worst.message(),
-                "",
-                0,
-                worstFirst.stream().skip(1).map(run::effectOf).toList(),
-                worst.bug(),
-                "",
-                worst.comparison(),
-                run.diagnosisOf(worst));
-        return new Sighting(campaign, run, finding, decision.status());
+    /** Returns whether this is a violation that does not count against the tested build. */
+    boolean passes() {
+        return status().passes() && !finding.lead().exceedsLimit();
+    }
+
+    Status status() {
+        return finding.status();
+    }
+
+    /** Returns the failure that has its {@link #anomaly}. */
+    Failure worst() {
+        return finding.failures().stream()
+                .filter(failure -> run.effectOf(failure).equals(anomaly()))
+                .findFirst()
+                .orElse(finding.lead());
     }
 
     /** Returns this sighting, and one for each of its other anomalies, of which it has no schedule. */
     Stream<Sighting> perAnomaly() {
-        Stream<Sighting> others = finding.otherAnomalies().stream()
+        Stream<Sighting> others = finding.anomalies().stream()
+                .skip(1)
                 .map(other -> new Finding(
-                        other,
+                        finding.id(),
+                        finding.target(),
+                        status(),
+                        ClientHarm.rankOf(other),
+                        List.of(worst().withMessage("It came with this failure: " + worst().message())),
+                        Optional.empty(),
+                        List.of(other),
                         1,
-                        "It came with this failure: " + finding.message(),
-                        "",
-                        0,
-                        List.of(),
-                        finding.bug(),
-                        finding.caveat(),
-                        finding.comparison(),
                         finding.diagnosis()))
-                .map(other -> new Sighting(campaign, run, other, status));
+                .map(other -> new Sighting(campaign, run, other));
         return Stream.concat(Stream.of(this), others);
     }
 
@@ -116,11 +108,11 @@ record Sighting(Path campaign, CampaignRun run, Finding finding, Status status) 
     }
 
     boolean explained() {
-        return !finding.bug().isEmpty();
+        return finding.explained();
     }
 
     boolean realTime() {
-        return !run.inLockStep();
+        return !finding.target().inLockStep();
     }
 
     Exposure exposure() {
@@ -128,6 +120,12 @@ record Sighting(Path campaign, CampaignRun run, Finding finding, Status status) 
             return Exposure.NO_HARM;
         }
         return needs().shrunk() && !needs().ownSettings() ? Exposure.OTHER_SETTINGS : Exposure.OWN_SETTINGS;
+    }
+
+    /** Returns whether the same software has had the cause of both. */
+    boolean sharesCauseWith(Sighting other) {
+        return software().equals(other.software())
+                && Finding.group(List.of(this, other), Sighting::finding).size() == 1;
     }
 
     /** Returns whether this was not shrunk, and has the harm and the settings of another that was. */
@@ -141,22 +139,11 @@ record Sighting(Path campaign, CampaignRun run, Finding finding, Status status) 
     }
 
     String system() {
-        return systemOf(run);
-    }
-
-    static String systemOf(CampaignRun run) {
-        return run.request().test().find(TestKey.SYSTEM).orElse(run.target().split("[ ,]", 2)[0]);
+        return finding.target().system();
     }
 
     String software() {
-        return run.canary() ? system() : run.software();
-    }
-
-    /** Returns its schedule, relative to its campaign's directory. */
-    Optional<Path> schedule() {
-        return Optional.of(finding.reproducer())
-                .filter(name -> name.matches("\\w[\\w./-]*"))
-                .map(name -> Path.of(run.directory(), name));
+        return finding.target().software();
     }
 
     /**

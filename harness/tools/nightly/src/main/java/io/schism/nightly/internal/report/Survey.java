@@ -1,11 +1,13 @@
 package io.schism.nightly.internal.report;
 
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.verdict.Status;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BinaryOperator;
@@ -28,7 +30,8 @@ record Survey(List<SurveyedCause> causes, long knownBugs, long unexplained, List
     static Survey of(Path directory, List<CampaignRun> runs, EarlierCampaigns earlier, Gate gate) {
         Collection<Sighting> before = earlier.campaigns().stream()
                 .flatMap(campaign -> campaign.runs().stream()
-                        .flatMap(run -> Sighting.passingIn(directory.resolveSibling(campaign.name()), run, gate)))
+                        .flatMap(run -> Sighting.in(directory.resolveSibling(campaign.name()), run, gate)))
+                .filter(Sighting::passes)
                 .collect(Collectors.toMap(
                         old -> List.of(old.gist(), old.run().build()),
                         old -> old,
@@ -40,11 +43,11 @@ record Survey(List<SurveyedCause> causes, long knownBugs, long unexplained, List
         boolean allRead = earlier.warnings().isEmpty();
         Set<String> surveyed = earlier.runs().stream()
                 .filter(run -> allRead && !run.canary() && !run.inconclusive())
-                .map(Sighting::systemOf)
+                .map(run -> run.tested().system())
                 .collect(Collectors.toSet());
         List<String> systems = runs.stream()
                 .filter(run -> !run.canary())
-                .map(Sighting::systemOf)
+                .map(run -> run.tested().system())
                 .distinct()
                 .sorted()
                 .toList();
@@ -52,13 +55,20 @@ record Survey(List<SurveyedCause> causes, long knownBugs, long unexplained, List
                 .filter(run -> !run.build().isEmpty())
                 .map(Survey::buildOf)
                 .collect(Collectors.toSet());
+        Map<Boolean, List<Sighting>> passing = runs.stream()
+                .flatMap(run -> Sighting.in(directory, run, gate))
+                .filter(sighting -> !sighting.finding().lead().exceedsLimit())
+                .collect(Collectors.partitioningBy(Sighting::passes));
+        List<Sighting> counting = passing.getOrDefault(false, List.of());
         // An unshrunk failure that nothing explains would linger after a later campaign has found its cause.
         Stream<Sighting> remembered = before.stream()
                 .filter(old -> builds.contains(buildOf(old.run())))
-                .filter(old -> old.explained() || old.needs().shrunk() || old.realTime());
-        List<List<Sighting>> groups = SurveyedCause.group(Stream.concat(
-                        runs.stream().flatMap(run -> Sighting.passingIn(directory, run, gate)), remembered)
-                .toList());
+                .filter(old -> old.explained() || old.needs().shrunk() || old.realTime())
+                .filter(old -> counting.stream().noneMatch(old::sharesCauseWith));
+        List<List<Sighting>> groups = Finding.group(
+                Stream.concat(passing.getOrDefault(true, List.of()).stream(), remembered)
+                        .toList(),
+                Sighting::finding);
 
         List<SurveyedCause> causes = groups.stream()
                 .map(group -> SurveyedCause.of(
@@ -68,10 +78,10 @@ record Survey(List<SurveyedCause> causes, long knownBugs, long unexplained, List
                                 .filter(sighting -> sighting.harm() != ClientHarm.NONE
                                         && surveyed.contains(sighting.system())
                                         && before.stream().noneMatch(sighting::repeats))
-                                .min(Comparator.comparing(Sighting::harm).thenComparing(Sighting.URGENCY)),
+                                .min(Comparator.comparing(Sighting::harm).thenComparing(Sighting.BEST_EXAMPLE)),
                         directory,
                         runs))
-                .sorted(SurveyedCause.URGENCY)
+                .sorted(SurveyedCause.ROW_ORDER)
                 .toList();
         List<Sighting> oneOfEach =
                 groups.stream().flatMap(group -> old(group, directory).limit(1)).toList();
@@ -90,11 +100,11 @@ record Survey(List<SurveyedCause> causes, long knownBugs, long unexplained, List
     static List<SurveyedCause> undecided(Path directory, List<CampaignRun> runs) {
         List<Sighting> sightings = runs.stream()
                 .flatMap(run -> run.undecidedFindings().stream()
-                        .map(found -> new Sighting(directory, run, found, Status.UNDECIDED)))
+                        .map(listed -> new Sighting(directory, run, run.findingOf(listed, Status.UNDECIDED))))
                 .toList();
-        return SurveyedCause.group(sightings).stream()
+        return Finding.group(sightings, Sighting::finding).stream()
                 .map(group -> SurveyedCause.of(group, Optional.empty(), directory, runs))
-                .sorted(SurveyedCause.URGENCY)
+                .sorted(SurveyedCause.ROW_ORDER)
                 .toList();
     }
 

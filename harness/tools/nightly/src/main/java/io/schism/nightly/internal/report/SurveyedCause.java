@@ -2,6 +2,7 @@ package io.schism.nightly.internal.report;
 
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.verdict.Diagnosis;
 import io.schism.results.spi.verdict.Status;
@@ -9,16 +10,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonIgnore;
 
 /**
  * The failures of all runs that have one cause, as the outputs of a campaign show them. Immutable.
@@ -31,6 +31,7 @@ import java.util.stream.Stream;
  * @param newHarm whether it has harmed a client in a way that no earlier campaign on its system saw
  * @param accepted whether only a baseline keeps it from counting
  * @param symptoms its anomalies, the most urgent first
+ * @param finding the finding that stands for all
  */
 record SurveyedCause(
         String id,
@@ -42,11 +43,15 @@ record SurveyedCause(
         boolean newHarm,
         boolean accepted,
         Sighting.Exposure exposure,
-        List<Symptom> symptoms) {
-    /** Ranks by harm, and then by how ordinary the needs are. Those of an unshrunk schedule are not known. */
-    static final Comparator<SurveyedCause> URGENCY = Comparator.comparing(SurveyedCause::exposure)
+        List<Symptom> symptoms,
+        @JsonIgnore Finding finding) {
+    /**
+     * The order of the rows: by section and label, then by harm, and then by how ordinary the needs are. Those of an
+     * unshrunk schedule are not known.
+     */
+    static final Comparator<SurveyedCause> ROW_ORDER = Comparator.comparing(SurveyedCause::exposure)
             .thenComparing(SurveyedCause::harm)
-            .thenComparing(cause -> cause.lead().harm)
+            .thenComparing(SurveyedCause::finding, Finding.MOST_HARMFUL)
             .thenComparing(cause -> !cause.lead().needs.shrunk() && !cause.lead().realTime)
             .thenComparing(cause -> cause.lead().needs, Needs.ORDINARY_FIRST)
             .thenComparing(cause -> !cause.lead().realTime)
@@ -59,7 +64,7 @@ record SurveyedCause(
      * @param realTime whether a real-time run had this harm, and not only a search in lock-step
      * @param rate how often this campaign had it, or else which campaign had it last
      * @param evidence why it does not count against the tested build
-     * @param link its schedule, or else a run's report, relative to the campaign's directory; may be empty
+     * @param link its schedule, or else a run's report, within the campaign's directory; empty if this campaign has none
      * @param command the command that replays it
      */
     record Symptom(
@@ -91,46 +96,7 @@ record SurveyedCause(
     }
 
     /**
-     * Groups sightings. Those of a known bug have one cause. Unexplained ones do if they share a {@linkplain
-     * Diagnosis#cause diagnosis} or their leading anomaly, and never join a known bug.
-     */
-    static List<List<Sighting>> group(List<Sighting> sightings) {
-        Map<List<String>, List<Sighting>> byKey = new LinkedHashMap<>();
-        for (Sighting sighting : sightings) {
-            byKey.computeIfAbsent(keysOf(sighting).get(0), first -> new ArrayList<>())
-                    .add(sighting);
-        }
-        List<List<Sighting>> groups = new ArrayList<>();
-        for (List<Sighting> next : byKey.values()) {
-            Set<List<String>> keys = keysOf(next);
-            List<List<Sighting>> related = groups.stream()
-                    .filter(group -> !Collections.disjoint(keys, keysOf(group)))
-                    .toList();
-            groups.removeAll(related);
-            groups.add(Stream.concat(related.stream().flatMap(List::stream), next.stream())
-                    .toList());
-        }
-        return groups;
-    }
-
-    private static Set<List<String>> keysOf(List<Sighting> group) {
-        Set<List<String>> keys = new HashSet<>();
-        group.forEach(sighting -> keys.addAll(keysOf(sighting)));
-        return keys;
-    }
-
-    private static List<List<String>> keysOf(Sighting sighting) {
-        return sighting.explained()
-                ? List.of(List.of(sighting.finding().bug()))
-                : List.of(
-                        List.of(
-                                sighting.software(),
-                                sighting.finding().diagnosis().cause()),
-                        List.of(sighting.software(), sighting.anomaly().id()));
-    }
-
-    /**
-     * Describes one of the {@link #group groups}.
+     * Describes the sightings that have {@linkplain Finding#group one cause}.
      *
      * @param newHarm the worst of its harm that no earlier campaign saw, which then leads the description
      * @param directory the directory of this campaign
@@ -142,7 +108,7 @@ record SurveyedCause(
                 .filter(each -> each.needs().shrunk())
                 .toList();
         Map<Boolean, List<Sighting>> redundant = group.stream()
-                .sorted(Sighting.URGENCY)
+                .sorted(Sighting.BEST_EXAMPLE)
                 .collect(Collectors.partitioningBy(each -> shrunk.stream().anyMatch(each::addsNothingTo)));
         List<Sighting> urgent = new ArrayList<>(newHarm.stream().toList());
         Stream.of(false, true)
@@ -157,7 +123,7 @@ record SurveyedCause(
                 lead.explained() ? "docs/reference/bugs.md#" + lead.finding().bug() : "",
                 urgent.stream().map(Sighting::software).distinct().collect(Collectors.joining(", ")),
                 diagnosis.advice(),
-                newHarm.isPresent() ? lead.harm() : lead.risk(),
+                newHarm.isPresent() && !lead.anomaly().equals(Anomaly.NONLINEARIZABLE) ? lead.harm() : lead.risk(),
                 newHarm.isPresent(),
                 group.stream().allMatch(each -> each.status() == Status.ACCEPTED),
                 lead.exposure(),
@@ -165,7 +131,8 @@ record SurveyedCause(
                         .map(alike -> symptomOf(alike, group, directory, runs))
                         .sorted(Comparator.comparing((Symptom symptom) -> !symptom.anomaly.equals(lead.anomaly()))
                                 .thenComparing(Symptom::harm))
-                        .toList());
+                        .toList(),
+                lead.finding());
     }
 
     private static Symptom symptomOf(
@@ -173,11 +140,18 @@ record SurveyedCause(
         Sighting best = alike.get(0);
         List<Sighting> current =
                 alike.stream().filter(each -> each.campaign().equals(directory)).toList();
-        String link = best.schedule().map(Path::toString).orElse(CampaignReport.report(best.campaign(), best.run()));
+        // The directory of a campaign may be copied without the earlier ones, so no link leaves it.
+        String link = current.stream()
+                .findFirst()
+                .map(own -> own.finding()
+                        .reproducer()
+                        .map(Path::toString)
+                        .orElseGet(() -> CampaignReport.report(directory, own.run())))
+                .orElse("");
         return new Symptom(
                 best.anomaly(),
                 alike.stream()
-                        .flatMap(each -> each.finding().otherAnomalies().stream())
+                        .flatMap(each -> each.finding().anomalies().stream().skip(1))
                         .distinct()
                         .filter(other -> group.stream().map(Sighting::anomaly).noneMatch(other::equals))
                         .toList(),
@@ -185,12 +159,11 @@ record SurveyedCause(
                 best.needs(),
                 group.stream().anyMatch(each -> each.realTime() && each.harm() == best.harm()),
                 current.isEmpty() ? lastSeen(alike) : rate(current, runs),
-                best.finding().message(),
-                best.finding().comparison().describe(),
-                link.isEmpty()
-                        ? ""
-                        : directory.relativize(best.campaign().resolve(link)).toString(),
-                CampaignReport.command(best.campaign(), best.run(), best.schedule()));
+                best.worst().message(),
+                best.worst().comparison().describe(),
+                link,
+                CampaignReport.command(
+                        best.campaign(), best.run(), best.finding().reproducer()));
     }
 
     private static String lastSeen(List<Sighting> earlier) {
@@ -228,6 +201,11 @@ record SurveyedCause(
 
     /** Returns whether a known bug explains it. Otherwise, it could also be an artifact of Schism. */
     boolean explained() {
-        return !report.isEmpty();
+        return finding.explained();
+    }
+
+    /** Returns the command that describes its known bug. */
+    String detailsCommand() {
+        return CampaignReport.detailsCommand(id);
     }
 }

@@ -359,7 +359,9 @@ class GateTest {
                 .extracting(Assessment.Row::verdict)
                 .containsExactly(safety, limits, completeness);
         assertThat(report.verdict().id()).isEqualTo(verdict);
-        assertThat(report.html()).contains("class=\"verdict " + verdict + "\"");
+        boolean harmful = !report.overview().risks().rows().isEmpty();
+        assertThat(report.html())
+                .contains("class=\"verdict " + (exitCode == 0 && harmful ? "unknown" : verdict) + "\"");
         assertThat(CampaignExports.json(report)).contains("\n  \"verdict\" : \"" + verdict + "\"");
         assertThat(CampaignExports.prometheus(report)).contains("schism_campaign_verdict " + exitCode);
         assertThat(CampaignJunit.of(report).contains("<failure")).isEqualTo(exitCode == 1);

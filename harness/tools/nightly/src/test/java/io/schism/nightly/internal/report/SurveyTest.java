@@ -9,6 +9,7 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.report.Overview.Row;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.comparison.ReferenceComparison.Finding;
+import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.Need;
 import io.schism.results.spi.spec.Needs;
@@ -16,9 +17,11 @@ import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.verdict.Diagnosis;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
+import io.schism.results.spi.verdict.Status;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -198,7 +201,7 @@ class SurveyTest {
         startNight();
         search(found("reads", Anomaly.of("G-single-item-realtime"), needs()), found("", BROKEN_RULE, needs()));
         assertThat(report().survey().newHarm()).isEmpty();
-        assertThat(report().html()).contains("class=\"verdict valid\"", "Earlier campaigns saw all of the harm");
+        assertThat(report().html()).contains("Earlier campaigns saw all of the harm");
 
         search(found("acks", Anomaly.LOST_WRITE, needs(Need.STALLED_THREAD)));
 
@@ -272,7 +275,9 @@ class SurveyTest {
 
         SurveyedCause.Symptom remembered = report().survey().causes().get(0).lead();
         assertThat(remembered.rate()).isEqualTo("not in this campaign; last seen in 2027-01-05");
-        assertThat(remembered.link()).isEqualTo("../2027-01-05/runs/explore/1/old.schedule");
+        assertThat(remembered.command()).contains("2027-01-05/runs/explore/1/old.schedule");
+        assertThat(report().html()).doesNotContain("href=\"./../", "href=\"../");
+        assertThat(report().banner()).isEqualTo("unknown");
         assertThat(report().status()).isEqualTo("valid");
 
         startNight();
@@ -280,6 +285,96 @@ class SurveyTest {
         search();
 
         assertThat(report().survey().causes()).isEmpty();
+    }
+
+    @Test
+    void linksToItsOwnRunAlthoughAnEarlierNightHasTheBetterExample() {
+        search(found("reads", Anomaly.STALE_READ, needs()));
+        startNight();
+        search(found("reads", Anomaly.STALE_READ, new Needs(List.of(Need.PAUSE), Map.of(), false)));
+
+        assertThat(report().survey().causes().get(0).lead().link()).isEqualTo("runs/explore/2/old.schedule");
+    }
+
+    @Test
+    void bannerOfTheFirstNightIsGreenOnlyWithoutHarm() {
+        search(found("rule", BROKEN_RULE, needs()));
+        assertThat(report().banner()).isEqualTo("valid");
+
+        search(found("loss", Anomaly.LOST_WRITE, needs()));
+
+        assertThat(report().verdict()).isEqualTo(Verdict.VALID);
+        assertThat(report().banner()).isEqualTo("unknown");
+    }
+
+    @Test
+    void oneCauseHasOneRowAndOneLabelWhetherItIsOldOrNew() {
+        List<Row> rows = new ArrayList<>();
+        for (ReferenceEvidence evidence : List.of(OLD, new ReferenceEvidence.NoReference(), OLD)) {
+            startNight();
+            staleRead("local", evidence);
+
+            Overview overview = report().overview();
+            overview.answers().forEach(answer -> rows.addAll(answer.rows()));
+            assertThat(report().html()).doesNotContain("not in this campaign", "saw only");
+        }
+
+        assertThat(rows)
+                .extracting(row -> row.tag() + ":" + row.harm())
+                .containsExactly(":Stale read", "ongoing:Stale read", ":Stale read");
+    }
+
+    @Test
+    void knownBugHasOneRowForAllEnvironments() {
+        staleRead("local", new ReferenceEvidence.NoReference());
+        staleRead("docker", new ReferenceEvidence.NoReference());
+        staleRead("ssh", OLD);
+
+        assertThat(report().rejected()).hasSize(2);
+        assertThat(report().overview().answers()).flatMap(Overview.Answer::rows).hasSize(1);
+    }
+
+    @Test
+    void pageOffersOnlyRowsAndReferencesThatTheReaderCanOpen() {
+        search();
+        assertThat(report().html()).doesNotContain("Open a row");
+
+        search(found("reads", Anomaly.STALE_READ, needs()));
+
+        assertThat(report().html())
+                .contains("Open a row", "schism replay --list reads")
+                .doesNotContain("docs/reference");
+    }
+
+    @Test
+    void resultHasEachCauseOnceWithItsTargetAndTheNewOneFirst() {
+        search(found("loss", Anomaly.LOST_WRITE, needs()));
+        search(found("loss", Anomaly.LOST_WRITE, needs()));
+        staleRead("local", new ReferenceEvidence.NoReference());
+
+        assertThat(report().result().findings())
+                .extracting(found -> List.of(found.id(), found.status(), found.target()))
+                .containsExactly(
+                        List.of("reads", Status.NEW, new TestTarget(software + ", local", "etcd", software, false)),
+                        List.of("loss", Status.OLD, new TestTarget(software + ", lock-step", "etcd", software, true)));
+    }
+
+    /** Adds a real-time run whose history is not linearizable, because of a bug that causes stale reads. */
+    private void staleRead(String environment, ReferenceEvidence evidence) {
+        KnownBug bug = KnownBug.of("reads", "reads").with("leads-to", "stale-read");
+        Failure failure = new Failure("linearizable", Anomaly.NONLINEARIZABLE, bug.id(), 1, "Old value.")
+                .withComparison(evidence);
+        Diagnosis diagnosis =
+                Diagnosis.of(failure.anomaly(), Optional.of(bug), "", new Needs(List.of(), Map.of(), false));
+        CampaignRun run = SampleRuns.run(++number, "", failure);
+        campaign.add(new CampaignRun(
+                        run.purpose(),
+                        run.request(),
+                        run.execution(),
+                        run.findings(),
+                        new CampaignRun.Explanation("", "", "", "", software, List.of())
+                                .withDiagnoses(Map.of(CampaignRun.keyOf(failure), diagnosis), List.of()))
+                .at(software + ", " + environment, run.directory()));
     }
 
     private static Needs needs(Need... faults) {
