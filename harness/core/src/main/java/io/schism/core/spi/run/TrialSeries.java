@@ -11,7 +11,7 @@ import java.util.function.IntFunction;
 import java.util.function.Predicate;
 
 /**
- * Repeats one test on one build until its caller knows enough. An inconclusive trial is repeated and never counted;
+ * Repeats one test until its caller knows enough. An inconclusive trial is repeated and never counted;
  * after several in a row, the series gives up. Not thread-safe.
  *
  * @param <T> the result of a trial

@@ -6,6 +6,7 @@ import io.schism.base.spi.json.Json;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.run.Replayer;
+import io.schism.core.spi.run.TrialSeries;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.nightly.internal.format.ResumeFiles;
@@ -34,6 +35,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Gathers the evidence on the undecided failures of one real-time run, by playing its faults alternately on the tested
@@ -109,9 +111,12 @@ public final class ReferenceTrials {
     private final Context context;
     private final List<Suspect> suspects = new ArrayList<>();
 
+    /** The replays of the plan in this process, on either build. Each suspect counts them for its own failure. */
+    private final TrialSeries<Replayer.Finding> series =
+            new TrialSeries<>(number -> Optional.of(playTrial()), Function.identity(), MAX_INCONCLUSIVE);
+
     private Optional<RunReproducer> plan;
-    private int replays;
-    private int inconclusiveInARow;
+    private int probes;
 
     /**
      * Prepares the trials of a run.
@@ -151,7 +156,7 @@ public final class ReferenceTrials {
 
     /** Returns the number of replays so far. */
     int replays() {
-        return replays;
+        return probes + series.trials().size();
     }
 
     /** Returns whether these are the trials of a run. */
@@ -217,14 +222,13 @@ public final class ReferenceTrials {
     boolean canContinue() {
         return !undecided().isEmpty()
                 && suspects.stream().noneMatch(each -> StatusRule.of(each.evidence) == Status.NEW)
-                && replays < MAX_REPLAYS
-                && inconclusiveInARow < MAX_INCONCLUSIVE;
+                && series.needsTrial(tally -> replays() >= MAX_REPLAYS);
     }
 
     /** Returns whether a decision is likely soon: the trials have just begun, or a failure is converging. */
     boolean isPromising() {
         return canContinue()
-                && (replays < INITIAL_REPLAYS || undecided().stream().anyMatch(Suspect::isConverging));
+                && (replays() < INITIAL_REPLAYS || undecided().stream().anyMatch(Suspect::isConverging));
     }
 
     /** Returns whether a failure is probably old, or the tested build alone has had it in most of its trials. */
@@ -242,15 +246,19 @@ public final class ReferenceTrials {
      * @throws UsageException if a build rejects the test
      */
     void playNext() {
-        replays++;
         if (plan.isEmpty()) {
             probeExcerpt();
-            return;
+        } else {
+            var unused = series.playOnce();
         }
+    }
+
+    /** Plays the plan on the build whose turn it is. The trial has failed if it shows any undecided failure. */
+    private Replayer.Finding playTrial() {
+        RunReproducer recorded = plan.orElseThrow();
         List<Suspect> open = undecided();
         boolean onReference = open.stream().anyMatch(suspect -> needsReference(suspect.evidence));
-        ReplayedRun replay = onReference ? playOnReference(plan.get()) : playOnBuild(plan.get());
-        inconclusiveInARow++;
+        ReplayedRun replay = onReference ? playOnReference(recorded) : playOnBuild(recorded);
         for (Suspect suspect : open) {
             count(suspect, replay, onReference);
         }
@@ -258,6 +266,10 @@ public final class ReferenceTrials {
         if (!onReference) {
             addFurtherFailures(replay);
         }
+        if (open.stream().anyMatch(suspect -> shows(replay, suspect))) {
+            return Replayer.Finding.FAILED;
+        }
+        return replay.incomplete().isEmpty() ? Replayer.Finding.PASSED : Replayer.Finding.INCONCLUSIVE;
     }
 
     /** A reference that is known to have the failure needs no trial until the tested build repeats it. */
@@ -270,9 +282,10 @@ public final class ReferenceTrials {
      * Selects a short excerpt if it shows every failure. A probe is no trial, because selecting by it biases the rate.
      */
     private void probeExcerpt() {
+        probes++;
         ReplayedRun replay = playOnBuild(reproducer(new Choice(true)));
         Choice choice = new Choice(suspects.stream().allMatch(suspect -> shows(replay, suspect)));
-        if (choice.excerpt || replays == EXCERPT_PROBES) {
+        if (choice.excerpt || probes == EXCERPT_PROBES) {
             AtomicFile.write(options.runs().resolve(Choice.FILE), Json.line(Choice.FORMAT.write(choice)));
             plan = Optional.of(reproducer(choice));
         }
@@ -319,7 +332,6 @@ public final class ReferenceTrials {
             suspect.evidence = before.withTrials(
                     onReference ? before.build() : before.build().plus(failed),
                     onReference ? before.reference().plus(failed) : before.reference());
-            inconclusiveInARow = 0;
         }
     }
 
