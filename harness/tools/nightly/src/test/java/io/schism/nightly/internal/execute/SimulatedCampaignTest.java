@@ -228,6 +228,7 @@ class SimulatedCampaignTest {
     @Test
     void inconclusiveReferenceDecidesNothing() {
         assertStatus("unknown", campaign.run(call -> List.of(call.kind() == Kind.ON_REFERENCE ? INCONCLUSIVE : LOST)));
+        assertThat(campaign.count(Kind.ON_REFERENCE)).as("the trials give up").isEqualTo(4);
     }
 
     @Test
