@@ -198,6 +198,11 @@ class RolesIT {
             a.kill().close();
             a.awaitEvent("started");
             children = ProcessHandle.current().descendants().toList();
+
+            TestResult run = cluster.finish();
+            assertThat(run.directory().resolve("faults.jsonl")).content().contains("a: connections refused", "a: kill");
+            assertThat(run.directory().resolve("verdict.json")).content().contains("4 faults: 4 injected, 4 verified");
+            assertThat(ClusterTest.explanation(run)).doesNotContain("--faults pause", "none injected");
         }
         assertThat(children)
                 .noneMatch(child -> child.info().commandLine().orElse("").contains("InstanceJvm"));

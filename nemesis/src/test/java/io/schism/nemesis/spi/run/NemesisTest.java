@@ -7,6 +7,7 @@ import io.schism.base.spi.thread.Deadline;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.FaultSkippedException;
 import io.schism.nemesis.Impact;
+import io.schism.nemesis.Polling;
 import io.schism.nemesis.Verification;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.simulated.SimulatedCluster;
@@ -63,6 +64,19 @@ class NemesisTest {
                     .startsWith("1 fault: 1 injected, 1 verified, 1 healed, 0 skipped; median injection latency: ")
                     .matches(".* \\d+ ms \\(max \\d+ ms\\)");
             assertThat(nemesis.summary().latencies()).containsKey("scripted");
+        }
+    }
+
+    @Test
+    void doesNotCountAMessageFaultThatMetNoMessage() {
+        try (Nemesis nemesis =
+                new Nemesis(FaultCatalog.standard(), cluster.allControls(), System::nanoTime, events::add)) {
+            int id = nemesis.inject("message", "drop", Map.of());
+            var unused = Polling.until(begun -> begun, () -> kinds(id).contains(Begun.class), SHORT, LONG);
+            nemesis.stop();
+
+            assertThat(nemesis.summary().exercised()).isEmpty();
+            assertThat(nemesis.summary().missedReason(any -> true)).hasValue("no matching message was seen");
         }
     }
 

@@ -32,7 +32,7 @@ public final class ScopeHint {
                 .filter(fault -> faults.stream().noneMatch(had -> had.begun() != null && isOf(fault, had)))
                 .limit(MAX_FAULTS)
                 .toList();
-        String option = run.testName().isPresent() ? " or with the faults " : " or with --faults ";
+        String option = run.commandLine().isEmpty() ? " or with the faults " : " or with --faults ";
         return Optional.of(
                 "To test more, run for longer" + (missing.isEmpty() ? "." : option + String.join(",", missing)));
     }

@@ -58,6 +58,11 @@ public final class Capabilities {
         unprobed.removeAll(wanted);
     }
 
+    /** Returns whether a fault needs something that the system or its adapter has to provide. */
+    public static boolean dependsOnSystem(FaultVariant variant) {
+        return variant.needs().stream().anyMatch(OF_TARGET::contains);
+    }
+
     /** Returns why an item of {@code --faults}, such as {@code pause@leader}, is ruled out; empty if it is not. */
     public Optional<Omission> ruledOut(String fault) {
         if (placement == Placement.ENDPOINTS) {
@@ -80,7 +85,7 @@ public final class Capabilities {
         if (variant.needs().stream().anyMatch(unprobed::contains)) {
             return Optional.empty();
         }
-        boolean ofTarget = variant.needs().isEmpty() || variant.needs().stream().anyMatch(OF_TARGET::contains);
+        boolean ofTarget = variant.needs().isEmpty() || dependsOnSystem(variant);
         return variant.unsupportedReason(controls)
                 .map(reason -> new Omission(ofTarget ? Omission.Cause.TARGET : Omission.Cause.MACHINE, reason));
     }

@@ -12,6 +12,7 @@ import io.schism.api.system.Leadership;
 import io.schism.api.system.SystemOptions;
 import io.schism.base.InputException;
 import io.schism.checkers.UsageException;
+import io.schism.core.internal.faults.Capabilities;
 import io.schism.core.internal.faults.FaultPlanning;
 import io.schism.core.spi.options.Environments;
 import io.schism.core.spi.options.RunConfiguration;
@@ -29,6 +30,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -111,6 +113,23 @@ public final class Doctor {
     /** Like {@link #faults(RunOptions, Consumer)}, on a cluster that is large enough for every fault. */
     public List<DoctorCheck> faultsOfAnySize(RunOptions run, Consumer<String> progress) {
         return faults(hosts.isEmpty() ? run.nodes(5) : run, progress);
+    }
+
+    /**
+     * Returns the reasons, by fault, for which a system with its default settings cannot take faults in any
+     * environment. Asks local nodes, and starts none.
+     */
+    public Map<String, String> lackedBySystem(String name) {
+        Map<String, String> lacked = new LinkedHashMap<>();
+        for (DoctorCheck check : faults(plugins.environments().get(0).name(), name)) {
+            FaultLabel label = FaultLabel.parse(check.name());
+            if (!check.passed()
+                    && !label.variant().isEmpty()
+                    && Capabilities.dependsOnSystem(plugins.faults().variant(label.fault(), label.variant()))) {
+                lacked.put(check.name(), check.message());
+            }
+        }
+        return lacked;
     }
 
     /** Makes later checks of faults assume that the system uses a Raft library whose messages can be decoded. */

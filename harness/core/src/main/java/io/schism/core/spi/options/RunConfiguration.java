@@ -310,6 +310,11 @@ public final class RunConfiguration {
                 find(TestKey.MAX_ERRORS).flatMap(Limits::percentage));
     }
 
+    /** Returns whether a command has started the run, rather than a test in code. */
+    public boolean isOfCommand() {
+        return !commandLine.isEmpty();
+    }
+
     List<String> commandLine() {
         return commandLine;
     }
@@ -373,7 +378,7 @@ public final class RunConfiguration {
         return new SystemOptions(settings(), program(), workload(), images, image(), changesVersions, progress);
     }
 
-    public Optional<String> testName() {
+    Optional<String> testName() {
         return testName;
     }
 }

@@ -101,10 +101,7 @@ final class RealTimeScope {
             all.removeIf(item -> item.id().equals(CheckKind.MESSAGE_FAULTS.id()));
         }
         if (complete) {
-            all.addAll(WorkDone.of(
-                            result,
-                            configuration.workload(),
-                            configuration.testName().isEmpty())
+            all.addAll(WorkDone.of(result, configuration.workload(), configuration.isOfCommand())
                     .items());
             all.addAll(WorkDone.ofGuarantees(result, configuration.workload(), checkers)
                     .items());

@@ -7,6 +7,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.availability.AvailabilityMetrics;
 import io.schism.checkers.spi.stats.StatisticsMetrics;
 import io.schism.checkers.spi.stats.UnexpectedErrors;
+import io.schism.results.spi.result.RunScope;
 import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.Failure;
 import java.time.Duration;
@@ -66,6 +67,18 @@ class LimitsTest {
 
         assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(result.reason()).isEqualTo("harness: the proxy died");
+    }
+
+    @Test
+    void isUnknownIfALimitWasNotMeasured() {
+        CheckResult unmeasured = CheckResult.compose("run", List.of(CheckResult.valid("linearizable", "fine")));
+
+        CheckResult result = LIMITS.addTo(RunScope.add(unmeasured, LIMITS.scope(unmeasured)));
+
+        assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(result.reason()).startsWith("not checked: limit max-p99");
+        assertThat(Assessment.of(result).limits().verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(LIMITS.scope(run(1, 1, 0)).gaps()).isEmpty();
     }
 
     private static List<String> verdicts(CheckResult result) {

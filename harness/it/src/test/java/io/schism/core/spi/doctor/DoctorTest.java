@@ -1,10 +1,14 @@
 package io.schism.core.spi.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.schism.api.environment.DoctorCheck;
 import io.schism.core.spi.plugin.Plugins;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 class DoctorTest {
@@ -31,6 +35,20 @@ class DoctorTest {
                     assertThat(finding.passed()).isFalse();
                     assertThat(finding.message()).contains("/nowhere/etcd", "install etcd");
                 });
+    }
+
+    @Test
+    void asksTheSystemWithTheSettingsOfTheRun() {
+        Doctor doctor = new Doctor(Plugins.installed(), Optional.empty(), List.of());
+        assumeTrue(doctor.faults("local", "etcd").size() > 1, "needs etcd");
+        Predicate<DoctorCheck> messageFault =
+                check -> check.passed() && check.name().startsWith("message:");
+
+        assertThat(doctor.faults("local", "etcd")).anyMatch(messageFault);
+        assertThat(doctor.faultsOfAnySize(
+                        doctor.options("local", "etcd").settings(Map.of("tls", "mutual")), line -> {}))
+                .anyMatch(check -> check.message().contains("encrypted"))
+                .noneMatch(messageFault);
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.schism.api.spi.system.Settings;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.RaftProtocol;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
@@ -209,6 +210,11 @@ public final class TargetResolver {
             doctor.recognizeRaftLibrary(trial.settings(entry.set()), system, progress);
         } else {
             doctor.assumeRaftLibrary();
+            if (!(system instanceof RaftProtocol)) {
+                progress.accept("--list starts no nodes, so it assumes that a run recognizes the Raft library of "
+                        + entry.system()
+                        + "; faults at messages, and at a leader that it does not report, depend on that");
+            }
         }
         List<DoctorCheck> faults = entry.usesImages() || entry.test().has(TestKey.NODES)
                 ? doctor.faults(run, progress)
@@ -233,15 +239,24 @@ public final class TargetResolver {
                         .toList();
     }
 
-    /** Creates a target from the matrix entry alone, assuming that every workload and fault is available. */
+    /** Creates a target from the matrix entry alone, assuming every workload and fault that the user's adapter does not lack. */
     private CampaignTarget unprobed(Entry entry) {
+        Doctor doctor = new Doctor(matrix.plugins(), Optional.empty(), List.of());
+        doctor.assumeRaftLibrary();
+        boolean ofUser =
+                matrix.plugins().userSystems().contains(matrix.plugins().system(entry.system()));
+        Map<String, String> lacked =
+                ofUser && !entry.mayNameExecutables() ? doctor.lackedBySystem(entry.system()) : Map.of();
         List<DoctorCheck> faults = matrix.plugins().faults().families().stream()
-                .flatMap(family -> family.variants().stream()
-                        .map(variant -> new DoctorCheck(
-                                FaultLabel.of(family.name(), variant.name()),
-                                entry.test().has(TestKey.COMPOSE)
-                                        || !variant.needs().contains(Control.SERVICES),
-                                "it needs compose")))
+                .flatMap(family -> family.variants().stream().map(variant -> {
+                    String name = FaultLabel.of(family.name(), variant.name());
+                    boolean lacksServices = !entry.test().has(TestKey.COMPOSE)
+                            && variant.needs().contains(Control.SERVICES);
+                    return DoctorCheck.of(
+                            name,
+                            lacksServices ? Optional.of("it needs compose") : Optional.ofNullable(lacked.get(name)),
+                            variant.summary());
+                }))
                 .toList();
         String version = entry.version().filter(name -> !name.contains("/")).orElse("");
         CampaignTarget target = target(
