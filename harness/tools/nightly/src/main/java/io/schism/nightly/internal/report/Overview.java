@@ -187,10 +187,11 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
      */
     private static String describeNeeds(ClientHarm harm, Anomaly seen, String needs) {
         ClientHarm shown = ClientHarm.of(seen);
-        if (shown == harm) {
+        boolean unspecific = seen.equals(Anomaly.NONLINEARIZABLE);
+        if (shown == harm || (unspecific && harm == ClientHarm.STALE_READ)) {
             return sentence(needs);
         }
-        if (seen.equals(Anomaly.NONLINEARIZABLE)) {
+        if (unspecific) {
             return sentence("the runs saw a history that is not linearizable (" + needs + ")");
         }
         return sentence("this harm is known from its report; the runs saw only "
