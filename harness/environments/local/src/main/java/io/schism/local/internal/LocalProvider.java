@@ -56,7 +56,7 @@ public final class LocalProvider implements EnvironmentProvider, ImpairmentProbe
         List<DoctorCheck> checks = new ArrayList<>();
         checks.add(new DoctorCheck(name(), true, "nodes can run as local processes"));
         checks.add(DoctorCheck.of("clocks", VdsoClocks.probe(), "clock faults are supported"));
-        checks.add(DoctorCheck.of("disks", disksUnsupportedReason(), "disk faults and power loss are supported"));
+        checks.add(DoctorCheck.of("disks", NodeDisks.probe(), "disk faults and power loss are supported"));
         return checks;
     }
 
@@ -72,27 +72,14 @@ public final class LocalProvider implements EnvironmentProvider, ImpairmentProbe
 
     @Override
     public boolean canDelaySyncs() {
-        return disksUnsupportedReason().isEmpty();
-    }
-
-    private static Optional<String> disksUnsupportedReason() {
-        try {
-            Path directory = ScratchFiles.directory("doctor");
-            try (NodeDisks disks = NodeDisks.create(List.of(new Node("n1")), directory)) {
-                return disks.lossUnsupportedReason();
-            } finally {
-                ScratchFiles.remove(directory);
-            }
-        } catch (IOException e) {
-            return Optional.of("cannot use a temporary directory (" + e.getMessage() + "); check java.io.tmpdir");
-        }
+        return NodeDisks.probe().isEmpty();
     }
 
     /** Unmounts the disks that killed runs have left on this machine. */
     @Override
     public Optional<String> clean(Optional<String> run, List<String> hosts, Consumer<String> progress) {
         for (Path mount : NodeDisks.mounts()) {
-            // Mount points have the form RUN/disks/NODE. Ignore case, because container names are lowercase.
+            // Mount points end in RUN/disks/NODE. Ignore case, because container names are lowercase.
             int names = mount.getNameCount();
             if (names > 2
                     && run.map(mount.getName(names - 3).toString()::equalsIgnoreCase)

@@ -40,6 +40,10 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
     private static final Path DEVICE = Path.of("/dev/fuse");
 
     private final Path run;
+
+    /** The temporary directory with the mount points; empty if there are none, or if a {@link Mounter} has them. */
+    private final Optional<Path> scratch;
+
     private final Map<Node, Path> backingDirectories;
     private final Map<Node, Path> mounts = new ConcurrentSkipListMap<>();
     private volatile Tappable.Tap tap = Tappable.Tap.NONE;
@@ -55,11 +59,13 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
 
     private NodeDisks(
             Path run,
+            Optional<Path> scratch,
             Map<Node, Path> backingDirectories,
             @Nullable DiskProcess process,
             Optional<String> mountUnsupportedReason,
             Optional<String> refusal) {
         this.run = run;
+        this.scratch = scratch;
         this.backingDirectories = new ConcurrentSkipListMap<>(backingDirectories);
         this.process = process;
         this.mountUnsupportedReason = mountUnsupportedReason;
@@ -68,14 +74,16 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
 
     /** Returns an instance that reports disk faults and file corruption as unsupported for the given reason. */
     public static NodeDisks unsupported(String reason) {
-        return new NodeDisks(Path.of(""), Map.of(), null, Optional.of(reason), Optional.of(reason));
+        return new NodeDisks(Path.of(""), Optional.empty(), Map.of(), null, Optional.of(reason), Optional.of(reason));
     }
 
     /**
-     * Creates the data directories and mounts the disks.
+     * Creates the data directories and mounts the disks. The mount points are in a temporary directory, as {@code
+     * RUN/disks/NODE} with the name of the run, because Ubuntu's AppArmor profile of {@code fusermount3} refuses most
+     * other places, such as {@code /dev/shm}, {@code /srv} and {@code /var/lib}.
      *
      * @param nodes the cluster members
-     * @param run the run directory; data is stored in {@code data/} and disks are mounted in {@code disks/}
+     * @param run the run directory; data is stored in {@code data/}
      */
     public static NodeDisks create(List<Node> nodes, Path run) {
         Map<Node, Path> backingDirectories = new LinkedHashMap<>();
@@ -89,13 +97,28 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
         Optional<String> mountProblem = mountProblem();
         if (mountProblem.isEmpty()) {
             try {
-                return start(nodes, run, Optional.empty());
+                return start(nodes, run, Optional.of(ScratchFiles.directory("disks")), Optional.empty());
             } catch (FaultException | IOException e) {
                 mountProblem = Optional.of("cannot mount a disk (" + e.getMessage()
-                        + "); run as root, or install fusermount3 (Debian: apt-get install fuse3)");
+                        + "); run as root, or install fusermount3 (Debian: apt-get install fuse3);"
+                        + " if AppArmor confines that, as on Ubuntu, keep java.io.tmpdir in /tmp or your home directory");
             }
         }
-        return new NodeDisks(run, backingDirectories, null, mountProblem, Optional.empty());
+        return new NodeDisks(run, Optional.empty(), backingDirectories, null, mountProblem, Optional.empty());
+    }
+
+    /** Mounts one disk as a run does, and returns why that fails on this machine, or empty. */
+    public static Optional<String> probe() {
+        try {
+            Path directory = ScratchFiles.directory("doctor");
+            try (NodeDisks disks = create(List.of(new Node("n1")), directory)) {
+                return disks.lossUnsupportedReason();
+            } finally {
+                ScratchFiles.remove(directory);
+            }
+        } catch (IOException e) {
+            return Optional.of("cannot use a temporary directory (" + e.getMessage() + "); check java.io.tmpdir");
+        }
     }
 
     /**
@@ -106,13 +129,18 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
      * @param sockets the directory through which the mounter and the {@link KillWatcher} reach the disks' server
      */
     public static NodeDisks handedOver(Path run, Path sockets) throws IOException {
-        return start(List.of(), run, Optional.of(sockets));
+        return start(List.of(), run, Optional.empty(), Optional.of(sockets));
     }
 
-    private static NodeDisks start(List<Node> nodes, Path run, Optional<Path> sockets) throws IOException {
-        Path log = Files.createDirectories(run.resolve("nodes")).resolve("disks.log");
-        NodeDisks disks =
-                new NodeDisks(run, Map.of(), new DiskProcess(sockets, log), Optional.empty(), Optional.empty());
+    private static NodeDisks start(List<Node> nodes, Path run, Optional<Path> scratch, Optional<Path> sockets) throws IOException {
+        DiskProcess process;
+        try {
+            process = new DiskProcess(sockets, Files.createDirectories(run.resolve("nodes")).resolve("disks.log"));
+        } catch (FaultException | IOException e) {
+            scratch.ifPresent(ScratchFiles::removeQuietly);
+            throw e;
+        }
+        NodeDisks disks = new NodeDisks(run, scratch, Map.of(), process, Optional.empty(), Optional.empty());
         try {
             for (Node node : nodes) {
                 disks.mount(node);
@@ -184,7 +212,8 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
     private synchronized void mount(Node node) throws IOException {
         Path data = createData(run, node);
         // The kernel lists a mount under its real path, and one that is not listed is never unmounted.
-        Path mount = Files.createDirectories(run.resolve("disks").resolve(node.name()))
+        Path mount = Files.createDirectories(scratch.map(directory -> directory.resolve(String.valueOf(run.getFileName())))
+                        .orElse(run).resolve("disks").resolve(node.name()))
                 .toRealPath();
         try {
             execute("mount " + node + " " + URLEncoder.encode(data.toString(), StandardCharsets.UTF_8) + " "
@@ -332,6 +361,7 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
             process.close();
         }
         removeMountPoints(mounts);
+        scratch.ifPresent(ScratchFiles::removeQuietly);
     }
 
     private static void removeMountPoints(Map<Node, Path> mounts) {

@@ -47,6 +47,8 @@ final class CallRewriter {
             Type.getInternalName(VirtualForkJoinPool.class),
             "java/io/FileOutputStream",
             Type.getInternalName(VirtualFileOutputStream.class),
+            "java/io/FileWriter",
+            Type.getInternalName(VirtualFileWriter.class),
             "java/io/RandomAccessFile",
             Type.getInternalName(VirtualRandomAccessFile.class));
 
@@ -444,8 +446,8 @@ final class CallRewriter {
             if (unseeded) {
                 call(SYSTEM_CALLS, "seed", "()J");
             }
-            super.visitMethodInsn(
-                    Opcodes.INVOKESPECIAL, substitute(owner), "<init>", unseeded ? "(J)V" : descriptor, false);
+            String called = unseeded ? "(J)V" : PrinterCalls.openFirst(mv, owner, descriptor);
+            super.visitMethodInsn(Opcodes.INVOKESPECIAL, substitute(owner), "<init>", called, false);
             if (newResources > 0 && RESOURCES.contains(owner)) {
                 newResources--;
                 created();
@@ -477,6 +479,9 @@ final class CallRewriter {
             if (bootstrap.getOwner().equals("java/lang/invoke/LambdaMetafactory")
                     && arguments[1] instanceof Handle target
                     && target.getTag() != Opcodes.H_INVOKESPECIAL) {
+                if (target.getTag() == Opcodes.H_NEWINVOKESPECIAL) {
+                    rewritten[1] = new Handle(target.getTag(), substitute(target.getOwner()), "<init>", target.getDesc(), false);
+                }
                 find(target.getTag() == Opcodes.H_INVOKESTATIC, target.getOwner(), target.getName(), target.getDesc())
                         .filter(found -> !found.takesNode())
                         .ifPresent(found -> {

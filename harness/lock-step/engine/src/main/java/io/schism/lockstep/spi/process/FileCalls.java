@@ -245,6 +245,73 @@ public final class FileCalls {
     }
 
     @Replaces(Files.class)
+    public static Path createTempFile(
+            Path directory, @Nullable String prefix, @Nullable String suffix, FileAttribute<?>... attributes)
+            throws IOException {
+        return diskOf(directory) == null
+                ? Files.createTempFile(directory, prefix, suffix, attributes)
+                : createFile(unusedName(directory, prefix, Objects.requireNonNullElse(suffix, ".tmp")), attributes);
+    }
+
+    @Replaces(File.class)
+    public static File createTempFile(String prefix, @Nullable String suffix, @Nullable File directory)
+            throws IOException {
+        return directory == null || diskOf(directory.toPath()) == null
+                ? File.createTempFile(prefix, suffix, directory)
+                : createTempFile(directory.toPath(), prefix, suffix).toFile();
+    }
+
+    @Replaces(Files.class)
+    public static Path createTempDirectory(Path directory, @Nullable String prefix, FileAttribute<?>... attributes)
+            throws IOException {
+        return diskOf(directory) == null
+                ? Files.createTempDirectory(directory, prefix, attributes)
+                : createDirectory(unusedName(directory, prefix, ""), attributes);
+    }
+
+    /** Draws from the process's seed, so that a replay has the same name. */
+    private static Path unusedName(Path directory, @Nullable String prefix, String suffix) {
+        Path path = directory.resolve(
+                Objects.requireNonNullElse(prefix, "") + Long.toUnsignedString(SystemCalls.seed()) + suffix);
+        return exists(path) ? unusedName(directory, prefix, suffix) : path;
+    }
+
+    @Replaces(Files.class)
+    public static Path copy(Path source, Path target, CopyOption... options) throws IOException {
+        boolean copiesLink = Files.isSymbolicLink(source) && List.of(options).contains(LinkOption.NOFOLLOW_LINKS);
+        if (diskOf(target) == null || copiesLink || (exists(target) && Files.isSameFile(source, target))) {
+            return Files.copy(source, target, options);
+        }
+        if (Files.isDirectory(source)) {
+            makeRoom(target, options);
+            return createDirectory(target);
+        }
+        try (InputStream in = newInputStream(source)) {
+            copy(in, target, options);
+        }
+        return target;
+    }
+
+    @Replaces(Files.class)
+    public static long copy(InputStream in, Path target, CopyOption... options) throws IOException {
+        if (diskOf(target) == null) {
+            return Files.copy(in, target, options);
+        }
+        makeRoom(target, options);
+        try (OutputStream out = newOutputStream(target, StandardOpenOption.CREATE_NEW)) {
+            return in.transferTo(out);
+        }
+    }
+
+    /** Deletes the target of a copy or a move. Like the JDK, which replaces it in two system calls. */
+    private static void makeRoom(Path target, CopyOption... options) throws IOException {
+        if (exists(target) && !List.of(options).contains(StandardCopyOption.REPLACE_EXISTING)) {
+            throw new FileAlreadyExistsException(target.toString());
+        }
+        deleteIfExists(target);
+    }
+
+    @Replaces(Files.class)
     public static Path createDirectory(Path path, FileAttribute<?>... attributes) throws IOException {
         InProcessDisk disk = diskOf(path);
         if (disk == null || exists(path)) {
@@ -307,12 +374,8 @@ public final class FileCalls {
             disk.syncAll();
             return Files.move(source, target, options);
         }
-        if (exists(target) && !List.of(options).contains(StandardCopyOption.ATOMIC_MOVE)) {
-            if (!List.of(options).contains(StandardCopyOption.REPLACE_EXISTING)) {
-                throw new FileAlreadyExistsException(target.toString());
-            }
-            // Like the JDK, which replaces the target in two system calls.
-            disk.delete(target);
+        if (!List.of(options).contains(StandardCopyOption.ATOMIC_MOVE)) {
+            makeRoom(target, options);
         }
         disk.rename(source, target);
         return target;
