@@ -217,7 +217,7 @@ final class DiskFaultCleanupIT {
 
     private List<String> mounts() {
         return FuseMounts.all().stream()
-                .filter(mount -> mount.startsWith(runs) || mount.toString().contains(name()))
+                .filter(mount -> mount.toString().toLowerCase(Locale.ROOT).contains(name()))
                 .map(Path::toString)
                 .toList();
     }

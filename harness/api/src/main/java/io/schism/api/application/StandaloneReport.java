@@ -1,5 +1,13 @@
 package io.schism.api.application;
 
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.spi.check.Harm;
+import io.schism.results.spi.verdict.Status;
+import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.result.Result;
+import io.schism.results.spi.result.Opening;
+import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.TestTarget;
 import io.schism.api.application.CasePlayer.Counterexample;
 import io.schism.api.application.ReplicaFailure.Category;
 import io.schism.api.spi.request.RequestOutcomes;
@@ -13,14 +21,11 @@ import java.util.stream.Collectors;
 
 /** The result of a {@link StandaloneCheck}. Its {@link #toString} is the text for the user. Immutable. */
 public final class StandaloneReport {
-    /** The cases with three or more successful commands that a valid verdict needs. */
-    static final int MIN_DEEP_CASES = 100;
-
     /** A request is rare if it succeeds in fewer than one of this many attempts. */
     private static final int RARE = 10;
 
     private final List<ReplicaFailure> failures;
-    private final List<String> unknownReasons;
+    private final Result result;
     private final Optional<Throwable> cause;
     private final List<String> lines = new ArrayList<>();
 
@@ -30,21 +35,29 @@ public final class StandaloneReport {
                 .map(group -> group.stream().map(Counterexample::failure).toList())
                 .toList();
         failures = groups.stream().flatMap(List::stream).toList();
-        unknownReasons = stopped.map(reason -> List.of(String.valueOf(reason.getMessage())))
-                .orElseGet(() -> failures.isEmpty() ? gaps(application, search) : List.of());
+        result = new Result(
+                !failures.isEmpty() ? Verdict.INVALID : stopped.isPresent() ? Verdict.UNKNOWN : Verdict.VALID,
+                stopped.map(reason -> String.valueOf(reason.getMessage())).orElse(""),
+                groups.stream().map(group -> findingOf(application, group)).toList(),
+                failures.isEmpty() && stopped.isEmpty()
+                        ? StandaloneScope.of(application, search)
+                        : StandaloneScope.exclusions(search));
         cause = failures.stream()
                 .flatMap(failure -> failure.thrown().stream())
                 .findFirst()
                 .or(() -> stopped.map(Throwable::getCause));
 
-        lines.add(verdict().name() + "  " + application.name() + " on "
+        Opening opening = Opening.of(result);
+        lines.add(opening.title() + "  " + application.name() + " on "
                 + application.library().name() + " without a cluster, seed " + seed);
         describeFailures(groups, search.found(), seed);
-        lines.addAll(unknownReasons);
+        if (!opening.reason().isEmpty()) {
+ lines.add(opening.reason());
+}
         if (search.counts().cases > 0) {
             describeDepth(application, search.counts());
-            describeExclusions(search);
         }
+        opening.gaps().forEach(gap -> addRow("not checked", gap));
         if (failures.isEmpty() && search.outOfTime()) {
             addRow("stopped", "at the time limit; for more cases, use .check().timeLimit(...).verify()");
         }
@@ -67,10 +80,7 @@ public final class StandaloneReport {
      * succeeded, or fewer than 100 cases had three successful commands.
      */
     public Verdict verdict() {
-        if (!failures.isEmpty()) {
-            return Verdict.INVALID;
-        }
-        return unknownReasons.isEmpty() ? Verdict.VALID : Verdict.UNKNOWN;
+        return result.verdict();
     }
 
     /**
@@ -85,19 +95,19 @@ public final class StandaloneReport {
         return cause;
     }
 
-    private static List<String> gaps(Application<?> application, StandaloneSearch search) {
-        CheckCounts counts = search.counts();
-        List<String> gaps = new ArrayList<>(counts.outcomes().neverSucceeded(application.requestNames()));
-        if (!counts.stateChanged && application.queryNames().isEmpty()) {
-            gaps.add("no command changed a compared field, and there are no queries;"
-                    + " add one, or select the state with state(...)");
-        }
-        if (counts.deepCases < MIN_DEEP_CASES) {
-            gaps.add("too few cases: " + counts.deepCases + " had at least " + CheckCounts.DEEP
-                    + " successful commands, and a valid verdict needs " + MIN_DEEP_CASES + "; raise .check()."
-                    + (search.outOfTime() ? "timeLimit(...)" : "cases(...)"));
-        }
-        return gaps;
+    /** All have the same harm, so that they stay in the order of their categories. */
+    private static Finding findingOf(Application<?> application, List<ReplicaFailure> group) {
+        String library = application.library().name();
+        return new Finding(
+                group.get(0).id(),
+                new TestTarget(application.name() + " on " + library, application.name(), library, false),
+                Status.NEW,
+                Harm.WRONG_RESULT,
+                group.stream()
+                        .map(failure -> new Failure(
+                                "application", Anomaly.of(failure.category().name().toLowerCase(Locale.ROOT)), "", 1, failure.message()))
+                        .toList(),
+                Optional.empty());
     }
 
     private void describeFailures(List<List<ReplicaFailure>> groups, Counterexamples found, long seed) {
@@ -174,27 +184,6 @@ public final class StandaloneReport {
                 .collect(Collectors.joining(", "));
         if (failures.isEmpty() && !rare.isEmpty()) {
             addRow("rarely", rare + "; if they need earlier commands, give those to .check().setUp(...)");
-        }
-    }
-
-    private void describeExclusions(StandaloneSearch search) {
-        if (!search.excludedFields().isEmpty()) {
-            addRow("not checked", "what differs before any command: " + String.join(", ", search.excludedFields()));
-        }
-        if (!failures.isEmpty()) {
-            return;
-        }
-        if (search.counts().installs == 0) {
-            addRow("not checked", "installing snapshots: in these cases, the leader had none to send");
-        }
-        if (!search.externalState().isEmpty()) {
-            addRow(
-                    "not checked",
-                    "the files or databases of " + StateFields.abbreviate(String.join(", ", search.externalState()))
-                            + "; return their content from state(...)");
-        }
-        if (!search.counts().stateChanged) {
-            addRow("not checked", "the state: no command changed a compared field; select it with state(...)");
         }
     }
 

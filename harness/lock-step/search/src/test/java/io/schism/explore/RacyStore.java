@@ -1,5 +1,6 @@
 package io.schism.explore;
 
+import java.io.File;
 import io.schism.lockstep.EmbeddedNode;
 import io.schism.lockstep.toy.ToyStore;
 import io.schism.statemachine.KeyValueStateMachine;
@@ -49,8 +50,19 @@ public class RacyStore extends ToyStore {
 
         private void save(String text, boolean inPlace) throws IOException {
             if (bug.equals("bypass")) {
-                try (FileWriter out = new FileWriter(file.toFile(), StandardCharsets.UTF_8)) {
-                    out.write(text);
+                try (FileOutputStream out = FileOutputStream.class.getConstructor(File.class).newInstance(file.toFile())) {
+                    out.write(text.getBytes(StandardCharsets.UTF_8));
+                } catch (ReflectiveOperationException e) {
+                    throw new IOException(e);
+                }
+                return;
+            }
+            if (bug.startsWith("unsynced-") || bug.startsWith("synced-")) {
+                FileWriters.write(bug.substring(bug.indexOf('-') + 1), file, text);
+                for (Path synced : bug.startsWith("synced-") ? List.of(file, file.getParent()) : List.<Path>of()) {
+                    try (FileChannel channel = FileChannel.open(synced)) {
+                        channel.force(true);
+                    }
                 }
                 return;
             }

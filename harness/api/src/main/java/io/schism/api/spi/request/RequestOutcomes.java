@@ -1,5 +1,9 @@
 package io.schism.api.spi.request;
 
+import java.util.function.Predicate;
+import io.schism.results.spi.result.Scope;
+import io.schism.results.spi.result.ScopeItem;
+import io.schism.results.spi.result.Omission;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -49,6 +53,23 @@ public record RequestOutcomes(Map<String, Long> successes, Map<String, String> r
                 .filter(name -> successesOf(name) == 0)
                 .map(name -> name + " never succeeded: " + explain(name))
                 .toList();
+    }
+
+    /**
+     * Returns one item for each of these requests, which needs a success.
+     *
+     * @param hadChance whether the test has run long enough to blame the generator of a request that was never sent
+     */
+    public Scope scope(List<String> names, Predicate<String> hadChance) {
+        return new Scope(names.stream()
+                .map(name -> ScopeItem.checked(ScopeItem.Kind.WORK, "successes of " + name, successesOf(name))
+                        .requested()
+                        .because(
+                                Omission.Cause.NOT_REACHED,
+                                rejections.containsKey(name) || errors.containsKey(name) || hadChance.test(name)
+                                        ? name + " never succeeded: " + explain(name)
+                                        : "the test ended before it was sent; run for longer"))
+                .toList());
     }
 
     private String explain(String name) {

@@ -471,7 +471,7 @@ class JraftContractTest {
     }
 
     private static void assertValid(StateMachineFactory<JraftBank> factory) {
-        assertThat(check(factory).verify().toString()).doesNotContain("not checked");
+        assertThat(check(factory).verify().toString()).doesNotContain("installing snapshots");
     }
 
     private static void assertUnlinked(StateMachineFactory<JraftBank> factory) {

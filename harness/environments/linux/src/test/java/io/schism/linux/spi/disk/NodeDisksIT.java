@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.schism.base.spi.file.TemporaryDirectory;
 import io.schism.api.Await;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.linux.Requires;
@@ -54,6 +55,7 @@ final class NodeDisksIT {
         try (NodeDisks disks = NodeDisks.create(List.of(N1, N2), run)) {
             Path first = disks.data(N1).orElseThrow();
             Path second = disks.data(N2).orElseThrow();
+            assertThat(mounts()).containsExactlyInAnyOrder(first, second);
             assertLosesUnsyncedWrites(disks, first.resolve("file"));
             try (ActiveDiskImpairment full = disks.impair(N1, new DiskImpairment.Full())) {
                 assertThatThrownBy(() -> Files.writeString(first.resolve("more"), "x"))
@@ -70,9 +72,26 @@ final class NodeDisksIT {
             assertThat(Files.exists(second.resolve("x".repeat(300)))).isFalse();
             assertThat(disks.internalFailure().orElseThrow().message()).startsWith("the disk of n2 failed");
         }
-        assertThat(FuseMounts.all()).noneMatch(mount -> mount.startsWith(run));
-        assertThat(run.resolve("disks")).doesNotExist();
+        assertThat(mounts()).isEmpty();
         assertThat(run.resolve("data").resolve("n2").resolve("more")).hasContent("x");
+    }
+
+    /** Ubuntu's AppArmor profile of fusermount3 allows the temporary directory, and few others. */
+    @Test
+    void mountsInATemporaryDirectoryOfItsOwnAndRemovesIt() throws Exception {
+        Requires.fuse();
+        TemporaryDirectory around;
+        try (NodeDisks disks = NodeDisks.create(List.of(N1), run)) {
+            around = TemporaryDirectory.around(disks.data(N1).orElseThrow()).orElseThrow();
+            assertThat(around.path()).hasParent(Path.of(System.getProperty("java.io.tmpdir")));
+        }
+        assertThat(around.path()).doesNotExist();
+    }
+
+    private List<Path> mounts() {
+        return FuseMounts.all().stream()
+                .filter(mount -> mount.resolve("../..").normalize().endsWith(run.getFileName()))
+                .toList();
     }
 
     @Test
@@ -276,7 +295,8 @@ final class NodeDisksIT {
         String steps = setUp + " && mkfifo out && { " + asNobody
                 + " --inh-caps=+dac_read_search --ambient-caps=+dac_read_search \"$@\" > out & }"
                 + " && head -n 1 out && grep -c ' fuse.schism .*user_id=65534' /proc/self/mounts"
-                + " && " + asNobody + " sh -c 'echo written > disks/n2/file' && cat data/n2/file"
+                + " && " + asNobody + " sh -c 'echo written > $0/file' $(grep -o '/[^ ]*/" + run.getFileName() + "/disks/n2' /proc/self/mounts)"
+ + " && cat data/n2/file"
                 + "; kill -9 $!; while grep -q user_id=65534 /proc/self/mounts; do sleep 0.1; done";
         List<String> command = new ArrayList<>(List.of("unshare", "-m", "sh", "-c", steps, "sh"));
         command.addAll(killableHarness());
@@ -453,9 +473,9 @@ final class NodeDisksIT {
         assertThat(harness.inputReader(StandardCharsets.UTF_8).readLine()).isEqualTo("mounted");
         List<ProcessHandle> servers = harness.descendants().toList();
         assertThat(servers).isNotEmpty();
-        assertThat(FuseMounts.all()).anyMatch(mount -> mount.startsWith(run));
+        Path first = mounts().stream().filter(mount -> mount.endsWith("n1")).findFirst().orElseThrow();
 
-        Process held = new ProcessBuilder("mkdir", run.resolve("disks/n1/held").toString()).start();
+        Process held = new ProcessBuilder("mkdir", first.resolve("held").toString()).start();
         assertThat(harness.inputReader(StandardCharsets.UTF_8).readLine()).isEqualTo("held");
 
         harness.destroyForcibly().waitFor();
@@ -464,7 +484,7 @@ final class NodeDisksIT {
 
         Await.until(
                 "no mount or disk server remains",
-                () -> FuseMounts.all().stream().noneMatch(mount -> mount.startsWith(run))
+                () -> mounts().isEmpty()
                         && servers.stream().noneMatch(ProcessHandle::isAlive));
     }
 }

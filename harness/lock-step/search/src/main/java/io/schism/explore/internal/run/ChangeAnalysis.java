@@ -29,12 +29,6 @@ import java.util.Set;
 
 /** Gathers the {@link ChangeReport} of a search whose builds differ. Not thread-safe. */
 final class ChangeAnalysis {
-    /** How many episodes a change needs to pass. A busy machine may complete only one or two within the time limit. */
-    private static final int MIN_EPISODES = 10;
-
-    /** How many of those must follow the opening scenarios. */
-    private static final int MIN_AFTER_OPENING = 8;
-
     /** How many episodes are all compared. Most differences show in them, and a replay costs about one episode. */
     private static final int FIRST_EPISODES = 100;
 
@@ -52,7 +46,6 @@ final class ChangeAnalysis {
     private final Fixes fixes;
     private final CodeChange code;
     private final ChangeGuide guide;
-    private volatile int minEpisodes = MIN_EPISODES;
     private Optional<SideBySide> failure = Optional.empty();
     private Optional<SavedSchedule> rejected = Optional.empty();
 
@@ -88,7 +81,6 @@ final class ChangeAnalysis {
         if (altersSynchronization) {
             reference.expectOtherSynchronization();
         }
-        minEpisodes = Math.max(MIN_EPISODES, search.openingLength() + MIN_AFTER_OPENING);
         pool.measure(code);
         search.guideBy(differences);
         search.guideBy(guide);
@@ -187,27 +179,6 @@ final class ChangeAnalysis {
     /** Returns the schedule of the difference that fails the run. */
     Optional<SavedSchedule> rejectedDifference() {
         return rejected;
-    }
-
-    /** Returns whether the search has too few episodes for the change to pass. Thread-safe. */
-    boolean needsEpisodes() {
-        return progress.totals().episodes() < minEpisodes;
-    }
-
-    /** Returns the episodes that the change has had after its opening, as a fraction of those that it needs. */
-    double sufficiency() {
-        long opening = (long) minEpisodes - MIN_AFTER_OPENING;
-        return Math.max(0, progress.totals().episodes() - opening) / (double) MIN_AFTER_OPENING;
-    }
-
-    /** Says that the search has too few episodes, unless it was stopped or has ended at a difference. */
-    Optional<String> shortfall() {
-        return Optional.of("the search completed "
-                        + Formats.count(progress.totals().episodes(), "episode") + ", and a change needs " + minEpisodes
-                        + " to pass; allow more time, or use a less busy machine")
-                .filter(reason -> needsEpisodes()
-                        && !progress.stopped()
-                        && unexpectedDifference().isEmpty());
     }
 
     /** Returns why the change cannot pass, although it has no new failure and enough episodes. */

@@ -1,5 +1,7 @@
 package io.schism.explore.internal.run;
 
+import io.schism.results.spi.result.Omission.Cause;
+import io.schism.results.spi.result.ScopeItem.Kind;
 import io.schism.api.spi.process.CrashReport;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.SettingSpace;
@@ -56,7 +58,6 @@ public final class Exploration {
     private final Options options;
 
     private final SearchProgress progress;
-    private final List<String> skipped = new ArrayList<>();
 
     /** Why a search that was to accept old failures had no reference, without which it cannot check logs. */
     private Optional<String> missingReference = Optional.empty();
@@ -100,7 +101,6 @@ public final class Exploration {
      * @param change empty unless there is a reference that differs from the tested build
      * @param accepted in how many episodes the baseline accepted a failure, by its id
      * @param unconfirmed how many failures did not recur with fresh classes
-     * @param missingFeatures what the system lacks of the {@code store} workload in lock-step
      * @param disksUnsupportedReason why no episode had disks, if none could
      * @param skipped what else the search left out, each with its reason
      */
@@ -120,7 +120,6 @@ public final class Exploration {
             Map<String, Long> accepted,
             int unconfirmed,
             InconclusiveEpisodes.Summary inconclusive,
-            List<String> missingFeatures,
             Optional<String> disksUnsupportedReason,
             List<String> skipped) {}
 
@@ -173,10 +172,13 @@ public final class Exploration {
         EpisodePool pool = new EpisodePool(target.lockStep(), target.program(), target.settings(), jobs.lockStep());
         if (keepsSettings) {
             pool.keepSettings();
-            skipped.add("other settings, and the scenarios that need them: not played with --keep-settings");
         }
         SettingSpace variants = pool.settingSpace();
         options.focus().requireSupport(pool.servers(variants.usual()));
+        SearchScope scope = new SearchScope(target, options, progress.totals(), pool.servers(variants.usual()));
+        if (keepsSettings) {
+            scope.skip(Kind.DATA, "other settings, and the scenarios that need them", Cause.NOT_REACHED, "not played with --keep-settings");
+        }
         Reference reference = selectReference(pool, variants.usual());
         requireExtraSteps(pool, variants.usual());
         LockStepRun run = new LockStepRun(target, "explore", options.seed(), pool, variants.usual());
@@ -186,38 +188,36 @@ public final class Exploration {
                         !seeksOld && !(sought.isPresent() && other.build().unchanged()));
         InconclusiveEpisodes inconclusive = new InconclusiveEpisodes(
                 pool, compared, run, progress, options.timeLimit().plus(options.shrinkLimit()));
-        FailureSearch failures = new FailureSearch(target, options, pool, run, progress, inconclusive, sought);
+        FailureSearch failures = new FailureSearch(target, options, pool, run, progress, inconclusive, sought, scope);
         Optional<String> problem = Optional.empty();
         // Closing the pool frees the nodes' memory, which concluding may need.
         try (pool;
                 reference) {
             pool.open(Optional.of(pool.servers(variants.usual())));
-            RandomSearch search = new RandomSearch(pool, options.seed(), selectExtraSteps(pool, variants.usual()));
+            RandomSearch search = new RandomSearch(pool, options.seed(), selectExtraSteps(pool, variants.usual(), scope));
             search.focusOn(options.focus());
-            addScenarios(search, pool);
+            addScenarios(search, pool, scope);
             if (compared.isEmpty()) {
                 failures.searchAlone(search, variants);
             } else {
                 failures.searchAgainst(compared.get(), search, variants);
             }
             inconclusive.finish(failures.found().isEmpty());
-            pool.unmodeledFile()
-                    .ifPresent(file -> skipped.add("power failures for files that bypass the disk model, such as "
-                            + CrashReport.printable(file)));
+            scope.inspectDisks(pool);
         } catch (IOException | InputException | OutOfMemoryError e) {
             // A rejected drawn setting makes the run unknown. After a usage error, a campaign would skip lock-step.
             problem = Optional.of(Heap.exhaustion(e).orElse(String.valueOf(e.getMessage())));
             if (e instanceof InputException mistake
                     && target.application().isPresent()
                     && failures.found().isEmpty()) {
-                var unused = conclude(run, failures, problem);
+                var unused = conclude(run, failures, scope, problem);
                 throw mistake;
             }
         }
         Optional<ChangeReport> change = failures.change().isPresent()
                 ? Optional.of(failures.change().get().store())
                 : Optional.empty();
-        RunOutcome outcome = conclude(run, failures, problem);
+        RunOutcome outcome = conclude(run, failures, scope, problem);
         Optional<FailureStory> lead = failures.found()
                 .flatMap(found -> FailureStory.ofLead(found.example().episode(), outcome.verdict()));
         return new Result(
@@ -240,20 +240,19 @@ public final class Exploration {
                 failures.accepted(),
                 failures.unconfirmed().size(),
                 inconclusive.summary(),
-                StoreLimits.missing(pool.servers(variants.usual())),
                 pool.disksUnsupportedReason(),
-                skipped);
+                scope.skipped());
     }
 
     /** Scenarios have a fixed workload and fixed steps, so a search that restricts either plays none. */
-    private void addScenarios(RandomSearch search, EpisodePool pool) {
+    private void addScenarios(RandomSearch search, EpisodePool pool, SearchScope scope) {
         if (options.extraSteps().isPresent()) {
-            skipped.add("scenarios: not played with --extra-steps");
+            scope.skip(Kind.DATA, "scenarios", Cause.NOT_REACHED, "not played with --extra-steps");
         } else if (!options.focus().equals(SearchFocus.NONE)) {
-            skipped.add("scenarios: not played with --workload");
+            scope.skip(Kind.DATA, "scenarios", Cause.NOT_REACHED, "not played with --workload");
         } else {
             ScenarioGuide guide = new ScenarioGuide(pool, options.voters());
-            guide.unsupportedReason().ifPresent(reason -> skipped.add("scenarios: " + reason));
+            guide.unsupportedReason().ifPresent(reason -> scope.skip(Kind.DATA, "scenarios", Cause.TARGET, reason));
             search.guideBy(guide);
         }
     }
@@ -271,14 +270,14 @@ public final class Exploration {
         }
     }
 
-    private Set<ExtraSteps> selectExtraSteps(EpisodePool pool, Map<String, String> settings) {
+    private Set<ExtraSteps> selectExtraSteps(EpisodePool pool, Map<String, String> settings, SearchScope scope) {
         Map<ExtraSteps, String> unsupported = pool.unsupportedSteps(settings);
         Set<ExtraSteps> selected = EnumSet.allOf(ExtraSteps.class);
         options.extraSteps().ifPresent(selected::retainAll);
         selected.removeAll(unsupported.keySet());
         for (ExtraSteps extra : ExtraSteps.values()) {
             if (!selected.contains(extra)) {
-                skipped.add(extra.id() + ": " + unsupported.getOrDefault(extra, "not in --extra-steps"));
+                scope.skip(Kind.FAULT, extra.id(), unsupported.containsKey(extra) ? Cause.TARGET : Cause.NOT_REACHED, unsupported.getOrDefault(extra, "not in --extra-steps"));
             }
         }
         return selected;
@@ -319,11 +318,14 @@ public final class Exploration {
         }
     }
 
-    private RunOutcome conclude(LockStepRun run, FailureSearch failures, Optional<String> problem) throws IOException {
+    private RunOutcome conclude(LockStepRun run, FailureSearch failures, SearchScope scope, Optional<String> problem) throws IOException {
         List<String> notes = new ArrayList<>(List.of(ScheduleReplay.TIME_NOTE));
         notes.addAll(target.deviations());
         target.deviations().forEach(progress::log);
         Optional<Suspect> found = failures.found();
+        Optional<Hit> unexpected =
+                failures.reproducer().flatMap(saved -> failures.change()).flatMap(ChangeAnalysis::unexpectedDifference);
+        run.declare(found.isPresent() || unexpected.isPresent() ? scope.untilFailure() : scope.whole());
         if (found.isPresent()) {
             problem.ifPresent(reason -> notes.add("the failure was not examined to the end: " + reason));
             return concludeWithFailure(run, found.get(), failures.alsoOnReference(), notes);
@@ -331,9 +333,7 @@ public final class Exploration {
         Optional<FailureListing> withOld = failures.listing()
                 .filter(listing ->
                         options.reference().acceptsOld() && listing.firstOld().isPresent());
-        CheckResult search = resultOfAllEpisodes(failures, problem, withOld.isPresent());
-        Optional<Hit> unexpected =
-                failures.reproducer().flatMap(saved -> failures.change()).flatMap(ChangeAnalysis::unexpectedDifference);
+        CheckResult search = resultOfAllEpisodes(failures, scope, problem, withOld.isPresent());
         if (unexpected.isPresent()) {
             return concludeWithDifference(run, unexpected.get(), search, notes);
         }
@@ -384,31 +384,25 @@ public final class Exploration {
                 Failure::comparison);
     }
 
-    private CheckResult resultOfAllEpisodes(FailureSearch failures, Optional<String> problem, boolean hasOld) {
+    private CheckResult resultOfAllEpisodes(FailureSearch failures, SearchScope scope, Optional<String> problem, boolean hasOld) {
         SearchTotals totals = progress.totals();
         Map<String, Long> accepted = failures.accepted();
         Optional<String> undecided = failures.listing().flatMap(FailureListing::doubt);
-        Optional<String> shortfall = failures.change().flatMap(ChangeAnalysis::shortfall);
         Optional<String> error = problem.or(() -> missingReference)
                 .or(() -> failures.unconfirmed().stream().findFirst());
-        Optional<String> inconclusiveEpisodes = failures.inconclusive().doubt();
-        Optional<String> gap = inconclusiveEpisodes
+        Optional<String> gap = failures.inconclusive().doubt()
                 .or(() -> failures.change().flatMap(ChangeAnalysis::doubt))
-                .or(failures::untestedRequests)
                 .or(() -> sought.map(
                         guarantee -> "the search looked only for violations of " + guarantee + ", and found none"))
                 .or(() -> progress.stopped()
                         ? Optional.of("the search was stopped before its time limit")
                         : Optional.empty());
         Optional<String> doubt = error.or(() -> undecided)
-                .or(() -> inconclusiveEpisodes)
-                .or(() -> shortfall)
                 .or(() -> gap);
-        // Other searches of a campaign can make up for these two, but for nothing else.
+        // Other searches of a campaign can make up for this and for too few episodes, but for nothing else.
         List<String> obstacles = new ArrayList<>();
         if (error.isEmpty() && gap.isEmpty()) {
             undecided.ifPresent(reason -> obstacles.add(ReferenceComparison.UNDECIDED_FAILURE));
-            shortfall.ifPresent(reason -> obstacles.add(ReferenceComparison.TOO_FEW_EPISODES));
         }
         InconclusiveEpisodes.Summary inconclusive = failures.inconclusive().summary();
         boolean isApplication = target.application().isPresent();
@@ -434,7 +428,7 @@ public final class Exploration {
                         inconclusive,
                         totals.cases(),
                         accepted,
-                        failures.change().map(ChangeAnalysis::sufficiency).orElse(1.0),
+                        scope.sufficiency(),
                         obstacles));
     }
 

@@ -44,9 +44,6 @@ import java.util.function.BooleanSupplier;
  * thread-safe.
  */
 final class FailureSearch {
-    /** If a request of an application has not succeeded in this many episodes, its generator is the likely cause. */
-    private static final int EPISODES_FOR_ALL_REQUESTS = 30;
-
     /** How often the reproducer is replayed. */
     private static final int REPLAYS = 3;
 
@@ -56,6 +53,7 @@ final class FailureSearch {
     private final LockStepRun run;
     private final SearchProgress progress;
     private final Optional<String> sought;
+    private final SearchScope scope;
     private final Cutoff running;
     private final Confirmation confirmation;
     private final InconclusiveEpisodes inconclusive;
@@ -83,7 +81,7 @@ final class FailureSearch {
             LockStepRun run,
             SearchProgress progress,
             InconclusiveEpisodes inconclusive,
-            Optional<String> sought) {
+            Optional<String> sought, SearchScope scope) {
         this.target = target;
         this.options = options;
         this.pool = pool;
@@ -91,6 +89,7 @@ final class FailureSearch {
         this.progress = progress;
         this.inconclusive = inconclusive;
         this.sought = sought;
+        this.scope = scope;
         running = new Cutoff(() -> !progress.stopped());
         confirmation = new Confirmation(pool, run, running);
     }
@@ -192,6 +191,7 @@ final class FailureSearch {
                 change = Optional.of(
                         new ChangeAnalysis(target, pool, reference, fixes, run, progress, options.reference()));
                 change.get().attachTo(search);
+ scope.compareChange(search.openingLength());
             }
         }
     }
@@ -210,7 +210,7 @@ final class FailureSearch {
         Duration serialBefore = SerialTime.of(pool);
         Cutoff extended = extendedLimit();
         BooleanSupplier needsEpisodes =
-                () -> progress.totals().episodes() == 0 || (needsEpisodesToPass() && extended.getAsBoolean());
+                () -> progress.totals().episodes() == 0 || (sought.isEmpty() && scope.needsEpisodes() && extended.getAsBoolean());
         try {
             return search.explore(
                     options.voters(),
@@ -221,20 +221,6 @@ final class FailureSearch {
             searchTime = Duration.ofNanos(System.nanoTime() - start);
             serialTime = SerialTime.of(pool).minus(serialBefore);
         }
-    }
-
-    /** Returns whether the search would be unknown only because a busy machine has cut it short. Thread-safe. */
-    private boolean needsEpisodesToPass() {
-        return (untestedRequests().isPresent() && progress.totals().episodes() < EPISODES_FOR_ALL_REQUESTS)
-                || change.filter(ChangeAnalysis::needsEpisodes).isPresent();
-    }
-
-    /** Describes the commands and queries of an application that have succeeded in no episode. Thread-safe. */
-    Optional<String> untestedRequests() {
-        return target.application()
-                .map(application -> progress.totals().requestOutcomes().neverSucceeded(application.requestNames()))
-                .filter(lines -> !lines.isEmpty())
-                .map(lines -> String.join(". ", lines));
     }
 
     /** Counts an episode, and returns its violations that are sought and that the baseline does not accept. */

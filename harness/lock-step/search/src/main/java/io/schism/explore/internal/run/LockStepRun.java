@@ -1,5 +1,7 @@
 package io.schism.explore.internal.run;
 
+import io.schism.results.spi.result.Scope;
+import io.schism.results.spi.result.RunScope;
 import io.schism.api.application.Application;
 import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.base.spi.file.Owned;
@@ -65,6 +67,7 @@ final class LockStepRun {
     private final RunInfo info;
     private final RunDirectory directory;
     private final Map<Path, Owned> schedules = new ConcurrentHashMap<>();
+    private Scope scope = Scope.EMPTY;
 
     /**
      * Creates the directory.
@@ -261,6 +264,11 @@ final class LockStepRun {
                 .verdict(target.baseline(), problem -> {});
     }
 
+    /** Sets the scope with which the run concludes. */
+    void declare(Scope declared) {
+        scope = declared;
+    }
+
     /** Stores an episode, if there is one, with the result of the whole run, and reaches the verdict. */
     RunOutcome conclude(
             Optional<Episode> episode,
@@ -275,7 +283,7 @@ final class LockStepRun {
         } else {
             Files.write(directory.historyFile(), List.of());
         }
-        return checked(episode, result, notes, ended, comparisons).conclude(directory, target.baseline(), line -> {});
+        return checked(episode, RunScope.add(result, scope), notes, ended, comparisons).conclude(directory, target.baseline(), line -> {});
     }
 
     /** Describes the run as ended, with the nodes and the settings of an episode. */

@@ -1,5 +1,9 @@
 package io.schism.explore.internal.run;
 
+import io.schism.results.spi.result.Scope;
+import io.schism.results.spi.result.ScopeItem;
+import io.schism.results.spi.result.CheckKind;
+import io.schism.results.spi.result.Omission;
 import io.schism.api.spi.application.ApplicationCall;
 import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.base.spi.secret.Secrets;
@@ -119,12 +123,21 @@ public final class ScheduleReplay {
             try {
                 pool.open(shape.disks() ? Optional.of(servers) : Optional.empty());
                 played = Optional.of(play(pool, shape));
+                run.declare(scopeOf(pool));
                 old.addAll(ofLibrary(pool, played.get().episode()));
             } catch (IOException e) {
                 problem = Optional.of(String.valueOf(e.getMessage()));
             }
             return conclude(run, played, old, problem);
         }
+    }
+
+    /** A schedule asks for each of its power failures, so one that has spared a file leaves it unchecked. */
+    private static Scope scopeOf(EpisodePool pool) {
+        return new Scope(pool.unmodeledFile().stream()
+                .map(file -> ScopeItem.leftOut(CheckKind.DISK_FAULTS, Omission.Cause.TARGET, SearchScope.describeBypass(file))
+                        .requested())
+                .toList());
     }
 
     /** Returns the violations in an application's episode that are those of its library. */

@@ -83,7 +83,7 @@ class ChangeAnalysisTest {
         Exploration.Result result = new Exploration(target("miscount"), oneEpisode, line -> {}).execute();
 
         assertThat(result.outcome().verdict().verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(result.outcome().verdict().reason()).contains("completed 1 episode, and a change needs 10");
+        assertThat(result.outcome().verdict().reason()).contains("too little was tested: 1 of 10 episodes");
     }
 
     @Test

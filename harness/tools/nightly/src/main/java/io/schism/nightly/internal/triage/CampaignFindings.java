@@ -195,8 +195,14 @@ public final class CampaignFindings {
     /** Adds the episodes and the trials of the other searches to a search that has too few. */
     private CampaignRun completed(CampaignRun search) {
         ReferenceComparison comparison = search.explanation().search();
-        if (comparison == null || !search.inconclusive() || search.hasFailure() || !lacksOnlyEvidence(search)) {
+        if (!search.inconclusive() || search.hasFailure() || !lacksOnlyEvidence(search)
+                || episodes.getOrDefault(search.target(), 0.0) < 1) {
             return search;
+        }
+        String reason = "no new violation, with the evidence of the campaign's other searches; alone, "
+                + search.findings().reason();
+        if (comparison == null) {
+            return search.validBecause(reason);
         }
         List<Finding> old = new ArrayList<>(comparison.old());
         for (Finding finding : comparison.undecided()) {
@@ -206,9 +212,6 @@ public final class CampaignFindings {
             }
             old.add(decided.get());
         }
-        if (episodes.getOrDefault(search.target(), 0.0) < 1) {
-            return search;
-        }
         return search.withSearch(new ReferenceComparison(
                         comparison.reference(),
                         comparison.episodes(),
@@ -217,8 +220,7 @@ public final class CampaignFindings {
                         0,
                         old,
                         List.of()))
-                .validBecause("no new violation, with the evidence of the campaign's other searches; alone, "
-                        + search.findings().reason());
+                .validBecause(reason);
     }
 
     private Optional<Finding> asOld(CampaignRun search, Finding finding) {
