@@ -1,18 +1,18 @@
 package io.schism.api.application;
 
-import io.schism.checkers.Anomaly;
-import io.schism.checkers.spi.check.Harm;
-import io.schism.results.spi.verdict.Status;
-import io.schism.results.spi.verdict.Failure;
-import io.schism.results.spi.result.Result;
-import io.schism.results.spi.result.Opening;
-import io.schism.results.spi.result.Finding;
-import io.schism.results.spi.result.TestTarget;
 import io.schism.api.application.CasePlayer.Counterexample;
 import io.schism.api.application.ReplicaFailure.Category;
 import io.schism.api.spi.request.RequestOutcomes;
 import io.schism.base.spi.text.Formats;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.check.Harm;
+import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.Opening;
+import io.schism.results.spi.result.Result;
+import io.schism.results.spi.result.TestTarget;
+import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -52,8 +52,8 @@ public final class StandaloneReport {
                 + application.library().name() + " without a cluster, seed " + seed);
         describeFailures(groups, search.found(), seed);
         if (!opening.reason().isEmpty()) {
- lines.add(opening.reason());
-}
+            lines.add(opening.reason());
+        }
         if (search.counts().cases > 0) {
             describeDepth(application, search.counts());
         }
@@ -105,7 +105,11 @@ public final class StandaloneReport {
                 Harm.WRONG_RESULT,
                 group.stream()
                         .map(failure -> new Failure(
-                                "application", Anomaly.of(failure.category().name().toLowerCase(Locale.ROOT)), "", 1, failure.message()))
+                                "application",
+                                Anomaly.of(failure.category().name().toLowerCase(Locale.ROOT)),
+                                "",
+                                1,
+                                failure.message()))
                         .toList(),
                 Optional.empty());
     }

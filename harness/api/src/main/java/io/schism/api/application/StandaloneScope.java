@@ -30,10 +30,13 @@ final class StandaloneScope {
     static Scope of(Application<?> application, StandaloneSearch search) {
         CheckCounts counts = search.counts();
         List<ScopeItem> items = new ArrayList<>();
-        items.add(ScopeItem.leftOut(CheckKind.DISK_FAULTS, Cause.NOT_REACHED, "a missing sync shows only in a cluster"));
-        items.add(ScopeItem.checked(Kind.WORK, "cases with " + CheckCounts.DEEP + " successful commands", counts.deepCases)
+        items.add(
+                ScopeItem.leftOut(CheckKind.DISK_FAULTS, Cause.NOT_REACHED, "a missing sync shows only in a cluster"));
+        items.add(ScopeItem.checked(
+                        Kind.WORK, "cases with " + CheckCounts.DEEP + " successful commands", counts.deepCases)
                 .needing(MIN_DEEP_CASES)
-                .because(Cause.NOT_REACHED, "raise .check()." + (search.outOfTime() ? "timeLimit(...)" : "cases(...)")));
+                .because(
+                        Cause.NOT_REACHED, "raise .check()." + (search.outOfTime() ? "timeLimit(...)" : "cases(...)")));
         items.add(ScopeItem.checked(Kind.DATA, "installing snapshots", counts.installs)
                 .because(Cause.NOT_REACHED, "in these cases, the leader had none to send"));
         if (!search.externalState().isEmpty()) {
@@ -51,10 +54,12 @@ final class StandaloneScope {
                                         Cause.TARGET,
                                         "no command changed a compared field, and there are no queries;"
                                                 + " add one, or select the state with state(...)")
-                        : state.because(Cause.TARGET, "no command changed a compared field; select it with state(...)"));
+                        : state.because(
+                                Cause.TARGET, "no command changed a compared field; select it with state(...)"));
         // A request that always fails can be why cases are shallow, so it comes first once they are many.
         boolean manyCases = counts.cases >= MIN_DEEP_CASES;
-        Scope requests = counts.outcomes().scope(application.requestNames(), request -> manyCases && counts.attemptsOf(request) > 0);
+        Scope requests = counts.outcomes()
+                .scope(application.requestNames(), request -> manyCases && counts.attemptsOf(request) > 0);
         Scope rest = new Scope(items).plus(exclusions(search));
         return manyCases ? requests.plus(rest) : rest.plus(requests);
     }

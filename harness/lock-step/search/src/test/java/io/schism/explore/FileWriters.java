@@ -40,9 +40,11 @@ final class FileWriters {
                 }
             }
             case "copy" -> Files.copy(new ByteArrayInputStream(text.getBytes(UTF_8)), path, REPLACE_EXISTING);
-            case "copy-file" -> Files.copy(Files.writeString(path.resolveSibling("next"), text), path, REPLACE_EXISTING);
-            case "temporary" -> Files.move(
-                    Files.writeString(Files.createTempFile(path.getParent(), null, null), text), path, ATOMIC_MOVE);
+            case "copy-file" ->
+                Files.copy(Files.writeString(path.resolveSibling("next"), text), path, REPLACE_EXISTING);
+            case "temporary" ->
+                Files.move(
+                        Files.writeString(Files.createTempFile(path.getParent(), null, null), text), path, ATOMIC_MOVE);
             default -> throw new IllegalArgumentException(way);
         }
     }

@@ -1,11 +1,10 @@
 package io.schism.explore;
 
-import java.io.File;
 import io.schism.lockstep.EmbeddedNode;
 import io.schism.lockstep.toy.ToyStore;
 import io.schism.statemachine.KeyValueStateMachine;
+import java.io.File;
 import java.io.FileOutputStream;
-import java.io.FileWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -50,7 +49,8 @@ public class RacyStore extends ToyStore {
 
         private void save(String text, boolean inPlace) throws IOException {
             if (bug.equals("bypass")) {
-                try (FileOutputStream out = FileOutputStream.class.getConstructor(File.class).newInstance(file.toFile())) {
+                try (FileOutputStream out =
+                        FileOutputStream.class.getConstructor(File.class).newInstance(file.toFile())) {
                     out.write(text.getBytes(StandardCharsets.UTF_8));
                 } catch (ReflectiveOperationException e) {
                     throw new IOException(e);

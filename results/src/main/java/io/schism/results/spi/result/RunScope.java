@@ -89,7 +89,8 @@ public final class RunScope {
      * {@linkplain Scope#obstacle obstacle}.
      */
     public static CheckResult add(CheckResult run, Scope more) {
-        Optional<ScopeItem> obstacle = of(run).plus(more).obstacle();
+        Scope scope = of(run).plus(more);
+        Optional<ScopeItem> obstacle = scope.obstacle();
         List<CheckResult> parts = new ArrayList<>(run.parts().isEmpty() ? List.of(run) : run.parts());
         List<Guarantee> avoided = part(run).map(CheckResult::guarantees).orElse(List.of());
         CheckResult part = CheckResult.of(
@@ -101,8 +102,7 @@ public final class RunScope {
                                 .toList()))
                 .withGuarantees(avoided);
         parts.removeIf(other -> other.checker().equals(NAME));
-        parts.add(obstacle.map(item -> part.withDetails(new Assessment.Obstacles(List.of(item.id()))))
-                .orElse(part));
+        parts.add(obstacle.map(item -> part.withDetails(obstaclesOf(scope))).orElse(part));
         CheckResult whole = (run.parts().isEmpty()
                         ? CheckResult.of(run.checker(), run.verdict(), run.reason(), run.details())
                         : run)
@@ -123,6 +123,15 @@ public final class RunScope {
                 CheckKind.RAFT_RULES,
                 Omission.Cause.TARGET,
                 extent + report.notChecked().get(0));
+    }
+
+    /** Lists all, because a campaign can make up for some, such as {@code too-few-episodes}, and not for others. */
+    private static Assessment.Obstacles obstaclesOf(Scope scope) {
+        return new Assessment.Obstacles(scope.items().stream()
+                .filter(ScopeItem::preventsValid)
+                .map(item ->
+                        (item.kind() == Kind.WORK ? "too-few-" : "") + item.id().replace(' ', '-'))
+                .toList());
     }
 
     private static Optional<CheckResult> part(CheckResult run) {

@@ -1,15 +1,15 @@
 package io.schism.api.spi.request;
 
-import java.util.function.Predicate;
+import io.schism.results.spi.result.Omission;
 import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.result.ScopeItem;
-import io.schism.results.spi.result.Omission;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 
 /**
  * How the commands and queries of an application ended, by name. Immutable.

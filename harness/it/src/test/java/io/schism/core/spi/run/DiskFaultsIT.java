@@ -127,7 +127,9 @@ final class DiskFaultsIT {
     }
 
     private void assertNothingIsLeft(RunOutcome outcome) {
-        assertThat(FuseMounts.all()).noneMatch(mount -> mount.toString().contains("/" + outcome.directory().getFileName() + "/"));
+        assertThat(FuseMounts.all())
+                .noneMatch(mount ->
+                        mount.toString().contains("/" + outcome.directory().getFileName() + "/"));
         assertThat(outcome.directory().resolve("disks")).doesNotExist();
         assertThat(outcome.directory().resolve("data")).doesNotExist();
     }

@@ -154,9 +154,13 @@ class KilledEtcdCampaignIT {
                         .noneMatch(process ->
                                 process.info().commandLine().orElse("").contains(runs.toString())));
         try (Stream<Path> files = Files.walk(runs)) {
- List<Path> names = files.filter(file -> file.endsWith("run.json")).map(file -> file.getParent().getFileName()).toList();
- assertThat(FuseMounts.all()).noneMatch(mount -> names.contains(mount.resolve("../..").normalize().getFileName()));
-}
+            List<Path> names = files.filter(file -> file.endsWith("run.json"))
+                    .map(file -> file.getParent().getFileName())
+                    .toList();
+            assertThat(FuseMounts.all())
+                    .noneMatch(mount ->
+                            names.contains(mount.resolve("../..").normalize().getFileName()));
+        }
         try (Stream<Path> files = Files.walk(runs)) {
             assertThat(files.filter(file -> Stream.of("running.json", ".assignment.json", "data", "disks")
                             .anyMatch(file::endsWith)))

@@ -46,7 +46,9 @@ class StandaloneCheckTest {
                 .startsWith("VALID  bank on ratis without a cluster, seed 1")
                 .containsPattern("160 cases with up to \\d\\d successful commands; 1\\d\\d had at least 3")
                 .containsPattern("with [1-9]\\d+ restarts and [1-9]\\d installed snapshots")
-                .containsOnlyOnce("not checked").contains("not checked  disk faults").doesNotContain("isolation", "time limit", "rarely", "one thread");
+                .containsOnlyOnce("not checked")
+                .contains("not checked  disk faults")
+                .doesNotContain("isolation", "time limit", "rarely", "one thread");
     }
 
     @Test
@@ -55,7 +57,8 @@ class StandaloneCheckTest {
 
         assertThat(check.timeLimit(Duration.ZERO).run().toString())
                 .startsWith("UNKNOWN")
-                .contains("too little was tested", "raise .check().timeLimit(...)", "1 case with").doesNotContain("no request was generated");
+                .contains("too little was tested", "raise .check().timeLimit(...)", "1 case with")
+                .doesNotContain("no request was generated");
     }
 
     @Test

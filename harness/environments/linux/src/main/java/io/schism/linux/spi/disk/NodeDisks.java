@@ -99,9 +99,10 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
             try {
                 return start(nodes, run, Optional.of(ScratchFiles.directory("disks")), Optional.empty());
             } catch (FaultException | IOException e) {
-                mountProblem = Optional.of("cannot mount a disk (" + e.getMessage()
-                        + "); run as root, or install fusermount3 (Debian: apt-get install fuse3);"
-                        + " if AppArmor confines that, as on Ubuntu, keep java.io.tmpdir in /tmp or your home directory");
+                mountProblem = Optional.of(
+                        "cannot mount a disk (" + e.getMessage()
+                                + "); run as root, or install fusermount3 (Debian: apt-get install fuse3);"
+                                + " if AppArmor confines that, as on Ubuntu, keep java.io.tmpdir in /tmp or your home directory");
             }
         }
         return new NodeDisks(run, Optional.empty(), backingDirectories, null, mountProblem, Optional.empty());
@@ -132,10 +133,12 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
         return start(List.of(), run, Optional.empty(), Optional.of(sockets));
     }
 
-    private static NodeDisks start(List<Node> nodes, Path run, Optional<Path> scratch, Optional<Path> sockets) throws IOException {
+    private static NodeDisks start(List<Node> nodes, Path run, Optional<Path> scratch, Optional<Path> sockets)
+            throws IOException {
         DiskProcess process;
         try {
-            process = new DiskProcess(sockets, Files.createDirectories(run.resolve("nodes")).resolve("disks.log"));
+            process = new DiskProcess(
+                    sockets, Files.createDirectories(run.resolve("nodes")).resolve("disks.log"));
         } catch (FaultException | IOException e) {
             scratch.ifPresent(ScratchFiles::removeQuietly);
             throw e;
@@ -212,8 +215,11 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
     private synchronized void mount(Node node) throws IOException {
         Path data = createData(run, node);
         // The kernel lists a mount under its real path, and one that is not listed is never unmounted.
-        Path mount = Files.createDirectories(scratch.map(directory -> directory.resolve(String.valueOf(run.getFileName())))
-                        .orElse(run).resolve("disks").resolve(node.name()))
+        Path mount = Files.createDirectories(
+                        scratch.map(directory -> directory.resolve(String.valueOf(run.getFileName())))
+                                .orElse(run)
+                                .resolve("disks")
+                                .resolve(node.name()))
                 .toRealPath();
         try {
             execute("mount " + node + " " + URLEncoder.encode(data.toString(), StandardCharsets.UTF_8) + " "

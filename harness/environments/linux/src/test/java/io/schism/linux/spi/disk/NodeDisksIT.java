@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.schism.base.spi.file.TemporaryDirectory;
 import io.schism.api.Await;
 import io.schism.api.spi.tap.Tappable;
+import io.schism.base.spi.file.TemporaryDirectory;
 import io.schism.linux.Requires;
 import io.schism.nemesis.control.DiskControl.ActiveDiskImpairment;
 import io.schism.nemesis.control.DiskControl.FileListener.Decision;
@@ -295,8 +295,9 @@ final class NodeDisksIT {
         String steps = setUp + " && mkfifo out && { " + asNobody
                 + " --inh-caps=+dac_read_search --ambient-caps=+dac_read_search \"$@\" > out & }"
                 + " && head -n 1 out && grep -c ' fuse.schism .*user_id=65534' /proc/self/mounts"
-                + " && " + asNobody + " sh -c 'echo written > $0/file' $(grep -o '/[^ ]*/" + run.getFileName() + "/disks/n2' /proc/self/mounts)"
- + " && cat data/n2/file"
+                + " && " + asNobody + " sh -c 'echo written > $0/file' $(grep -o '/[^ ]*/" + run.getFileName()
+                + "/disks/n2' /proc/self/mounts)"
+                + " && cat data/n2/file"
                 + "; kill -9 $!; while grep -q user_id=65534 /proc/self/mounts; do sleep 0.1; done";
         List<String> command = new ArrayList<>(List.of("unshare", "-m", "sh", "-c", steps, "sh"));
         command.addAll(killableHarness());
@@ -473,7 +474,10 @@ final class NodeDisksIT {
         assertThat(harness.inputReader(StandardCharsets.UTF_8).readLine()).isEqualTo("mounted");
         List<ProcessHandle> servers = harness.descendants().toList();
         assertThat(servers).isNotEmpty();
-        Path first = mounts().stream().filter(mount -> mount.endsWith("n1")).findFirst().orElseThrow();
+        Path first = mounts().stream()
+                .filter(mount -> mount.endsWith("n1"))
+                .findFirst()
+                .orElseThrow();
 
         Process held = new ProcessBuilder("mkdir", first.resolve("held").toString()).start();
         assertThat(harness.inputReader(StandardCharsets.UTF_8).readLine()).isEqualTo("held");
@@ -484,7 +488,6 @@ final class NodeDisksIT {
 
         Await.until(
                 "no mount or disk server remains",
-                () -> mounts().isEmpty()
-                        && servers.stream().noneMatch(ProcessHandle::isAlive));
+                () -> mounts().isEmpty() && servers.stream().noneMatch(ProcessHandle::isAlive));
     }
 }

@@ -480,7 +480,8 @@ final class CallRewriter {
                     && arguments[1] instanceof Handle target
                     && target.getTag() != Opcodes.H_INVOKESPECIAL) {
                 if (target.getTag() == Opcodes.H_NEWINVOKESPECIAL) {
-                    rewritten[1] = new Handle(target.getTag(), substitute(target.getOwner()), "<init>", target.getDesc(), false);
+                    rewritten[1] = new Handle(
+                            target.getTag(), substitute(target.getOwner()), "<init>", target.getDesc(), false);
                 }
                 find(target.getTag() == Opcodes.H_INVOKESTATIC, target.getOwner(), target.getName(), target.getDesc())
                         .filter(found -> !found.takesNode())

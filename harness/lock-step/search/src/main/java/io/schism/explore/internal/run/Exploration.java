@@ -1,8 +1,5 @@
 package io.schism.explore.internal.run;
 
-import io.schism.results.spi.result.Omission.Cause;
-import io.schism.results.spi.result.ScopeItem.Kind;
-import io.schism.api.spi.process.CrashReport;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.SettingSpace;
 import io.schism.base.InputException;
@@ -32,6 +29,8 @@ import io.schism.lockstep.spi.schedule.Occurrence;
 import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.ReferenceComparison;
+import io.schism.results.spi.result.Omission.Cause;
+import io.schism.results.spi.result.ScopeItem.Kind;
 import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
@@ -120,6 +119,7 @@ public final class Exploration {
             Map<String, Long> accepted,
             int unconfirmed,
             InconclusiveEpisodes.Summary inconclusive,
+            List<String> missingFeatures,
             Optional<String> disksUnsupportedReason,
             List<String> skipped) {}
 
@@ -177,7 +177,11 @@ public final class Exploration {
         options.focus().requireSupport(pool.servers(variants.usual()));
         SearchScope scope = new SearchScope(target, options, progress.totals(), pool.servers(variants.usual()));
         if (keepsSettings) {
-            scope.skip(Kind.DATA, "other settings, and the scenarios that need them", Cause.NOT_REACHED, "not played with --keep-settings");
+            scope.skip(
+                    Kind.DATA,
+                    "other settings, and the scenarios that need them",
+                    Cause.NOT_REACHED,
+                    "not played with --keep-settings");
         }
         Reference reference = selectReference(pool, variants.usual());
         requireExtraSteps(pool, variants.usual());
@@ -194,7 +198,8 @@ public final class Exploration {
         try (pool;
                 reference) {
             pool.open(Optional.of(pool.servers(variants.usual())));
-            RandomSearch search = new RandomSearch(pool, options.seed(), selectExtraSteps(pool, variants.usual(), scope));
+            RandomSearch search =
+                    new RandomSearch(pool, options.seed(), selectExtraSteps(pool, variants.usual(), scope));
             search.focusOn(options.focus());
             addScenarios(search, pool, scope);
             if (compared.isEmpty()) {
@@ -240,6 +245,7 @@ public final class Exploration {
                 failures.accepted(),
                 failures.unconfirmed().size(),
                 inconclusive.summary(),
+                StoreLimits.missing(pool.servers(variants.usual())),
                 pool.disksUnsupportedReason(),
                 scope.skipped());
     }
@@ -277,7 +283,11 @@ public final class Exploration {
         selected.removeAll(unsupported.keySet());
         for (ExtraSteps extra : ExtraSteps.values()) {
             if (!selected.contains(extra)) {
-                scope.skip(Kind.FAULT, extra.id(), unsupported.containsKey(extra) ? Cause.TARGET : Cause.NOT_REACHED, unsupported.getOrDefault(extra, "not in --extra-steps"));
+                scope.skip(
+                        Kind.FAULT,
+                        extra.id(),
+                        unsupported.containsKey(extra) ? Cause.TARGET : Cause.NOT_REACHED,
+                        unsupported.getOrDefault(extra, "not in --extra-steps"));
             }
         }
         return selected;
@@ -318,7 +328,8 @@ public final class Exploration {
         }
     }
 
-    private RunOutcome conclude(LockStepRun run, FailureSearch failures, SearchScope scope, Optional<String> problem) throws IOException {
+    private RunOutcome conclude(LockStepRun run, FailureSearch failures, SearchScope scope, Optional<String> problem)
+            throws IOException {
         List<String> notes = new ArrayList<>(List.of(ScheduleReplay.TIME_NOTE));
         notes.addAll(target.deviations());
         target.deviations().forEach(progress::log);
@@ -384,21 +395,22 @@ public final class Exploration {
                 Failure::comparison);
     }
 
-    private CheckResult resultOfAllEpisodes(FailureSearch failures, SearchScope scope, Optional<String> problem, boolean hasOld) {
+    private CheckResult resultOfAllEpisodes(
+            FailureSearch failures, SearchScope scope, Optional<String> problem, boolean hasOld) {
         SearchTotals totals = progress.totals();
         Map<String, Long> accepted = failures.accepted();
         Optional<String> undecided = failures.listing().flatMap(FailureListing::doubt);
         Optional<String> error = problem.or(() -> missingReference)
                 .or(() -> failures.unconfirmed().stream().findFirst());
-        Optional<String> gap = failures.inconclusive().doubt()
+        Optional<String> gap = failures.inconclusive()
+                .doubt()
                 .or(() -> failures.change().flatMap(ChangeAnalysis::doubt))
                 .or(() -> sought.map(
                         guarantee -> "the search looked only for violations of " + guarantee + ", and found none"))
                 .or(() -> progress.stopped()
                         ? Optional.of("the search was stopped before its time limit")
                         : Optional.empty());
-        Optional<String> doubt = error.or(() -> undecided)
-                .or(() -> gap);
+        Optional<String> doubt = error.or(() -> undecided).or(() -> gap);
         // Other searches of a campaign can make up for this and for too few episodes, but for nothing else.
         List<String> obstacles = new ArrayList<>();
         if (error.isEmpty() && gap.isEmpty()) {

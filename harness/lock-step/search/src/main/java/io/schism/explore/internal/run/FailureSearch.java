@@ -81,7 +81,8 @@ final class FailureSearch {
             LockStepRun run,
             SearchProgress progress,
             InconclusiveEpisodes inconclusive,
-            Optional<String> sought, SearchScope scope) {
+            Optional<String> sought,
+            SearchScope scope) {
         this.target = target;
         this.options = options;
         this.pool = pool;
@@ -191,7 +192,7 @@ final class FailureSearch {
                 change = Optional.of(
                         new ChangeAnalysis(target, pool, reference, fixes, run, progress, options.reference()));
                 change.get().attachTo(search);
- scope.compareChange(search.openingLength());
+                scope.compareChange(search.openingLength());
             }
         }
     }
@@ -209,8 +210,8 @@ final class FailureSearch {
         long start = System.nanoTime();
         Duration serialBefore = SerialTime.of(pool);
         Cutoff extended = extendedLimit();
-        BooleanSupplier needsEpisodes =
-                () -> progress.totals().episodes() == 0 || (sought.isEmpty() && scope.needsEpisodes() && extended.getAsBoolean());
+        BooleanSupplier needsEpisodes = () -> progress.totals().episodes() == 0
+                || (sought.isEmpty() && scope.needsEpisodes() && extended.getAsBoolean());
         try {
             return search.explore(
                     options.voters(),

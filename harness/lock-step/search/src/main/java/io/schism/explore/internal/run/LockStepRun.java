@@ -1,7 +1,5 @@
 package io.schism.explore.internal.run;
 
-import io.schism.results.spi.result.Scope;
-import io.schism.results.spi.result.RunScope;
 import io.schism.api.application.Application;
 import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.base.spi.file.Owned;
@@ -28,6 +26,8 @@ import io.schism.lockstep.spi.schedule.EpisodeWorkload;
 import io.schism.lockstep.spi.schedule.Occurrence;
 import io.schism.lockstep.spi.schedule.ScheduleFile;
 import io.schism.nemesis.control.Node;
+import io.schism.results.spi.result.RunScope;
+import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.KnownBug;
@@ -283,7 +283,8 @@ final class LockStepRun {
         } else {
             Files.write(directory.historyFile(), List.of());
         }
-        return checked(episode, RunScope.add(result, scope), notes, ended, comparisons).conclude(directory, target.baseline(), line -> {});
+        return checked(episode, RunScope.add(result, scope), notes, ended, comparisons)
+                .conclude(directory, target.baseline(), line -> {});
     }
 
     /** Describes the run as ended, with the nodes and the settings of an episode. */

@@ -1,9 +1,5 @@
 package io.schism.explore.internal.run;
 
-import io.schism.results.spi.result.Scope;
-import io.schism.results.spi.result.ScopeItem;
-import io.schism.results.spi.result.CheckKind;
-import io.schism.results.spi.result.Omission;
 import io.schism.api.spi.application.ApplicationCall;
 import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.base.spi.secret.Secrets;
@@ -28,6 +24,10 @@ import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.Occurrence;
 import io.schism.lockstep.spi.schedule.ScheduleFile;
 import io.schism.lockstep.spi.schedule.ScheduleFile.Line;
+import io.schism.results.spi.result.CheckKind;
+import io.schism.results.spi.result.Omission;
+import io.schism.results.spi.result.Scope;
+import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.run.RecordedCall;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.verdict.Decision;
@@ -135,7 +135,8 @@ public final class ScheduleReplay {
     /** A schedule asks for each of its power failures, so one that has spared a file leaves it unchecked. */
     private static Scope scopeOf(EpisodePool pool) {
         return new Scope(pool.unmodeledFile().stream()
-                .map(file -> ScopeItem.leftOut(CheckKind.DISK_FAULTS, Omission.Cause.TARGET, SearchScope.describeBypass(file))
+                .map(file -> ScopeItem.leftOut(
+                                CheckKind.DISK_FAULTS, Omission.Cause.TARGET, SearchScope.describeBypass(file))
                         .requested())
                 .toList());
     }

@@ -119,7 +119,10 @@ final class SearchScope {
         List<ScopeItem> items = new ArrayList<>(skipped);
         // The kind of check has the same reason.
         items.removeIf(item -> missingDisks
-                .filter(disks -> disks.omission().orElseThrow().detail().equals(item.omission().orElseThrow().detail()))
+                .filter(disks -> disks.omission()
+                        .orElseThrow()
+                        .detail()
+                        .equals(item.omission().orElseThrow().detail()))
                 .isPresent());
         items.add(missingDisks.orElseGet(() -> ScopeItem.checked(
                 Kind.CHECK,
@@ -158,15 +161,18 @@ final class SearchScope {
         }
         return new Scope(items)
                 .plus(target.application()
-                        .map(application ->
-                                totals.requestOutcomes().scope(application.requestNames(), request -> episodes >= minEpisodes))
+                        .map(application -> totals.requestOutcomes()
+                                .scope(application.requestNames(), request -> episodes >= minEpisodes))
                         .orElse(Scope.EMPTY));
     }
 
     private ScopeItem casesOf(ExtraSteps extra) {
         if (extra == ExtraSteps.CRASH_POINTS && missingDisks.isPresent()) {
             return ScopeItem.leftOut(
-                    Kind.FAULT, extra.id(), Cause.TARGET, missingDisks.get().omission().orElseThrow().detail());
+                    Kind.FAULT,
+                    extra.id(),
+                    Cause.TARGET,
+                    missingDisks.get().omission().orElseThrow().detail());
         }
         long cases =
                 switch (extra) {

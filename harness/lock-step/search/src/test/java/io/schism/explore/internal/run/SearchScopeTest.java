@@ -3,17 +3,16 @@ package io.schism.explore.internal.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Verdict;
+import io.schism.core.spi.verdict.Baseline;
 import io.schism.explore.RacyStore;
 import io.schism.explore.internal.search.SearchFocus;
 import io.schism.lockstep.spi.schedule.ClusterShape;
-import io.schism.lockstep.spi.schedule.ExtraSteps;
 import io.schism.lockstep.spi.schedule.ScheduleFile;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.result.RunScope;
 import io.schism.results.spi.result.ScopeText;
 import io.schism.results.spi.verdict.Assessment;
-import io.schism.results.spi.verdict.Baseline;
 import io.schism.results.spi.verdict.RunVerdict;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,26 +32,26 @@ class SearchScopeTest {
 
     @Test
     void oneEpisodeIsUnknown() throws IOException {
-        RunVerdict run = search("none", Duration.ZERO, Set.of());
+        RunVerdict run = search("none", Duration.ZERO);
 
-        assertThat(run.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(run.verdict()).as(run.reason()).isEqualTo(Verdict.UNKNOWN);
         assertThat(run.reason()).contains("1 of 5 episodes", "allow more time");
         assertThat(Assessment.obstacles(run.result())).containsExactly("scope/" + ReferenceComparison.TOO_FEW_EPISODES);
     }
 
     @Test
     void aShortSearchGoesOnUntilItHasEnoughEpisodes() throws IOException {
-        RunVerdict run = search("none", Duration.ofMinutes(5), Set.of());
+        RunVerdict run = search("none", Duration.ofMinutes(5));
 
-        assertThat(run.verdict()).isEqualTo(Verdict.VALID);
+        assertThat(run.verdict()).as(run.reason()).isEqualTo(Verdict.VALID);
         assertThat(ScopeText.without(RunScope.of(run.result()))).isEmpty();
     }
 
     @Test
     void aSearchThatBypassesTheDiskIsValidWithoutDiskFaults() throws IOException {
-        RunVerdict run = search("bypass", Duration.ofMinutes(5), Set.of());
+        RunVerdict run = search("bypass", Duration.ofMinutes(5));
 
-        assertThat(run.verdict()).isEqualTo(Verdict.VALID);
+        assertThat(run.verdict()).as(run.reason()).isEqualTo(Verdict.VALID);
         assertThat(ScopeText.without(RunScope.of(run.result()))).isEqualTo("without disk faults");
     }
 
@@ -61,7 +60,7 @@ class SearchScopeTest {
         assertThat(replay("none").verdict()).isEqualTo(Verdict.VALID);
         RunVerdict run = replay("bypass");
 
-        assertThat(run.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(run.verdict()).as(run.reason()).isEqualTo(Verdict.UNKNOWN);
         assertThat(run.reason()).contains("state bypasses the simulated disk");
     }
 
@@ -74,20 +73,29 @@ class SearchScopeTest {
         return new ScheduleReplay(target(flaw), schedule).execute().outcome().verdict();
     }
 
-    private RunVerdict search(String flaw, Duration shrinkLimit, Set<ExtraSteps> extraSteps) throws IOException {
+    private RunVerdict search(String flaw, Duration shrinkLimit) throws IOException {
         Exploration.Options options = new Exploration.Options(
                 OptionalInt.of(1),
                 Duration.ZERO,
                 shrinkLimit,
                 1,
-                SearchFocus.NONE,
+                SearchFocus.of(Optional.of("append")),
                 ReferenceOptions.of(Optional.empty(), false),
-                Optional.of(extraSteps));
-        return new Exploration(target(flaw), options, line -> {}).execute().outcome().verdict();
+                Optional.of(Set.of()));
+        return new Exploration(target(flaw), options, line -> {})
+                .execute()
+                .outcome()
+                .verdict();
     }
 
     private LockStepTarget target(String flaw) {
         return new LockStepTarget(
-                new RacyStore(), Optional.empty(), Map.of("flaw", flaw), Optional.empty(), Baseline.EMPTY, runs, List.of());
+                new RacyStore(),
+                Optional.empty(),
+                Map.of("flaw", flaw),
+                Optional.empty(),
+                Baseline.EMPTY,
+                runs,
+                List.of());
     }
 }

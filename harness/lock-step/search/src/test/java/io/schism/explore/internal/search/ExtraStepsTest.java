@@ -92,8 +92,10 @@ class ExtraStepsTest {
     @ParameterizedTest
     @CsvSource({"writer", "reference", "print-writer", "print-stream", "formatter", "copy", "copy-file", "temporary"})
     void losesAnUnsyncedFileHoweverItWasWritten(String way) throws IOException {
-        assertThat(play("unsynced-" + way, "write n1; power n1; heal").failures()).isNotEmpty();
-        assertThat(play("synced-" + way, "write n1; power n1 undo=100; heal").failures()).isEmpty();
+        assertThat(play("unsynced-" + way, "write n1; power n1; heal").failures())
+                .isNotEmpty();
+        assertThat(play("synced-" + way, "write n1; power n1 undo=100; heal").failures())
+                .isEmpty();
         assertThat(pool.unmodeledFile()).isEmpty();
     }
 

@@ -195,7 +195,9 @@ public final class CampaignFindings {
     /** Adds the episodes and the trials of the other searches to a search that has too few. */
     private CampaignRun completed(CampaignRun search) {
         ReferenceComparison comparison = search.explanation().search();
-        if (!search.inconclusive() || search.hasFailure() || !lacksOnlyEvidence(search)
+        if (!search.inconclusive()
+                || search.hasFailure()
+                || !lacksOnlyEvidence(search)
                 || episodes.getOrDefault(search.target(), 0.0) < 1) {
             return search;
         }
