@@ -81,7 +81,7 @@ final class FaultPage {
             - `packet:loss` with `--env local` needs Linux 5.12 or later, root and `nft` (`apt-get install nftables`).
             - `freeze` and `memory` need `--env docker`.
             - `cpu-throttle` sets a CPU quota in containers and on SSH hosts. With `--env local` it stops and resumes the process many times a second.
-            - `disk`, `corrupt-file` and `power` need FUSE: `/dev/fuse`, and root or `fusermount3` (`apt-get install fuse3`). Each node then gets its own file system. Containers need `/dev/fuse` only on the engine's machine.
+            - `disk`, `corrupt-file` and `power` need FUSE: `/dev/fuse`, and root or `fusermount3` (`apt-get install fuse3`). Each node then gets its own file system, which is mounted in the temporary directory, where Ubuntu's AppArmor profile of `fusermount3` allows it. Containers need `/dev/fuse` only on the engine's machine.
               `power` discards writes from the last five seconds that were not fsynced. It also [undoes the latest renames and removals](../how-to/sweep-crash-points.md#power-failures), but never tears a page.
               With `disk:full`, every write fails, even to preallocated space.
             - `clock` needs Linux.
