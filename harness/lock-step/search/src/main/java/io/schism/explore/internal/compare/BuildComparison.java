@@ -350,9 +350,12 @@ public final class BuildComparison {
 
     /** Returns the failures so far that are old or undecided, as the status says, the most urgent first. */
     public List<FailureGroup> failures(Status status) {
-        return FailureGroup.byCause(Stream.concat(cleared.values().stream(), suspects.values().stream())
-                .filter(suspect -> decide(suspect) == status)
-                .toList());
+        return FailureGroup.byCause(
+                Stream.concat(cleared.values().stream(), suspects.values().stream())
+                        .filter(suspect -> decide(suspect) == status)
+                        .toList(),
+                status,
+                catalog);
     }
 
     /** Returns the suspects that need examining, starting with those whose schedule the reference has followed. */

@@ -9,6 +9,7 @@ import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.spi.check.Harm;
 import io.schism.core.spi.verdict.BugLookup;
+import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.ScheduleShrinker;
 import io.schism.lockstep.spi.engine.Episode;
@@ -17,12 +18,16 @@ import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.Occurrence;
 import io.schism.lockstep.spi.schedule.ScheduleFile;
 import io.schism.nemesis.control.Node;
+import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.run.NodeEvent;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.Needs;
+import io.schism.results.spi.verdict.Diagnosis;
 import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.Status;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -74,6 +79,27 @@ public final class Catalog {
         return KnownBugs.listedBy(system).stream()
                 .filter(bug -> bug.id().equals(id))
                 .findFirst();
+    }
+
+    /**
+     * Returns failures of a search as a finding, to be grouped and ranked. They all have one target, for which the name
+     * of the system stands.
+     *
+     * @param bug the id of their known bug, or an empty string
+     * @param anomalies starting with that of the example
+     */
+    Finding findingOf(Status status, Hit example, String bug, List<Anomaly> anomalies, int episodes) {
+        Failure failure = example.failure().causedBy(bug);
+        return new Finding(
+                Fingerprint.of(system(), failure),
+                new TestTarget(system(), system(), system(), true),
+                status,
+                Harm.of(anomalies.get(0)),
+                List.of(failure),
+                Optional.empty(),
+                anomalies,
+                episodes,
+                Diagnosis.of(anomalies.get(0), find(bug), version(), new Needs(List.of(), Map.of(), false)));
     }
 
     StepNeeds needs() {

@@ -4,10 +4,12 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.spi.check.Harm;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.lockstep.spi.engine.Cutoff;
+import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.verdict.Diagnosis;
 import io.schism.results.spi.verdict.ReferenceEvidence;
+import io.schism.results.spi.verdict.Status;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,8 +92,8 @@ public final class Diagnoser {
     }
 
     /**
-     * Shrinks the examples of the groups, the most harmful first, and returns their causes: the unexplained ones first,
-     * and then by harm. What the time does not suffice for keeps its unshrunk schedule.
+     * Shrinks the examples of the groups, the most harmful first, and returns their causes, the worst first.
+     * What the time does not suffice for keeps its unshrunk schedule.
      *
      * @param episodes the number of episodes in the search
      * @param perFailure the most time for shrinking one schedule
@@ -115,19 +117,16 @@ public final class Diagnoser {
             }
         }
         return causes.values().stream()
-                .sorted(Comparator.comparing((Cause cause) -> !cause.bug.isEmpty())
-                        .thenComparing(Cause::harm))
+                .sorted(Comparator.comparing(this::findingOf, Finding.WORST_FIRST))
                 .toList();
     }
 
+    private Finding findingOf(Cause cause) {
+        return catalog.findingOf(Status.OLD, cause.example, cause.bug, cause.anomalies, cause.episodes.size());
+    }
+
     private Harm harmOf(FailureGroup group) {
-        Harm seen = Harm.of(group.anomalies().get(0));
-        return Collections.min(List.of(
-                seen,
-                catalog.find(group.bug())
-                        .flatMap(KnownBug::leadsTo)
-                        .map(Harm::of)
-                        .orElse(seen)));
+        return group.finding(Status.OLD, catalog).risk();
     }
 
     /**

@@ -1,13 +1,11 @@
 package io.schism.explore.internal.compare;
 
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.spi.check.Harm;
-import java.util.ArrayList;
+import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.verdict.Status;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -19,11 +17,6 @@ import java.util.stream.Stream;
  * @param members the failures, starting with the one that has the best example
  */
 public record FailureGroup(List<Suspect> members) {
-    /** Unexplained failures come first, then the most harmful, then the most frequent. */
-    private static final Comparator<FailureGroup> URGENCY = Comparator.comparing(FailureGroup::explained)
-            .thenComparing(group -> Harm.of(group.first().example().failure().anomaly()))
-            .thenComparing(group -> -group.episodes().size());
-
     public FailureGroup {
         members = members.stream()
                 .sorted(Comparator.comparing(Suspect::example, Suspect.CLARITY))
@@ -31,22 +24,26 @@ public record FailureGroup(List<Suspect> members) {
     }
 
     /**
-     * Returns one group for each known bug, and one for each unexplained anomaly, the most urgent first. Unexplained
-     * anomalies that occurred in exactly the same episodes share a group, because nothing tells their causes apart.
+     * Returns the {@linkplain Finding#group groups} of failures with one status: the worst first, and then the most
+     * frequent. Unexplained anomalies that occurred in exactly the same episodes share a group, because nothing tells
+     * their causes apart.
      */
-    static List<FailureGroup> byCause(List<Suspect> failures) {
-        Stream<FailureGroup> single = failures.stream().map(failure -> new FailureGroup(List.of(failure)));
-        return merge(merge(single, FailureGroup::anomalies), FailureGroup::episodes)
-                .sorted(URGENCY)
+    static List<FailureGroup> byCause(List<Suspect> failures, Status status, Catalog catalog) {
+        Function<FailureGroup, Finding> finding = group -> group.finding(status, catalog);
+        return Finding.group(
+                        failures,
+                        failure -> finding.apply(new FailureGroup(List.of(failure))),
+                        failure -> List.of(episodesOf(Stream.of(failure))))
+                .stream()
+                .map(FailureGroup::new)
+                .sorted(Comparator.comparing(finding, Finding.WORST_FIRST)
+                        .thenComparing(group -> -group.episodes().size()))
                 .toList();
     }
 
-    private static Stream<FailureGroup> merge(Stream<FailureGroup> groups, Function<FailureGroup, Object> key) {
-        Map<Object, List<Suspect>> merged = new LinkedHashMap<>();
-        groups.forEach(group -> merged.computeIfAbsent(
-                        group.explained() ? group.bug() : key.apply(group), first -> new ArrayList<>())
-                .addAll(group.members));
-        return merged.values().stream().map(FailureGroup::new);
+    Finding finding(Status status, Catalog catalog) {
+        return catalog.findingOf(
+                status, first().example(), bug(), anomalies(), episodes().size());
     }
 
     /** Returns the failure that stands for the group. */

@@ -13,6 +13,7 @@ import io.schism.results.spi.spec.Need;
 import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
+import io.schism.results.spi.verdict.Status;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -161,7 +162,7 @@ class DiagnoserTest {
             }
             return new Diagnoser(catalog, new MinimalSchedules(builds.tested, catalog, cache))
                     .diagnose(
-                            FailureGroup.byCause(new ArrayList<>(old.values())),
+                            FailureGroup.byCause(new ArrayList<>(old.values()), Status.OLD, catalog),
                             100,
                             new Cutoff(() -> deadlineChecks.incrementAndGet() > 0 && hasTime),
                             Duration.ofHours(1),
