@@ -37,6 +37,7 @@
 
 - id: etcd-leases-after-pause
   reason: A paused leader revokes live leases when it resumes
+  workaround-by: client
   description: See [the report](../found/etcd-leases-end-early.md).
   versions: [3.5, 3.6, 3.7.5]
   match:
@@ -62,6 +63,7 @@
 
 - id: etcd-leases-after-stall
   reason: A leader that waited for its disk or a processor revokes live leases when it continues
+  workaround-by: client
   description: >-
     The symptom of `etcd-leases-after-pause`, in a run that does not show the leadership check at work. A custom build
     may have lost that check, so only its reference can tell whether such a failure is new.
@@ -91,6 +93,7 @@
 
 - id: etcd-renewed-while-running-out
   reason: A leader with a slow disk renews a lease that expired while the keep-alive waited
+  workaround-by: client
   versions: [3.5, 3.6, 3.7.5]
   match:
     - anomaly: lease-expired-early
@@ -100,6 +103,7 @@
 
 - id: etcd-lease-ends-early-in-retune
   reason: While the election timeouts of members differ, a lease ends before its granted TTL
+  workaround-by: client
   versions: [3.4, 3.5, 3.6, 3.7.5]
   match:
     - anomaly: lease-expired-early
@@ -171,6 +175,7 @@
 
 - id: etcd-first-event-lacks-previous-value
   reason: The first events of a new watch lack their prev_kv
+  workaround-by: client
   versions: [3.5, 3.6, 3.7.5]
   match:
     - anomaly: wrong-event
@@ -181,6 +186,8 @@
 
 - id: etcd-sorted-stream
   reason: RangeStream with a sort target but no order drops and repeats keys
+  needs: []
+  workaround-by: client
   versions: [3.7, 3.7.5]
   match:
     - anomaly: wrong-list
@@ -191,6 +198,8 @@
 
 - id: etcd-unpinned-stream
   reason: RangeStream with a negative revision mixes revisions
+  needs: []
+  workaround-by: client
   versions: [3.7, 3.7.5]
   match:
     - anomaly: wrong-list
@@ -204,6 +213,8 @@
 
 - id: etcd-negative-revision-in-txn
   reason: A transaction rejects a negative revision as compacted
+  needs: []
+  workaround-by: client
   versions: [3.4, 3.5, 3.6, 3.7.5]
   match:
     - anomaly: latest-revision-rejected
@@ -214,6 +225,7 @@
 
 - id: etcd-stale-empty-txn
   reason: A transaction without steps compares against the member's local state
+  workaround-by: client
   versions: [3.4, 3.5, 3.6, 3.7.5]
   match:
     - anomaly: stale-read
@@ -224,6 +236,8 @@
 
 - id: etcd-early-progress
   reason: On a busy stream, a progress notification overtakes the backlog of a new watch
+  needs: []
+  workaround-by: client
   versions: [3.4, 3.5, 3.6, 3.7.5]
   match:
     - anomaly: wrong-response
@@ -255,6 +269,7 @@
 
 - id: etcd-stale-applied-index
   reason: A member reports its old applied index after a snapshot
+  leads-to: wrong-response
   versions: [3.7, 3.7.5]
   workaround: send a write through another member
   standalone: findings/etcd-stale-applied-index.sh
@@ -268,12 +283,14 @@
 
 - id: etcd-failed-cancel-succeeds
   reason: A failed cancellation of a downgrade reports success
+  leads-to: wrong-response
   versions: [3.7, 3.7.5]
   workaround: repeat the request until the member's status shows no downgrade
   standalone: findings/etcd-failed-cancel-succeeds.sh
 
 - id: etcd-false-corruption-alarm
   reason: A healthy store gets a CORRUPT alarm
+  leads-to: no-progress
   versions: [3.4, 3.5, 3.6, 3.7.5]
   workaround: disarm the alarm
 
@@ -288,6 +305,7 @@
 
 - id: etcd-missing-local-member
   reason: A member panics because it cannot find its own ID
+  leads-to: crash
   versions: [3.7, 3.7.5]
   symptoms:
     - anomaly: ["*failed to find local ID in cluster members*", "*failed to update; member unknown*"]
@@ -341,6 +359,7 @@
 
 - id: etcd-watch-back-in-time
   reason: A member that receives a snapshot delivers old events to its watchers again
+  leads-to: wrong-event
   issue: https://github.com/etcd-io/etcd/issues/15271
   fixed: [3.4.25, 3.5.8]
   reproducer:
@@ -354,6 +373,8 @@
 
 - id: etcd-progress
   reason: A progress notification overtakes events that have not been delivered
+  leads-to: wrong-event
+  needs: []
   issue: https://github.com/etcd-io/etcd/issues/15220
   fixed: [3.4.25, 3.5.8]
   reproducer: {nodes: 3, workload: store, set: {known-bugs: 15220}, faults: none, time-limit: 8s}
@@ -362,6 +383,8 @@
 
 - id: etcd-compacted-deletion
   reason: A watch from the compacted revision misses a DELETE event at that revision
+  leads-to: wrong-event
+  needs: []
   issue: https://github.com/etcd-io/etcd/issues/18089
   fixed: [3.4.34, 3.5.16]
   reproducer: {nodes: 3, workload: store, set: {known-bugs: 18089}, faults: none, time-limit: 8s}
@@ -370,6 +393,8 @@
 
 - id: etcd-old-reads
   reason: A transaction that writes and reads a compacted revision makes the replicas diverge
+  leads-to: replicas-diverged
+  needs: []
   description: >-
     The member that received the request rejects it. The others skip the read, because they send no response, and apply
     the writes.
@@ -387,6 +412,8 @@
 
 - id: etcd-keys-without-leases
   reason: A keys_only range omits the lease of each key
+  leads-to: wrong-response
+  needs: []
   description: It is served from the in-memory index, which does not store lease IDs.
   issue: https://github.com/etcd-io/etcd/issues/22209
   versions: [3.7, 3.7.5]
@@ -396,6 +423,7 @@
 
 - id: etcd-future-watch
   reason: After a snapshot, a watch delivers events from before its start_revision
+  leads-to: wrong-event
   issue: https://github.com/etcd-io/etcd/issues/20221
   fixed: [3.4.38, 3.5.22, 3.6.2]
   reproducer:
@@ -410,6 +438,7 @@
 
 - id: grpc-proxy-lost-backlog
   reason: The gRPC proxy drops the backlog of a watch after the first batch
+  leads-to: wrong-event
   versions: [3.7, 3.7.5]
   settings: {proxy: grpc}
   workaround: leave out --set proxy=grpc
@@ -425,23 +454,27 @@
 
 - id: jetcd-two-lock-holders
   reason: A lock call that jetcd 0.8.7 retries loses its key, so that two clients hold the lock
+  workaround-by: client
   settings: {jetcd: 0.8.7}
   workaround: build the client with retryMaxAttempts(0), and revoke the lease when lock() fails
   standalone: findings/jetcd-breaks-locks-and-watches.sh
 
 - id: jetcd-orphaned-lock-key
   reason: A failed lock or campaign call of jetcd 0.8.7 leaves its key behind
+  workaround-by: client
   settings: {jetcd: 0.8.7}
   workaround: revoke the lease when lock() or campaign() fails
 
 - id: jetcd-watch-loses-backlog
   reason: A watch that jetcd 0.8.7 resumes skips the events that it had not received
+  workaround-by: client
   settings: {jetcd: 0.8.7}
   workaround: close a watch in onError, and start a new one after the last revision it delivered
   standalone: findings/jetcd-breaks-locks-and-watches.sh
 
 - id: jetcd-watch-early-event
   reason: A watch that jetcd 0.8.7 resumes delivers an event from before its start
+  workaround-by: client
   settings: {jetcd: 0.8.7}
   workaround: give every watch a start revision
   standalone: findings/jetcd-breaks-locks-and-watches.sh

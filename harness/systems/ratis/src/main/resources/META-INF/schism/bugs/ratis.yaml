@@ -251,6 +251,7 @@
 
 - id: ratis-reordered-writes
   reason: A new leader reorders the asynchronous writes of one client
+  workaround-by: client
   versions: [3.3.0]
   settings: {client: ratis}
   workaround: wait for a write's reply before sending one that depends on it
@@ -301,6 +302,7 @@
 
 - id: ratis-unreadable-log
   reason: A server cannot read its own intact log
+  leads-to: crash
   versions: [3.3.0]
   symptoms:
     - anomaly: "*Resetting to invalid mark*"
@@ -332,11 +334,13 @@
 
 - id: ratis-stuck-follower
   reason: A follower never applies another entry
+  leads-to: no-progress
   description: The nodes work around it by default.
   versions: [3.3.0]
 
 - id: ratis-stuck-first-leader
   reason: The first leader of a group never catches up with its successors
+  leads-to: no-progress
   description: The nodes work around it by default.
   versions: [3.3.0]
   workaround: replace that server with an empty member
@@ -382,10 +386,12 @@
 
 - id: ratis-idle-leader
   reason: A new leader stays in office without ever accepting a write
+  leads-to: no-progress
   versions: [3.3.0]
 
 - id: ratis-log-gap
   reason: A server cannot start because its log has a gap
+  leads-to: crash
   versions: [3.3.0]
   symptoms:
     - anomaly: "*Found a gap between logs*"

@@ -2,6 +2,7 @@
 
 - id: jraft-reads-while-replacing
   reason: A leader serves stale reads while a member is replaced
+  leads-to: stale-read
   description: >-
     The leader confirms its leadership with the new configuration only, although two members of the old one may already
     have elected another leader. See docs/found/jraft-stale-reads-while-replacing.md.

@@ -53,12 +53,13 @@ public final class KnownBug {
             Map.entry("corrupts", ValueTypes.SWITCH),
             Map.entry("leads-to", ValueTypes.matching("[\\w-]+", "must be an anomaly such as lost-write")),
             Map.entry("workaround", ValueTypes.TEXT),
+            Map.entry("workaround-by", ValueTypes.matching("operator|client", "must be operator or client")),
             Map.entry("standalone", ValueTypes.TEXT),
             Map.entry("reproduced", ValueTypes.matching("\\d{1,6} of [1-9]\\d{0,5}", "must be a rate such as 4 of 5")),
             Map.entry("canary", ValueTypes.SWITCH),
             Map.entry("builtin", ValueTypes.SWITCH));
     private static final List<String> KEYS = Stream.concat(
-                    SCALARS.keySet().stream(), Stream.of("settings", "match", "symptoms", "reproducer", "control"))
+                    SCALARS.keySet().stream(), Stream.of("settings", "needs", "match", "symptoms", "reproducer", "control"))
             .sorted()
             .toList();
     private static final String RELEASE = "\\d+\\.\\d+\\.\\d+";
@@ -72,6 +73,7 @@ public final class KnownBug {
     private final String id;
     private final String reason;
     private final ValuePattern settings;
+    private final Optional<List<Need>> needs;
     private final List<BugMatch> matches;
     private final List<SymptomMatch> symptoms;
     private final Optional<TestSpec> reproducer;
@@ -88,6 +90,10 @@ public final class KnownBug {
             throw input.get("fixed").invalid("must list releases such as 3.5.13");
         }
         settings = ValuePattern.ofObject(input, "settings");
+        needs = input.find("needs")
+                .map(list -> list.items().stream()
+                        .map(need -> BugMatch.constant(need, Need.values()))
+                        .toList());
         matches = input.find("match").stream()
                 .flatMap(list -> list.items().stream())
                 .map(BugMatch::read)
@@ -221,6 +227,26 @@ public final class KnownBug {
         return input.find("leads-to").map(InputValue::text).map(Anomaly::of);
     }
 
+    /** Returns the anomalies that the entry names: what it {@link #leadsTo}, and those of its matches and symptoms. */
+    public List<Anomaly> anomalies() {
+        Stream<ValuePattern> patterns = Stream.concat(
+                matches.stream().map(BugMatch::anomaly), symptoms.stream().map(SymptomMatch::anomaly));
+        return Stream.concat(
+                        leadsTo().stream(),
+                        patterns.flatMap(ValuePattern::prefixes).map(Anomaly::of))
+                .toList();
+    }
+
+    /** Returns all faults that the bug needs, which may be none; empty if the entry does not say. */
+    public Optional<List<Need>> needs() {
+        return needs;
+    }
+
+    /** Returns whether the entry says which versions or settings have the bug. */
+    public boolean namesVersionsOrSettings() {
+        return !versions().describe().isEmpty() || !settings.isEmpty();
+    }
+
     /** Returns whether this is no bug, but the documented effect of a setting or of a misuse. */
     public boolean documented() {
         return input.flag("documented");
@@ -247,6 +273,12 @@ public final class KnownBug {
     /** Returns the release that a version should be upgraded to, as a clause, or else the {@link #workaround}. */
     public String advice(String version) {
         return versions().firstFixAfter(version).map(fix -> "upgrade to " + fix).orElse(workaround());
+    }
+
+    /** Returns whether the {@link #advice} is for the author of a client, and not for the operator of the cluster. */
+    public boolean advisesClient(String version) {
+        return text("workaround-by").equals("client")
+                && versions().firstFixAfter(version).isEmpty();
     }
 
     /** Returns the path of a reproduction that does not need Schism; may be empty. */

@@ -44,6 +44,13 @@ public final class ValuePattern {
         return pattern.equals(Map.of());
     }
 
+    /** Returns each alternative of text up to its first wildcard, without those that start with one. */
+    Stream<String> prefixes() {
+        return (pattern instanceof List<?> alternatives ? alternatives.stream() : Stream.of(pattern))
+                .map(text -> text.toString().split(" \\(|\\*", 2)[0])
+                .filter(prefix -> !prefix.isEmpty());
+    }
+
     /** Returns whether a JSON value matches; null stands for a missing value. */
     public boolean matches(@Nullable Object value) {
         return isEmpty() || matches(pattern, value);

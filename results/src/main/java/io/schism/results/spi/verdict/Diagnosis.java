@@ -44,8 +44,8 @@ public record Diagnosis(String cause, String title, String advice, Anomaly leads
     }
 
     /**
-     * One schedule can depend on a setting by chance, but the entry of a known bug names those that matter. That of a
-     * crash or a stall withholds them.
+     * One schedule can depend on a setting by chance, but the entry of a known bug names those that matter, and may
+     * name the faults. That of a crash or a stall withholds them.
      */
     private static Needs relevant(Needs needs, Anomaly anomaly, KnownBug bug) {
         if (anomaly.systemFailure().isPresent()) {
@@ -53,7 +53,10 @@ public record Diagnosis(String cause, String title, String advice, Anomaly leads
         }
         Map<String, String> settings = new TreeMap<>(needs.settings());
         settings.keySet().retainAll(bug.settingNames());
-        return new Needs(needs.faults(), settings, needs.shrunk());
+        return new Needs(
+                bug.needs().orElse(needs.faults()),
+                settings,
+                needs.shrunk() || bug.needs().isPresent());
     }
 
     private static String unexplainedCause(Anomaly anomaly, Needs needs) {
