@@ -29,6 +29,7 @@ public record CampaignLine(
         String directory,
         Map<String, Double> metrics,
         List<String> verifiedFaults,
+        @Omissible List<Gap> gaps,
         String verdict,
         String reason,
         List<StoredFailure> failures,
@@ -41,6 +42,9 @@ public record CampaignLine(
                     StoredComparison.amend(search);
                 }
             });
+
+    /** The items of one kind that a run has left out for the same reason. */
+    public record Gap(String kind, List<String> ids, String leftOut, String reason) {}
 
     /** Why the campaign made a run. */
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")

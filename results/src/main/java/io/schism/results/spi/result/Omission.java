@@ -1,5 +1,8 @@
 package io.schism.results.spi.result;
 
+import java.util.Locale;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonValue;
+
 /**
  * Why something was not checked. Immutable.
  *
@@ -19,6 +22,12 @@ public record Omission(Cause cause, String detail) {
         /** It should have worked here, and did not. That makes the result unknown. */
         BROKEN,
         /** The user has accepted its absence. */
-        WAIVED
+        WAIVED;
+
+        /** Returns the name in files. */
+        @JsonValue
+        public String id() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
     }
 }

@@ -1,8 +1,10 @@
 package io.schism.results.spi.result;
 
 import java.util.Comparator;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonValue;
 
 /**
  * One thing that could be checked, with its count or the reason why it was left out. Immutable.
@@ -31,7 +33,13 @@ public record ScopeItem(
         /** A failure condition, by its id. */
         CONDITION,
         /** A rule of Raft, by its id. */
-        RULE
+        RULE;
+
+        /** Returns the name in files. */
+        @JsonValue
+        public String id() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
     }
 
     /** Returns an item with a number of checked cases, which may be zero. */

@@ -59,7 +59,8 @@ public final class KnownBug {
             Map.entry("canary", ValueTypes.SWITCH),
             Map.entry("builtin", ValueTypes.SWITCH));
     private static final List<String> KEYS = Stream.concat(
-                    SCALARS.keySet().stream(), Stream.of("settings", "needs", "match", "symptoms", "reproducer", "control"))
+                    SCALARS.keySet().stream(),
+                    Stream.of("settings", "needs", "match", "symptoms", "reproducer", "control"))
             .sorted()
             .toList();
     private static final String RELEASE = "\\d+\\.\\d+\\.\\d+";

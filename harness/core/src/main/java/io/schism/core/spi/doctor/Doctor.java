@@ -139,9 +139,11 @@ public final class Doctor {
 
     /**
      * Finds out whether a product uses such a library, for later checks of faults. Makes a short run without faults,
-     * unless the answer is known without one. A run that cannot be made recognizes nothing.
+     * unless the answer is known without one.
+     *
+     * @return the error that prevented the run, which then recognizes nothing; otherwise empty
      */
-    public void recognizeRaftLibrary(RunOptions run, Database system, Consumer<String> progress) {
+    public Optional<String> recognizeRaftLibrary(RunOptions run, Database system, Consumer<String> progress) {
         Path directory = null;
         try {
             directory = ScratchFiles.directory("doctor");
@@ -158,8 +160,10 @@ public final class Doctor {
                         .info();
                 recognized = info.versions().containsKey(RunInfo.RAFT_LIBRARY);
             }
-        } catch (EnvironmentException | InputException reportedByTheRunsThatFollow) {
+            return Optional.empty();
+        } catch (EnvironmentException | InputException e) {
             recognized = false;
+            return Optional.of(String.valueOf(e.getMessage()));
         } catch (IOException e) {
             throw new EnvironmentException("cannot create a temporary directory: " + e.getMessage(), e);
         } finally {

@@ -18,6 +18,7 @@ import io.schism.nightly.internal.plan.PinnedBuilds;
 import io.schism.nightly.internal.plan.PlanOptions;
 import io.schism.nightly.internal.plan.PlannedRun;
 import io.schism.nightly.internal.plan.Regressions;
+import io.schism.nightly.internal.plan.ScopeAssembler;
 import io.schism.nightly.internal.plan.Steering;
 import io.schism.nightly.internal.plan.StoredPlan;
 import io.schism.nightly.internal.plan.TargetResolver;
@@ -68,6 +69,7 @@ public final class Campaign {
     private final Baseline baseline;
     private final Gate gate;
     private final StoredPlan storedPlan;
+    private final ScopeAssembler scopes;
     private final TimeBudget time;
     private final RunSizer sizer;
     private final DiskBudget disk;
@@ -170,6 +172,7 @@ public final class Campaign {
         this.campaignDirectory = setup.directory();
         this.storedPlan = setup.plan();
         this.targets = storedPlan.targets();
+        this.scopes = new ScopeAssembler(this.matrix, gate, this.campaignDirectory);
         this.resumed = CampaignShard.read(this.campaignDirectory.path())
                 .filter(CampaignShard::resumable)
                 .isPresent();
@@ -242,10 +245,10 @@ public final class Campaign {
             share(inProgressStatus(), true).write(campaignDirectory);
         });
         progress.accept(storedPlan.describe());
-        CampaignScope scope = CampaignTarget.scope(targets, "", List.of());
+        CampaignScope scope = scope("");
         scope.references().forEach(progress);
         if (planOptions.shard() == 1) {
-            scope.describeUnavailable().ifPresent(progress);
+            scope.describeRuledOut().forEach(progress);
         }
         EarlierCampaigns earlier = EarlierCampaigns.before(campaignDirectory);
         earlier.warnings().forEach(progress);
@@ -351,7 +354,7 @@ public final class Campaign {
         return "this campaign has not finished: " + time.describeElapsed() + " elapsed";
     }
 
-    /** Describes the requested work that was not done; empty if there is none. */
+    /** Says why the campaign has not done its work; empty if it has. Its scope decides whether that was enough. */
     private String missing() {
         if (time.stopped()) {
             return "the campaign was stopped after " + time.describeElapsed();
@@ -373,7 +376,11 @@ public final class Campaign {
         if (skippedRuns * 100.0 > gate.maxUnknown() * (completedRuns + skippedRuns)) {
             return "repeated harness errors made the campaign skip " + Formats.count(skippedRuns, "planned run");
         }
-        return planOptions.shards() > 1 ? "" : matrix.untested(targets, campaignDirectory.runs(), isShort());
+        return "";
+    }
+
+    private CampaignScope scope(String missing) {
+        return scopes.of(targets, campaignDirectory.runs(), missing, isShort(), planOptions.shards() > 1);
     }
 
     private boolean isShort() {
@@ -382,9 +389,7 @@ public final class Campaign {
 
     /** Writes the report and the shard's progress. */
     private CampaignReport report(EarlierCampaigns earlier, String missing, boolean resumable) {
-        List<String> omitted = isShort() ? matrix.omitted(targets, campaignDirectory.runs()) : List.of();
-        CampaignReport report =
-                new CampaignReport(campaignDirectory, earlier, CampaignTarget.scope(targets, missing, omitted), gate);
+        CampaignReport report = new CampaignReport(campaignDirectory, earlier, scope(missing), gate);
         disk.retryIfFull(time, () -> {
             campaignDirectory.write(report);
             share(missing, resumable).write(campaignDirectory);

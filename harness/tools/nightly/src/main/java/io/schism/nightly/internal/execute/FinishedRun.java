@@ -120,7 +120,8 @@ record FinishedRun(
                                 .orElse(""),
                         metrics,
                         Baseline.verifiedLabels(
-                                stored.map(RunDirectory::readFaults).orElse(List.of()))),
+                                stored.map(RunDirectory::readFaults).orElse(List.of())),
+                        result.map(CampaignMetrics::gaps).orElse(List.of())),
                 new RunFindings(
                         verdict(failures, stored.isPresent() && incomplete.isEmpty()),
                         outcome.reason(),

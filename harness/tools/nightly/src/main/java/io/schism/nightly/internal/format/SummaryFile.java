@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.format;
 
+import io.schism.results.spi.format.Omissible;
 import io.schism.results.spi.format.ResultFormats;
 import io.schism.results.spi.format.StoredCards;
 import io.schism.results.spi.format.StoredChange;
@@ -27,7 +28,8 @@ public record SummaryFile(
         List<Inconclusive> inconclusive,
         List<String> omitted,
         List<LeftOut> leftOut,
-        List<String> lostNodes) {
+        List<String> lostNodes,
+        @Omissible List<Item> scope) {
     public static final StoredFormat<SummaryFile> FORMAT = StoredFormat.of(SummaryFile.class);
 
     /** What the searches on one target have learned about its change. */
@@ -85,6 +87,17 @@ public record SummaryFile(
 
     /** The inconclusive attempts with one reason. */
     public record Inconclusive(String reason, long count, long resolved, String target, String report) {}
+
+    /** One thing that could be checked. Only a gap has {@code leftOut} and a {@code reason}. */
+    public record Item(
+            String kind,
+            String id,
+            String target,
+            long needed,
+            long checked,
+            long excused,
+            @Omissible String leftOut,
+            @Omissible String reason) {}
 
     /** The faults that a target could not use. */
     public record LeftOut(String target, List<String> faults, String reason) {}

@@ -1,5 +1,7 @@
 package io.schism.nightly.internal.plan;
 
+import io.schism.api.spi.bugs.KnownBugs;
+import io.schism.api.spi.system.Settings;
 import io.schism.api.system.TestDefaults;
 import io.schism.base.spi.json.Json;
 import io.schism.base.spi.secret.Secrets;
@@ -11,6 +13,8 @@ import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.CampaignScope;
+import io.schism.nightly.internal.report.ListedBug;
+import io.schism.results.spi.result.CheckKind;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.JsonLines;
@@ -176,23 +180,19 @@ public record CampaignTarget(
                 + (changedSettings().isEmpty() ? "" : ", without your settings");
     }
 
-    /** Returns the scope of a campaign on these targets, given what else it lacks. */
-    public static CampaignScope scope(List<CampaignTarget> targets, String missing, List<String> omitted) {
-        List<CampaignTarget> usable =
-                targets.stream().filter(CampaignTarget::usable).toList();
-        return new CampaignScope(
-                Stream.concat(usable.stream().map(target -> target.builds.problem()), Stream.of(missing))
-                        .filter(text -> !text.isEmpty())
-                        .findFirst(),
-                omitted,
-                describeLeftOut(targets),
-                describeLeftOut(usable).stream()
-                        .filter(CampaignTarget::isUnavailable)
-                        .toList(),
-                usable.stream()
-                        .map(CampaignTarget::describeReference)
-                        .distinct()
-                        .toList());
+    /** Returns the bugs of the catalog that the version and the settings of this target have. */
+    List<ListedBug> knownBugs(Plugins plugins) {
+        String version = builds.tested().version();
+        return options.find(TestKey.SYSTEM).flatMap(plugins::findSystem).stream()
+                .flatMap(system -> {
+                    Map<String, String> settings = Settings.of(system.parameters(), options.get(TestKey.SET))
+                            .all();
+                    return KnownBugs.listedBy(system).stream()
+                            .filter(bug -> bug.namesVersionsOrSettings() && bug.appliesTo(settings));
+                })
+                .filter(bug -> bug.affects(version))
+                .map(bug -> new ListedBug(bug, version))
+                .toList();
     }
 
     /** Returns whether some runs use {@code schism explore}. */
@@ -213,9 +213,18 @@ public record CampaignTarget(
 
     /** Returns a copy that is not explored, and lists the reason among what it leaves out. */
     public CampaignTarget unexplored(String reason) {
+        return leavingOut(CampaignRun.EXPLORE, reason, "");
+    }
+
+    /** Returns a copy that lacks message faults because of an error, which keeps its campaign from passing. */
+    CampaignTarget unrecognized(String error) {
+        return leavingOut(CheckKind.MESSAGE_FAULTS.id(), error, exploredAs);
+    }
+
+    private CampaignTarget leavingOut(String what, String reason, String explored) {
         Map<String, String> reasons = new TreeMap<>(leftOut);
-        reasons.put(CampaignRun.EXPLORE, reason);
-        return new CampaignTarget(name, options, workloads, faults, weight, reasons, "", builds);
+        reasons.put(what, reason);
+        return new CampaignTarget(name, options, workloads, faults, weight, reasons, explored, builds);
     }
 
     /**
@@ -253,13 +262,6 @@ public record CampaignTarget(
     boolean allowsCrashPoints() {
         return faults.contains("power@one")
                 && unselected(CrashPointSweep.FAULTS).isEmpty();
-    }
-
-    /** Returns whether faults are left out because they cannot be injected, and not by choice. */
-    private static boolean isUnavailable(CampaignScope.LeftOut row) {
-        return !row.reason().equals(NOT_SELECTED)
-                && !row.reason().startsWith(ONLY_ON_DEMAND)
-                && !row.faults().contains(Scenarios.ID);
     }
 
     /** Returns whether this target, under one of its names, offers a run with a workload and these faults. */

@@ -4,7 +4,6 @@ import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nemesis.plan.FaultLabel;
-import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Gate;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
@@ -125,73 +124,6 @@ public record Matrix(
     public Gate gate(Baseline baseline) {
 
         return new Gate(baseline, LocalDate.now(ZoneId.systemDefault()), maxUnknown, failsOnNewHarm);
-    }
-
-    /**
-     * Describes the targets, workloads and faults that the matrix lists but no run has tested, or else the unmet
-     * {@link Requirements}; empty if there are none.
-     *
-     * @param isShort whether one real-time run suffices in place of the requirements
-     */
-    public String untested(List<CampaignTarget> all, List<CampaignRun> runs, boolean isShort) {
-        List<String> missing = new ArrayList<>();
-        if (!targets.isEmpty()) {
-            all.stream()
-                    .map(CampaignTarget::name)
-                    .filter(name -> runs.stream().noneMatch(run -> run.target().equals(name)))
-                    .forEach(missing::add);
-        }
-        workloads.stream()
-                .filter(name -> runs.stream()
-                        .noneMatch(run -> !run.canary() && run.workload().equals(name)))
-                .forEach(missing::add);
-        List<String> unavailable = new ArrayList<>();
-        if (explore.orElse(false) && runs.stream().noneMatch(CampaignRun::exploration)) {
-            (all.stream().anyMatch(CampaignTarget::explores) ? missing : unavailable).add(CampaignRun.EXPLORE);
-        }
-        for (String fault : faults) {
-            if (!isAvailable(fault, all)) {
-                unavailable.add(fault);
-            } else if (runs.stream()
-                    .noneMatch(run ->
-                            !run.canary() && selectsAny(fault, run.execution().verifiedFaults()))) {
-                missing.add(fault);
-            }
-        }
-        List<String> parts = new ArrayList<>();
-        if (!missing.isEmpty()) {
-            parts.add(String.join("; ", missing) + " (increase --budget to cover more)");
-        }
-        if (!unavailable.isEmpty()) {
-            parts.add(String.join("; ", unavailable) + " (not available on any target; the report says why)");
-        }
-        if (!parts.isEmpty()) {
-            return "listed in the matrix but not tested: " + String.join("; ", parts);
-        }
-        if (isShort) {
-            return runs.stream().anyMatch(CampaignRun::plannedTest)
-                    ? ""
-                    : "nothing was tested in real time; increase --budget";
-        }
-        List<String> unmet = requirements.unmet(plugins, all, runs);
-        return unmet.isEmpty()
-                ? ""
-                : "required but not exercised: " + String.join("; ", unmet)
-                        + "; increase --budget, or list them under waive in nightly.yaml";
-    }
-
-    /**
-     * Describes what a short campaign has left out: its unmet {@link Requirements}, and the searches that did not fit.
-     */
-    public List<String> omitted(List<CampaignTarget> all, List<CampaignRun> runs) {
-        List<String> omitted = new ArrayList<>(requirements.unmet(plugins, all, runs));
-        all.stream()
-                .filter(target -> target.usable() && target.explores())
-                .map(CampaignTarget::exploredAs)
-                .filter(name -> runs.stream()
-                        .noneMatch(run -> run.exploration() && run.target().equals(name)))
-                .forEach(name -> omitted.add(CampaignRun.EXPLORE + " on " + name));
-        return omitted;
     }
 
     /** Returns whether {@code name}, a fault family or variant, selects one of the {@code family:variant} names. */

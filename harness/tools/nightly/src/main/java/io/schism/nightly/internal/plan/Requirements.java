@@ -1,11 +1,14 @@
 package io.schism.nightly.internal.plan;
 
-import io.schism.base.spi.text.Formats;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.spi.Coverage;
 import io.schism.nightly.internal.report.CampaignMetrics;
 import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.results.spi.result.CheckKind;
+import io.schism.results.spi.result.Omission;
+import io.schism.results.spi.result.ScopeItem;
+import io.schism.results.spi.result.ScopeItem.Kind;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
@@ -17,9 +20,11 @@ import java.util.stream.Stream;
  * What a long campaign must exercise on each target to be valid: the failure conditions that the target's faults
  * provoke, and a minimum of work. Immutable.
  *
- * @param waived the requirements that {@code nightly.yaml} waives
+ * @param waived the requirements and the {@linkplain CheckKind kinds of check} that {@code nightly.yaml} waives
  */
 record Requirements(List<String> waived) {
+    static final String MORE_TIME = "increase --budget";
+
     private static final String WORK = "work";
 
     /** The successful operations that the runs of a target must add up to. */
@@ -35,11 +40,13 @@ record Requirements(List<String> waived) {
      * @throws UsageException if it is not
      */
     static String requireKnown(String name) {
-        List<String> names = Stream.concat(
+        List<String> names = Stream.of(
                         Stream.of(WORK),
+                        Stream.of(CheckKind.values()).map(CheckKind::id),
                         Stream.of(Coverage.values())
                                 .filter(condition -> provokingFault(condition).isPresent())
                                 .map(Coverage::id))
+                .flatMap(ids -> ids)
                 .toList();
         if (!names.contains(name)) {
             throw new UsageException("waive (" + name + ") must be one of " + String.join(", ", names));
@@ -54,46 +61,43 @@ record Requirements(List<String> waived) {
                 : condition.provokedBy();
     }
 
-    private Requirements waiving(Coverage condition) {
-        return new Requirements(
-                Stream.concat(waived.stream(), Stream.of(condition.id())).toList());
-    }
-
-    /** Describes the requirements that the runs of a campaign have not met, with one entry per target. */
-    List<String> unmet(Plugins plugins, List<CampaignTarget> targets, List<CampaignRun> runs) {
-        return targets.stream()
-                .filter(CampaignTarget::usable)
-                .flatMap(target -> (target.provokesSnapshots(plugins) ? this : waiving(Coverage.SNAPSHOT_INSTALLED))
-                        .unmetOn(target, runs).stream())
-                .toList();
-    }
-
     /** Returns the conditions that a fault provokes, that are not waived, and that none of these runs has met. */
     List<Coverage> unmetConditions(List<CampaignRun> runs) {
-        return CampaignMetrics.thoroughness(runs).conditions().stream()
+        return CampaignMetrics.unmetConditions(runs).stream()
                 .filter(condition -> provokingFault(condition).isPresent() && !waived.contains(condition.id()))
                 .toList();
     }
 
-    private Optional<String> unmetOn(CampaignTarget target, List<CampaignRun> all) {
-        List<CampaignRun> runs = all.stream()
-                .filter(run -> !run.canary() && run.target().equals(target.name()))
-                .toList();
-        List<String> unmet = new ArrayList<>();
-        for (Coverage condition : unmetConditions(runs)) {
-
-            String fault = provokingFault(condition).orElseThrow();
-            if (Matrix.selectsAny(fault, target.faults())) {
-                unmet.add(condition.id());
-            }
-        }
+    /** Returns the requirements that the runs of a campaign have not met on a target, as items that need cases. */
+    List<ScopeItem> unmet(Plugins plugins, CampaignTarget target, List<CampaignRun> all) {
+        List<CampaignRun> runs =
+                all.stream().filter(run -> run.target().equals(target.name())).toList();
+        List<ScopeItem> unmet = new ArrayList<>();
         DoubleSummaryStatistics work = runs.stream()
                 .flatMap(run -> Stream.ofNullable(run.execution().metrics().get(CampaignMetrics.OK)))
                 .collect(Collectors.summarizingDouble(Double::doubleValue));
         if (!waived.contains(WORK) && (runs.isEmpty() || (work.getCount() > 0 && work.getSum() < MIN_OPERATIONS))) {
-            unmet.add(WORK + " (" + Formats.count((long) work.getSum()) + " of "
-                    + Formats.count(MIN_OPERATIONS, "successful operation") + ")");
+            unmet.add(ScopeItem.checked(Kind.WORK, "successful operations", (long) work.getSum())
+                    .needing(MIN_OPERATIONS));
         }
-        return unmet.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", unmet) + " on " + target.name());
+        unmetConditions(runs).stream()
+                .filter(condition -> condition != Coverage.SNAPSHOT_INSTALLED || target.provokesSnapshots(plugins))
+                .filter(condition -> Matrix.selectsAny(provokingFault(condition).orElseThrow(), target.faults()))
+                .forEach(condition -> unmet.add(
+                        ScopeItem.checked(Kind.CONDITION, condition.id(), 0).requested()));
+        String advice = MORE_TIME + ", or "
+                + howToWaive(unmet.stream().map(Requirements::nameOf).toList());
+        return unmet.stream()
+                .map(item -> item.because(Omission.Cause.NOT_REACHED, advice).on(target.name()))
+                .toList();
+    }
+
+    /** Returns the name of one of the {@link #unmet} requirements in {@code waive}. */
+    static String nameOf(ScopeItem requirement) {
+        return requirement.kind() == Kind.WORK ? WORK : requirement.id();
+    }
+
+    static String howToWaive(List<String> names) {
+        return "add waive: [" + String.join(", ", names) + "] to nightly.yaml";
     }
 }

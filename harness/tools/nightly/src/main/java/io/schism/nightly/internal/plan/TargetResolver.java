@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -204,10 +205,17 @@ public final class TargetResolver {
         Database system = entry.usesImages()
                 ? run.settings(entry.set()).build().createSystem(false, progress)
                 : matrix.plugins().system(entry.system()).create(SystemOptions.local(entry.set(), entry.version()));
+        Optional<String> unrecognized = Optional.empty();
         if (trusted) {
-            RunOptions trial =
-                    doctor.options(entry.environment(), entry.system()).with(run.test());
-            doctor.recognizeRaftLibrary(trial.settings(entry.set()), system, progress);
+            Supplier<Optional<String>> attempt = () -> doctor.recognizeRaftLibrary(
+                    doctor.options(entry.environment(), entry.system())
+                            .with(run.test())
+                            .settings(entry.set()),
+                    system,
+                    progress);
+            unrecognized = attempt.get()
+                    .flatMap(first -> attempt.get())
+                    .map(error -> "the run that recognizes its Raft library failed twice: " + error);
         } else {
             doctor.assumeRaftLibrary();
             if (!(system instanceof RaftProtocol)) {
@@ -228,7 +236,9 @@ public final class TargetResolver {
         for (SessionWorkload workload : workloads) {
             var unused = declared.checkerOptions(workload, entry.set()); // rejects a guarantee that does not apply
         }
-        return target(entry, version, workloads, faults);
+        CampaignTarget target = target(entry, version, workloads, faults);
+        unrecognized.ifPresent(error -> progress.accept(target.name() + ": " + error));
+        return unrecognized.map(target::unrecognized).orElse(target);
     }
 
     private List<SessionWorkload> requested(SystemWorkloads system) {

@@ -6,9 +6,12 @@ import io.schism.base.spi.text.Texts;
 import io.schism.nightly.internal.format.SummaryFile;
 import io.schism.results.spi.comparison.SideBySide;
 import io.schism.results.spi.format.StoredFormat;
-import io.schism.results.spi.page.Page;
 import io.schism.results.spi.report.ChangeAnswer;
 import io.schism.results.spi.report.MarkdownText;
+import io.schism.results.spi.report.OpeningText;
+import io.schism.results.spi.result.Omission;
+import io.schism.results.spi.result.Opening;
+import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.store.StoredJson;
 import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.Failure;
@@ -36,8 +39,8 @@ final class CampaignExports {
 
     /** Returns a summary in GitHub-flavoured Markdown. */
     static String markdown(CampaignReport campaign) {
-        StringBuilder text = new StringBuilder("## " + Page.glyph(campaign.verdict()) + " Nightly campaign "
-                + campaign.name() + ": " + campaign.status() + "\n\n" + MarkdownText.escape(campaign.reason()) + ".\n");
+        StringBuilder text = new StringBuilder(
+                OpeningText.markdown(campaign.opening(), "Nightly campaign " + campaign.name()) + "\n");
         if (!campaign.results().isEmpty()) {
             text.append("\n| result | verdict | reason |\n| --- | --- | --- |\n");
         }
@@ -186,7 +189,8 @@ final class CampaignExports {
             lines.add("");
         }
         listOverview(campaign.overview(), lines);
-        lines.add(campaign.status().toUpperCase(Locale.ROOT) + "  " + campaign.reason());
+        Opening opening = campaign.opening();
+        lines.add(opening.title() + "  " + opening.reason());
         campaign.results()
                 .forEach(row -> lines.add("        %-6s  %-7s  %s".formatted(row.name(), row.verdict(), row.reason())));
         return lines.stream().map(Texts::blankControls).toList();
@@ -231,7 +235,10 @@ final class CampaignExports {
                                 campaign.completeness().groups(),
                                 campaign.scope().omitted(),
                                 campaign.scope().leftOut(),
-                                campaign.scope().lostNodes()))))
+                                campaign.scope().lostNodes(),
+                                campaign.scope().tested().items().stream()
+                                        .map(CampaignExports::stored)
+                                        .toList()))))
                 + "\n";
     }
 
@@ -258,7 +265,23 @@ final class CampaignExports {
             List<Completeness.Group> inconclusive,
             List<String> omitted,
             List<CampaignScope.LeftOut> leftOut,
-            List<String> lostNodes) {}
+            List<String> lostNodes,
+            List<SummaryFile.Item> scope) {}
+
+    private static SummaryFile.Item stored(ScopeItem item) {
+        return new SummaryFile.Item(
+                item.kind().id(),
+                item.id(),
+                item.target(),
+                item.needed(),
+                item.checked(),
+                item.excused(),
+                item.isGap() ? item.cause().id() : "",
+                item.omission()
+                        .filter(why -> item.isGap())
+                        .map(Omission::detail)
+                        .orElse(""));
+    }
 
     private record FailureIdentity(
             String id, String status, String target, String checker, String anomaly, String bug) {}

@@ -5,6 +5,7 @@ import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.results.spi.report.JunitXml;
 import io.schism.results.spi.report.JunitXml.Case;
 import io.schism.results.spi.report.JunitXml.CaseStatus;
+import io.schism.results.spi.report.OpeningText;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.Status;
@@ -39,6 +40,11 @@ final class CampaignJunit {
 
     private List<Case> cases() {
         List<Case> cases = new ArrayList<>();
+        cases.add(whole(
+                "campaign completed",
+                campaign.completeness().shortfall(),
+                CaseStatus.ERROR,
+                OpeningText.junit(campaign.opening(), "Nightly campaign " + campaign.name())));
         Map<String, List<CampaignRun>> groups = campaign.runs().stream()
                 .collect(Collectors.groupingBy(
                         run -> group(run) + " " + run.workload(), TreeMap::new, Collectors.toList()));
@@ -50,7 +56,6 @@ final class CampaignJunit {
             }
             cases.add(completeness(runs));
         }
-        cases.add(whole("campaign completed", campaign.completeness().shortfall(), CaseStatus.ERROR));
         cases.add(whole("canary", campaign.completeness().canaryProblem(), CaseStatus.ERROR));
         if (campaign.gate().failsOnNewHarm()) {
             cases.add(newHarm());
@@ -177,6 +182,10 @@ final class CampaignJunit {
     }
 
     private Case whole(String name, Optional<String> problem, CaseStatus ofProblem) {
+        return whole(name, problem, ofProblem, problem.orElse(""));
+    }
+
+    private Case whole(String name, Optional<String> problem, CaseStatus ofProblem, String text) {
         return new Case(
                 "schism",
                 name,
@@ -184,7 +193,7 @@ final class CampaignJunit {
                 Duration.ZERO,
                 problem.isPresent() ? ofProblem : CaseStatus.PASSED,
                 problem.orElse(""),
-                problem.orElse(""),
+                text,
                 List.of(CampaignDirectory.PAGE));
     }
 

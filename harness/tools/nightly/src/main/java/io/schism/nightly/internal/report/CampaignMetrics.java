@@ -1,18 +1,24 @@
 package io.schism.nightly.internal.report;
 
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Guarantee;
 import io.schism.checkers.spi.availability.AvailabilityMetrics;
 import io.schism.checkers.spi.stats.StatisticsMetrics;
 import io.schism.nemesis.spi.Coverage;
 import io.schism.results.spi.CoverageSummary;
-import io.schism.results.spi.Thoroughness;
+import io.schism.results.spi.result.Omission;
+import io.schism.results.spi.result.RunScope;
+import io.schism.results.spi.result.Scope;
+import io.schism.results.spi.result.ScopeItem;
+import io.schism.results.spi.result.ScopeItem.Kind;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,8 +49,12 @@ public final class CampaignMetrics {
     /** The prefix of the metrics that count a {@link Coverage} condition. The condition's id follows it. */
     private static final String COVERAGE = "coverage.";
 
-    /** The prefix of the metrics that count the checked cases of a guarantee. The guarantee's id follows it. */
-    private static final String CHECKED = "checked.";
+    /** The prefixes of the metrics that count the checked cases of an item of the scope. Its id follows them. */
+    private static final Map<Kind, String> CHECKED = new EnumMap<>(
+            Map.of(Kind.CHECK, "check.", Kind.GUARANTEE, "checked.", Kind.CONDITION, COVERAGE, Kind.RULE, "rule."));
+
+    /** The prefix of the metrics that count the excused cases of a guarantee. The guarantee's id follows it. */
+    private static final String EXCUSED = "excused.";
 
     /** The prefix of the metrics that count the episodes which an exploration passed over. A baseline id follows it. */
     private static final String ACCEPTED = "accepted.";
@@ -71,9 +81,14 @@ public final class CampaignMetrics {
                 .forEach((item, times) ->
                         put(metrics, COVERAGE + item.id(), times == null ? null : (Double) times.doubleValue()));
         if (result != null) {
-            result.allGuarantees().stream()
-                    .filter(guarantee -> !guarantee.skippedThroughout())
-                    .forEach(guarantee -> metrics.put(CHECKED + guarantee.id(), (double) guarantee.checked()));
+            for (ScopeItem item : RunScope.of(result).items()) {
+                if (CHECKED.containsKey(item.kind()) && item.kind() != Kind.CONDITION) {
+                    metrics.put(CHECKED.get(item.kind()) + item.id(), (double) item.checked());
+                }
+                if (item.kind() == Kind.GUARANTEE && item.excused() > 0) {
+                    metrics.put(EXCUSED + item.id(), (double) item.excused());
+                }
+            }
             result.find("search")
                     .flatMap(search -> search.details(SearchDetails.class))
                     .ifPresent(search -> {
@@ -108,32 +123,57 @@ public final class CampaignMetrics {
                 .toList();
     }
 
-    /** Returns what none of some runs exercised. */
-    public static Thoroughness thoroughness(List<CampaignRun> runs) {
-        Map<Coverage, Double> totals = new EnumMap<>(Coverage.class);
-        runs.forEach(run -> run.execution()
-                .metrics()
-                .forEach(
-                        (metric, count) -> coverage(metric).ifPresent(item -> totals.merge(item, count, Double::sum))));
-        return new Thoroughness(
-                Guarantee.merge(runs.stream()
-                        .flatMap(CampaignMetrics::guarantees)
-                        .sorted(Comparator.comparing(Guarantee::id))
-                        .toList()),
-                totals.entrySet().stream()
-                        .filter(total -> total.getValue() == 0)
-                        .map(Map.Entry::getKey)
-                        .toList(),
-                0);
+    /** Returns the gaps in a run's scope that have a reason, of the kinds that its metrics count. */
+    public static List<RunExecution.Gap> gaps(CheckResult result) {
+        record Reason(Kind kind, Omission why) {}
+        Map<Reason, List<String>> ids = new LinkedHashMap<>();
+        RunScope.of(result).gaps().stream()
+                .filter(item -> CHECKED.containsKey(item.kind()))
+                .forEach(item -> item.omission()
+                        .ifPresent(why -> ids.computeIfAbsent(new Reason(item.kind(), why), key -> new ArrayList<>())
+                                .add(item.id())));
+        return ids.entrySet().stream()
+                .map(gap -> new RunExecution.Gap(
+                        gap.getKey().kind,
+                        gap.getValue(),
+                        gap.getKey().why.cause(),
+                        gap.getKey().why.detail()))
+                .toList();
     }
 
-    /** Returns the guarantees of a run with their checked cases. */
-    private static Stream<Guarantee> guarantees(CampaignRun run) {
-        return run.execution().metrics().entrySet().stream()
-                .filter(metric -> metric.getKey().startsWith(CHECKED))
-                .map(metric -> Guarantee.of(
-                        metric.getKey().substring(CHECKED.length()),
-                        metric.getValue().longValue()));
+    /** Restores the scope that {@link #of} and {@link #gaps} have extracted. What a run needed was its own concern. */
+    static Scope scope(Map<String, Double> metrics, List<RunExecution.Gap> gaps) {
+        List<ScopeItem> items = new ArrayList<>();
+        for (Coverage condition : Coverage.values()) { // the most significant first
+            Optional.ofNullable(metrics.get(COVERAGE + condition.id()))
+                    .ifPresent(
+                            count -> items.add(ScopeItem.checked(Kind.CONDITION, condition.id(), count.longValue())));
+        }
+        new TreeMap<>(metrics)
+                .forEach((metric, count) -> CHECKED.forEach((kind, prefix) -> {
+                    if (kind != Kind.CONDITION && metric.startsWith(prefix)) {
+                        String id = metric.substring(prefix.length());
+                        long excused = kind == Kind.GUARANTEE
+                                ? metrics.getOrDefault(EXCUSED + id, 0.0).longValue()
+                                : 0;
+                        items.add(ScopeItem.checked(kind, id, count.longValue()).excusing(excused));
+                    }
+                }));
+        gaps.forEach(gap ->
+                gap.ids().forEach(id -> items.add(ScopeItem.leftOut(gap.kind(), id, gap.leftOut(), gap.reason()))));
+        return new Scope(items);
+    }
+
+    /** Returns the conditions that some of these runs could have observed, and that none has met. */
+    public static List<Coverage> unmetConditions(List<CampaignRun> runs) {
+        return Stream.of(Coverage.values())
+                .filter(condition -> runs.stream()
+                        .flatMap(run ->
+                                Stream.ofNullable(run.execution().metrics().get(COVERAGE + condition.id())))
+                        .max(Comparator.naturalOrder())
+                        .filter(most -> most == 0)
+                        .isPresent())
+                .toList();
     }
 
     /** Returns the coverage condition that a metric counts, or empty if it is another kind of metric. */

@@ -5,11 +5,12 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.results.spi.page.Page;
+import io.schism.results.spi.report.Banner;
 import io.schism.results.spi.report.CommandLine;
+import io.schism.results.spi.report.ScopeTable;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.result.Opening;
 import io.schism.results.spi.result.Result;
-import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.verdict.Assessment;
@@ -39,8 +40,11 @@ public final class CampaignReport {
     private static final DateTimeFormatter CLOCK =
             DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-    /** A longer list of what was left out would crowd the first screen. */
-    private static final int MAX_OMITTED_LENGTH = 120;
+    /** More gaps would crowd the first screen. */
+    private static final int MAX_GAPS = 7;
+
+    /** The number of gaps that stand beside the verdict. */
+    private static final int OPENING_GAPS = 2;
 
     private final String name;
     private final Path directory;
@@ -77,7 +81,7 @@ public final class CampaignReport {
                                 .map(cause -> cause.id() + " in " + cause.lead().rate()))
                 .findFirst()
                 .map(first -> "undecided whether this failure is old or new: " + first);
-        Optional<String> missing = Stream.concat(undecided.or(scope::missing).stream(), earlier.warnings().stream())
+        Optional<String> missing = Stream.concat(undecided.or(scope::shortfall).stream(), earlier.warnings().stream())
                 .reduce((some, next) -> some + "; " + next);
         this.completeness = new Completeness(directory, all, missing, gate.maxUnknown());
     }
@@ -235,7 +239,23 @@ public final class CampaignReport {
      * cause that a search has continued past. What only earlier campaigns saw is not among them.
      */
     public Result result() {
-        return new Result(verdict(), reason(), findings(), Scope.EMPTY);
+        return new Result(verdict(), reason(), findings(), scope.tested());
+    }
+
+    /** Returns the first facts of every output, with the largest gaps. The overview has more of them. */
+    Opening opening() {
+        Opening whole = Opening.of(result());
+        return new Opening(whole.title(), whole.color(), whole.reason(), whole.finding(), gaps(OPENING_GAPS));
+    }
+
+    private List<String> gaps(int most) {
+        List<String> gaps = CampaignGaps.of(scope.tested(), runs);
+        return gaps.size() <= most + 1
+                ? gaps
+                : Stream.concat(
+                                gaps.stream().limit(most),
+                                Stream.of(gaps.size() - most + " smaller gaps, which the report lists"))
+                        .toList();
     }
 
     private List<Finding> findings() {
@@ -452,41 +472,21 @@ public final class CampaignReport {
         }
     }
 
-    /** Names what no run of a target exercised or could exercise, and what a short campaign has left out. */
-    List<String> missed() {
-        Map<String, List<CampaignRun>> byTarget =
-                runs.stream().collect(Collectors.groupingBy(CampaignRun::target, TreeMap::new, Collectors.toList()));
-        List<String> lines = new ArrayList<>();
-        byTarget.forEach((target, own) -> CampaignMetrics.thoroughness(own)
-                .missed()
-                .ifPresent(missed -> lines.add("Not tested on " + target + ": " + missed)));
-        scope.omitted().forEach(omitted -> lines.add("Left out of this short campaign: " + omitted));
-        return lines;
+    ScopeTable scopeTable() {
+        return ScopeTable.of(scope.tested());
     }
 
-    /** Summarizes in a few sentences what was not tested. The environments of one build count together. */
+    /** Summarizes in a few sentences what was not tested. */
     List<String> summarizeUntested() {
         List<String> clauses = new ArrayList<>();
         Assessment.Result complete = completeness.result();
         if (complete.verdict() != Verdict.VALID) {
             clauses.add("the campaign is incomplete: " + complete.reason());
         }
-        Map<String, List<CampaignRun>> bySoftware =
-                runs.stream().collect(Collectors.groupingBy(CampaignRun::software, TreeMap::new, Collectors.toList()));
-        bySoftware.forEach((software, own) -> CampaignMetrics.thoroughness(own)
-                .missed()
-                .ifPresent(missed -> clauses.add("on " + software + ": " + missed)));
+        clauses.addAll(gaps(MAX_GAPS));
         if (!scope.lostNodes().isEmpty()) {
             clauses.add("lost during the campaign: " + (scope.lostNodes().size() == 1 ? "node " : "nodes ")
                     + String.join(", ", scope.lostNodes()));
-        }
-        scope.describeUnavailable().ifPresent(clauses::add);
-        if (!scope.omitted().isEmpty()) {
-            String omitted = String.join("; ", scope.omitted());
-            clauses.add("left out of this short campaign: "
-                    + (omitted.length() <= MAX_OMITTED_LENGTH
-                            ? omitted
-                            : "some of what a long one requires of each target; the report lists it"));
         }
         if (runs.stream().anyMatch(run -> run.request().test().get(TestKey.KEEP_SETTINGS))) {
             clauses.add("settings other than yours, because of keep-settings");
@@ -549,17 +549,18 @@ public final class CampaignReport {
         return Page.plain("Nightly campaign " + name + ": " + status(), "campaign", this);
     }
 
-    /** Returns the class of the page's banner. It is never green above a row with harm, even a remembered one. */
-    String banner() {
+    /** Returns the head of the page. It is never green above a row with harm that a run saw, even an earlier one. */
+    Banner banner() {
+        Opening first = opening();
         boolean harmful = survey.causes().stream().anyMatch(cause -> cause.harm() != ClientHarm.NONE);
-        return Opening.of(result())
-                .color()
-                .and(harmful ? Verdict.UNKNOWN : Verdict.VALID)
-                .id();
-    }
-
-    String glyph() {
-        return Page.glyph(verdict());
+        Verdict color = first.color().and(harmful ? Verdict.UNKNOWN : Verdict.VALID);
+        return new Banner(
+                new Opening(first.title(), color, first.reason(), first.finding(), first.gaps()),
+                "Nightly campaign " + name,
+                List.of(),
+                "",
+                true,
+                false);
     }
 
     List<Line> lines() {

@@ -1,72 +1,55 @@
 package io.schism.nightly.internal.report;
 
-import io.schism.base.spi.text.Formats;
-import java.util.Comparator;
+import io.schism.results.spi.result.Scope;
+import io.schism.results.spi.result.ScopeItem;
+import io.schism.results.spi.result.ScopeText;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * What a campaign tested and what it left out. Immutable.
+ * What a campaign was to test, and what it has tested. Immutable.
  *
- * @param missing a description of the requested work that was not done, which prevents a valid verdict
+ * @param missing why it has not done its work, such as an interruption; this prevents a valid verdict
+ * @param tested the sum of the scopes of its runs, with what its plan held and never ran
  * @param omitted what a long campaign would have exercised, but this short one has not
  * @param leftOut the faults that no run could use
- * @param unavailable those of them that the environment or the system lacks
  * @param references a line per target that says what it is compared with
+ * @param knownBugs the bugs of the catalog that the versions and settings of the targets have
  * @param lostNodes the Kubernetes nodes that stopped responding while they ran a shard
  */
 public record CampaignScope(
         Optional<String> missing,
+        Scope tested,
         List<String> omitted,
         List<LeftOut> leftOut,
-        List<LeftOut> unavailable,
         List<String> references,
+        List<ListedBug> knownBugs,
         List<String> lostNodes) {
-    private static final int MAX_NAMED = 5;
-    private static final String POWER = "power";
-
     public CampaignScope {
         omitted = List.copyOf(omitted);
         leftOut = List.copyOf(leftOut);
-        unavailable = List.copyOf(unavailable);
         references = List.copyOf(references);
+        knownBugs = List.copyOf(knownBugs);
         lostNodes = List.copyOf(lostNodes);
-    }
-
-    /** Creates the scope of a campaign that has lost no node. */
-    public CampaignScope(
-            Optional<String> missing,
-            List<String> omitted,
-            List<LeftOut> leftOut,
-            List<LeftOut> unavailable,
-            List<String> references) {
-        this(missing, omitted, leftOut, unavailable, references, List.of());
     }
 
     /** Returns a copy with other lost nodes. */
     public CampaignScope withLostNodes(List<String> nodes) {
-        return new CampaignScope(missing, omitted, leftOut, unavailable, references, nodes);
+        return new CampaignScope(missing, tested, omitted, leftOut, references, knownBugs, nodes);
     }
 
-    /** Names the faults that some target lacks, in one line; empty if there are none. The report has the reasons. */
-    public Optional<String> describeUnavailable() {
-        List<String> faults = unavailable.stream()
-                .flatMap(row -> row.faults().stream())
-                .map(fault -> fault.split("@", 2)[0])
-                .distinct()
-                .sorted(Comparator.comparing((String fault) -> !fault.equals(POWER))
-                        .thenComparing(fault -> !fault.equals(CampaignRun.EXPLORE))
-                        .thenComparing(fault -> fault.contains(":")))
+    /** Returns a line for each kind of check that a target cannot get, with the reason. */
+    public List<String> describeRuledOut() {
+        return ScopeText.gaps(new Scope(
+                        tested.items().stream().filter(ScopeItem::isRuledOut).toList()))
+                .stream()
+                .map("not available: "::concat)
                 .toList();
-        if (faults.isEmpty()) {
-            return Optional.empty();
-        }
-        int more = faults.size() - MAX_NAMED;
-        return Optional.of("not available on some targets: "
-                + String.join(", ", faults.subList(0, Math.min(faults.size(), MAX_NAMED)))
-                + (more > 0 ? " and " + Formats.count(more, "more fault") : "")
-                + (faults.contains(POWER) ? "; without power, a missing fsync can go unnoticed" : "")
-                + "; the report says why");
+    }
+
+    /** Says why too little was tested for a valid verdict; empty if enough was. */
+    Optional<String> shortfall() {
+        return missing.or(() -> tested.obstacle().map(ScopeText::obstacle));
     }
 
     /** Faults that were left out on a target for the same reason. */

@@ -40,7 +40,8 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
     /**
      * One cause, or all unexplained causes of one build.
      *
-     * @param tag {@code new}, {@code ongoing} or {@code undecided} for the answer to the first question; else empty
+     * @param tag {@code new}, {@code ongoing} or {@code undecided} for the answer to the first question, {@code not
+     *     seen} for a bug that only the catalog lists; else empty
      * @param needs a sentence about its faults and settings, and whether it was seen in real time
      * @param action a sentence about what to do
      * @param anchor the id of its card on the page; empty if it lists causes instead
@@ -68,7 +69,7 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
         Survey survey = campaign.survey();
         List<Row> news = Stream.of(
                         rowsOf(campaign.regressions(), campaign),
-                        survey.newHarm().stream().map(cause -> rowOf("new", List.of(cause))),
+                        survey.newHarm().stream().map(cause -> CatalogRows.withActor(rowOf("new", List.of(cause)), campaign)),
                         rowsOf(
                                 campaign.rejected().stream()
                                         .filter(FailureKind::undecided)
@@ -80,12 +81,18 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
         List<List<SurveyedCause>> others = collapseUnexplained(survey.causes().stream()
                 .filter(cause -> !cause.newHarm() && !hasCard(cause, campaign))
                 .toList());
-        List<Row> risks = rowsWith(Exposure.OWN_SETTINGS, others);
+        List<Row> risks = rowsWith(Exposure.OWN_SETTINGS, others).stream().map(row -> CatalogRows.withActor(row, campaign)).toList();
         int shownNews = Math.min(news.size(), MAX_ROWS - Math.min(MIN_RISKS, risks.size()));
         int shownRisks = Math.min(risks.size(), MAX_ROWS - shownNews);
+        List<Row> unseen = CatalogRows.unseen(campaign);
+        int shownUnseen = Math.min(unseen.size(), MAX_ROWS - shownNews - shownRisks);
         List<Answer> further = Stream.of(
                         fold("more-news", "More that is new", news.subList(shownNews, news.size())),
                         fold("more-risks", "More with your settings", risks.subList(shownRisks, risks.size())),
+                        fold(
+                                "not-seen",
+                                "More known bugs that no run has shown",
+                                unseen.subList(shownUnseen, unseen.size())),
                         fold(
                                 "other-settings",
                                 "Seen only with other settings",
@@ -98,10 +105,11 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
                 new Answer(
                         RISKS,
                         "What can hurt a cluster with your settings?",
-                        risks.isEmpty()
-                                ? List.of("The runs found nothing" + (news.isEmpty() ? "." : " else."))
-                                : List.of(),
-                        risks.subList(0, shownRisks)),
+                        risks.isEmpty() ? List.of(describeNoRisk(campaign, news, unseen)) : List.of(),
+                        Stream.concat(
+                                        risks.stream().limit(shownRisks),
+                                        unseen.stream().limit(shownUnseen))
+                                .toList()),
                 new Answer("untested", "What was not tested?", campaign.summarizeUntested(), List.of()),
                 further);
     }
@@ -113,6 +121,16 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
                         .map(FailureKind::finding)
                         .anyMatch(found -> found.bug().equals(cause.id())
                                 && found.target().software().equals(cause.software()));
+    }
+
+    private static String describeNoRisk(CampaignReport campaign, List<Row> news, List<Row> unseen) {
+        String found = news.isEmpty() && campaign.runs().stream().allMatch(CampaignRun::inconclusive)
+                ? "Unknown: no run was conclusive."
+                : "The runs found nothing" + (news.isEmpty() ? "." : " else.");
+        return unseen.isEmpty()
+                ? found
+                : found + " Your version and settings have " + Formats.count(unseen.size(), "known bug")
+                        + " that no run has shown.";
     }
 
     private static Answer fold(String id, String heading, List<Row> rows) {

@@ -9,6 +9,7 @@ import io.schism.nightly.internal.budget.CampaignShard;
 import io.schism.nightly.internal.plan.CampaignTarget;
 import io.schism.nightly.internal.plan.Matrix;
 import io.schism.nightly.internal.plan.MatrixFile;
+import io.schism.nightly.internal.plan.ScopeAssembler;
 import io.schism.nightly.internal.plan.StoredPlan;
 import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
@@ -116,10 +117,8 @@ public final class MergedCampaign {
             CampaignReport report = new CampaignReport(
                     campaign,
                     EarlierCampaigns.before(campaign),
-                    CampaignTarget.scope(
-                                    all,
-                                    missing.orElseGet(() -> matrix.untested(all, runs, isShort)),
-                                    isShort ? matrix.omitted(all, runs) : List.of())
+                    new ScopeAssembler(matrix, gate, campaign)
+                            .of(all, runs, missing.orElse(""), isShort, false)
                             .withLostNodes(known.lostNodes),
                     gate);
             BaselineFile.store(baseline, campaign);

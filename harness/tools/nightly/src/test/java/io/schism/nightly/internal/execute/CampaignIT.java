@@ -16,6 +16,7 @@ import io.schism.nightly.internal.plan.Matrix;
 import io.schism.nightly.internal.plan.MatrixFile;
 import io.schism.nightly.internal.plan.MatrixOptions;
 import io.schism.nightly.internal.plan.PlanOptions;
+import io.schism.nightly.internal.plan.ScopeAssembler;
 import io.schism.nightly.internal.plan.StoredPlan;
 import io.schism.nightly.internal.plan.TargetResolver;
 import io.schism.nightly.internal.process.ScriptedRuns;
@@ -27,6 +28,7 @@ import io.schism.nightly.internal.report.Purposes;
 import io.schism.nightly.internal.report.RunExecution;
 import io.schism.nightly.internal.report.RunFindings;
 import io.schism.nightly.internal.report.RunRequest;
+import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
@@ -238,9 +240,16 @@ class CampaignIT {
         Matrix parsedMatrix = MatrixFile.read(Plugins.installed(), matrix);
         List<CampaignTarget> targets = TargetResolver.resolve(parsedMatrix, lines::add);
 
-        assertThat(parsedMatrix.untested(targets, List.of(), true))
-                .startsWith("listed in the matrix but not tested: ratis 3.3.0, local; ratis 3.3.0 read=logged, local;"
-                        + " lease; set");
+        assertThat(new ScopeAssembler(parsedMatrix, parsedMatrix.gate(Baseline.EMPTY), directory())
+                        .of(targets, List.of(), "", true, false)
+                        .tested()
+                        .items())
+                .filteredOn(ScopeItem::preventsValid)
+                .extracting(item -> item.id() + " on " + item.target())
+                .contains(
+                        "runs on ratis 3.3.0, local",
+                        "runs on ratis 3.3.0 read=logged, local",
+                        "set on ratis 3.3.0, local");
     }
 
     @Test
@@ -345,9 +354,8 @@ class CampaignIT {
 
         assertThat(report.verdict()).as(report.reason()).isEqualTo(Verdict.VALID);
         assertThat(directory().runs()).hasSize(9).noneMatch(CampaignRun::exploration);
-        assertThat(lines).anyMatch(line -> line.startsWith("not available on some targets: explore"));
-        assertThat(report.consoleLines())
-                .anyMatch(line -> line.matches("  Not available on some targets: .*explore.*"));
+        assertThat(lines).anyMatch(line -> line.startsWith("not available: lock-step"));
+        assertThat(report.consoleLines()).anyMatch(line -> line.matches("VALID without .*lock-step .*"));
         assertThat(directory().page()).content(StandardCharsets.UTF_8).contains("lock-step is not installed");
     }
 

@@ -97,6 +97,9 @@ public final class SimulatedCampaign {
     Optional<String> nodeLog = Optional.empty();
 
     Optional<Path> matrix = Optional.empty();
+    String name = "simulated";
+    List<String> workloads = List.of("register");
+    List<String> faults = List.of("kill@one");
     Map<String, String> leftOut = Map.of();
     public boolean explores;
     int missedCanaries;
@@ -122,8 +125,8 @@ public final class SimulatedCampaign {
                 system + " " + version + " custom, local",
                 TestSpec.parse("--system " + system + " --env local --binary /new/" + system)
                         .withSettings(settings),
-                List.of("register"),
-                List.of("kill@one"),
+                workloads,
+                faults,
                 1,
                 leftOut,
                 explores ? "etcd 3.7.5 custom, lock-step" : "",
@@ -152,7 +155,7 @@ public final class SimulatedCampaign {
     }
 
     public CampaignDirectory directory() {
-        return CampaignDirectory.named(runs, "simulated");
+        return CampaignDirectory.named(runs, name);
     }
 
     Duration elapsed() {

@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.verdict.Baseline;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.spi.Coverage;
+import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Purposes;
 import io.schism.nightly.internal.report.RunExecution;
 import io.schism.nightly.internal.report.RunFindings;
 import io.schism.nightly.internal.report.RunRequest;
+import io.schism.results.spi.result.ScopeText;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import java.io.IOException;
@@ -39,7 +42,8 @@ class RequirementsTest {
         CampaignRun missing = run(Map.of("ok", 2e4, "coverage.stale-leader-read", 0.0, "coverage.clock-fault", 0.0));
 
         assertThat(unmet("", Map.of(), missing))
-                .startsWith("required but not exercised: stale-leader-read on " + TARGET + ";");
+                .startsWith("not checked: ")
+                .endsWith(" on " + TARGET + " (increase --budget, or add waive: [stale-leader-read] to nightly.yaml)");
         assertThat(unmet("", Map.of(), missing, run(Map.of("coverage.stale-leader-read", 1.0))))
                 .isEmpty();
         assertThat(unmet("waive: [stale-leader-read]", Map.of(), missing)).isEmpty();
@@ -52,16 +56,16 @@ class RequirementsTest {
                 new CampaignTarget(TARGET, TestSpec.EMPTY, List.of("store"), List.of("disk:full"), 1, Map.of(), "");
 
         assertThat(unmet("", Map.of("disk:full", "no FUSE"), run)).isEmpty();
-        assertThat(Matrix.all(Plugins.installed()).untested(List.of(withDisks), List.of(run), false))
-                .contains("not exercised: disk-fault");
+        assertThat(obstacle(Matrix.all(Plugins.installed()), withDisks, List.of(run)))
+                .contains("waive: [disk-fault]");
     }
 
     @Test
     void requiresAMinimumOfWorkOnEachTarget() throws IOException {
         CampaignRun slow = run(Map.of("ok", 5e3));
 
-        assertThat(unmet("", Map.of())).contains("work (0 of");
-        assertThat(unmet("", Map.of(), slow)).contains("work (5,000 of 10,000 successful operations)");
+        assertThat(unmet("", Map.of())).contains("0 of 10,000");
+        assertThat(unmet("", Map.of(), slow)).contains("5,000 of 10,000 successful operations", "waive: [work]");
         assertThat(unmet("", Map.of(), slow, slow)).isEmpty();
         assertThat(unmet("waive: [work]", Map.of(), slow)).isEmpty();
     }
@@ -120,8 +124,7 @@ class RequirementsTest {
         PlannedRun steered = new Steering(Matrix.all(plugins), List.of(target), name -> Optional.empty())
                 .adjust(PlannedRun.of(plugins, target, "set", List.of("kill@one"), 3), runs);
 
-        assertThat(Matrix.all(plugins).untested(List.of(target), runs, false))
-                .contains("not exercised: snapshot-installed");
+        assertThat(obstacle(Matrix.all(plugins), target, runs)).contains("waive: [snapshot-installed]");
         assertThat(steered.arguments()).contains("builtin:node-left-behind");
         assertThat(steered.faults()).containsExactly("partition@one");
         assertThat(steered.test().get(TestKey.SET)).isNotEmpty().isEqualTo(target.frequentSnapshots(plugins));
@@ -131,7 +134,8 @@ class RequirementsTest {
     void requiresAnExplorationOnlyIfTheMatrixAsksForOne() throws IOException {
         CampaignRun run = run(Map.of("ok", 2e4));
 
-        assertThat(unmet("explore: true", Map.of(), run)).contains("not tested: explore (not available on any target");
+        assertThat(unmet("explore: true", Map.of(), run))
+                .contains("not checked: lock-step (not available on any target");
         assertThat(unmet("", Map.of(), run)).isEmpty();
     }
 
@@ -156,7 +160,16 @@ class RequirementsTest {
         Path file = Files.writeString(directory.resolve("nightly.yaml"), "max-unknown: 5%\n" + yaml);
         CampaignTarget target =
                 new CampaignTarget(TARGET, TestSpec.EMPTY, List.of("store"), List.of("pause@leader"), 1, leftOut, "");
-        return MatrixFile.read(Plugins.installed(), file).untested(List.of(target), List.of(runs), false);
+        return obstacle(MatrixFile.read(Plugins.installed(), file), target, List.of(runs));
+    }
+
+    private String obstacle(Matrix matrix, CampaignTarget target, List<CampaignRun> runs) {
+        return new ScopeAssembler(matrix, matrix.gate(Baseline.EMPTY), CampaignDirectory.named(directory, "night"))
+                .of(List.of(target), runs, "", false, false)
+                .tested()
+                .obstacle()
+                .map(ScopeText::obstacle)
+                .orElse("");
     }
 
     /** Returns the workload and the faults of the run that is executed in place of one of {@code set} with a fault. */

@@ -56,19 +56,6 @@ class CampaignReportTest {
     }
 
     @Test
-    void namesGuaranteeUntilARunOtherThanTheCanaryTestsIt() {
-        String line = "On etcd: guarantee expiry; compactions.";
-        add("store", Verdict.VALID, "", "kill@one");
-
-        assertThat(CampaignExports.console(report())).contains("  " + line);
-        assertThat(CampaignExports.markdown(report())).contains(line);
-        assertThat(report().html()).contains(line);
-
-        add("lease", Verdict.VALID, "", "kill@one");
-        assertThat(report().missed()).containsExactly("Not tested on etcd, local: compactions");
-    }
-
-    @Test
     void groupsSameAnomalyAcrossWorkloads() {
         String lost = "linearizable: nonlinearizable";
         add("register", Verdict.INVALID, lost, "kill@one", "pause@one");
@@ -384,7 +371,7 @@ class CampaignReportTest {
         return new CampaignReport(
                 campaign,
                 EarlierCampaigns.before(campaign),
-                new CampaignScope(missing, List.of(), List.of(), List.of(), List.of()),
+                SampleRuns.scope(missing, List.of()),
                 new Gate(
                         new Baseline(Arrays.stream(accepted)
                                 .map(id -> KnownBug.of(id, "known"))

@@ -374,7 +374,7 @@ class GateTest {
         return new CampaignReport(
                 campaign,
                 EarlierCampaigns.before(campaign),
-                new CampaignScope(Optional.empty(), List.of(), leftOut, List.of(), List.of()),
+                SampleRuns.scope(Optional.empty(), leftOut),
                 new Gate(new Baseline(entries), TODAY, 5));
     }
 

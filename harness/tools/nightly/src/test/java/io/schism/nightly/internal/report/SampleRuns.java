@@ -3,6 +3,7 @@ package io.schism.nightly.internal.report;
 import io.schism.base.spi.json.Json;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
+import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.verdict.Diagnosis;
@@ -10,6 +11,7 @@ import io.schism.results.spi.verdict.Failure;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import shaded.schism.com.fasterxml.jackson.databind.node.ArrayNode;
 import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
@@ -40,6 +42,10 @@ public final class SampleRuns {
 
     private static ObjectNode object(String json) {
         return Json.read(json, ObjectNode.class).orElseThrow();
+    }
+
+    static CampaignScope scope(Optional<String> missing, List<CampaignScope.LeftOut> leftOut) {
+        return new CampaignScope(missing, Scope.EMPTY, List.of(), leftOut, List.of(), List.of(), List.of());
     }
 
     static CampaignRun obstructed(int number, String incomplete, String obstacle) {

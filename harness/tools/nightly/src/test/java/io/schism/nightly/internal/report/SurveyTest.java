@@ -428,7 +428,7 @@ class SurveyTest {
         return new CampaignReport(
                 campaign,
                 EarlierCampaigns.before(campaign),
-                new CampaignScope(Optional.empty(), List.of(), List.of(), List.of(), List.of()),
+                SampleRuns.scope(Optional.empty(), List.of()),
                 new Gate(Baseline.EMPTY, TODAY, 5, failsOnNewHarm));
     }
 }

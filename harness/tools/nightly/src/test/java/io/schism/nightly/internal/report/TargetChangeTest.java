@@ -170,7 +170,7 @@ class TargetChangeTest {
         return new CampaignReport(
                 campaign(),
                 new EarlierCampaigns(List.of()),
-                new CampaignScope(Optional.empty(), List.of(), List.of(), List.of(), List.of()),
+                SampleRuns.scope(Optional.empty(), List.of()),
                 new Gate(Baseline.EMPTY, LocalDate.EPOCH, 5));
     }
 }

@@ -1,0 +1,216 @@
+package io.schism.nightly.internal.plan;
+
+import io.schism.base.InputException;
+import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.report.CampaignScope;
+import io.schism.nightly.internal.report.Gate;
+import io.schism.results.spi.result.CheckKind;
+import io.schism.results.spi.result.Omission;
+import io.schism.results.spi.result.Omission.Cause;
+import io.schism.results.spi.result.Scope;
+import io.schism.results.spi.result.ScopeItem;
+import io.schism.results.spi.result.ScopeItem.Kind;
+import io.schism.results.spi.result.ScopeText;
+import io.schism.results.spi.store.RunStoreException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Adds up the scope of a campaign from its {@linkplain TargetScope targets}, and marks what the verdict depends on: what
+ * the matrix names, the {@link Requirements}, and the kinds of check that the previous campaign had. It reads only the
+ * records of the runs, so a resumed or merged campaign has the same scope. Immutable.
+ */
+public final class ScopeAssembler {
+    private final Matrix matrix;
+    private final Gate gate;
+
+    /** The name of the previous campaign with the same matrix, by the {@link #keyOf keys} of its kinds of check. */
+    private final Map<List<String>, String> hadBefore;
+
+    /** Prepares to assess a campaign, and reads the previous one that had the same matrix. */
+    public ScopeAssembler(Matrix matrix, Gate gate, CampaignDirectory campaign) {
+        this.matrix = matrix;
+        this.gate = gate;
+        this.hadBefore = checksBefore(matrix, campaign);
+    }
+
+    private static Map<List<String>, String> checksBefore(Matrix matrix, CampaignDirectory campaign) {
+        for (CampaignDirectory earlier : campaign.earlier()) {
+            try {
+                List<CampaignRun> runs = earlier.runs();
+                if (runs.stream().anyMatch(CampaignRun::plannedTest)
+                        && MatrixFile.of(matrix.plugins(), earlier).definesSameCampaign(matrix)) {
+                    return sum(CampaignTarget.read(earlier.path()), runs, List.of()).items().stream()
+                            .filter(item -> item.kind() == Kind.CHECK && !item.isRuledOut())
+                            .collect(Collectors.toMap(ScopeAssembler::keyOf, item -> earlier.name(), (a, b) -> a));
+                }
+            } catch (RunStoreException | InputException unreadable) {
+                // EarlierCampaigns reports damaged runs. A matrix that this installation rejects is not the same.
+            }
+        }
+        return Map.of();
+    }
+
+    /** A patch release continues its predecessor. */
+    private static List<String> keyOf(ScopeItem check) {
+        return List.of(Fingerprint.series(check.target()), check.id());
+    }
+
+    private static Scope sum(List<CampaignTarget> targets, List<CampaignRun> runs, List<String> namedFaults) {
+        Set<String> planned = targets.stream().map(CampaignTarget::name).collect(Collectors.toSet());
+        Stream<Scope> others = runs.stream()
+                .filter(run -> !run.canary() && !planned.contains(run.target()))
+                .map(run -> run.execution().scope().on(run.target()));
+        return new Scope(Stream.concat(
+                        targets.stream()
+                                .filter(CampaignTarget::usable)
+                                .map(target -> new TargetScope(target, runs).scope(namedFaults)),
+                        others)
+                .flatMap(scope -> scope.items().stream())
+                .toList());
+    }
+
+    /**
+     * Returns the scope of a campaign.
+     *
+     * @param missing why it has not done its work; empty if it has
+     * @param isShort whether one real-time run suffices in place of the requirements
+     * @param isShard whether other shards have the rest of the plan, so that only their merge must cover the matrix
+     */
+    public CampaignScope of(
+            List<CampaignTarget> targets,
+            List<CampaignRun> recorded,
+            String missing,
+            boolean isShort,
+            boolean isShard) {
+        List<CampaignRun> runs =
+                recorded.stream().filter(run -> !run.canary()).map(gate::assess).toList();
+        List<CampaignTarget> usable =
+                targets.stream().filter(CampaignTarget::usable).toList();
+        Scope scope = sum(targets, runs, matrix.faults());
+        List<ScopeItem> unmet = usable.stream()
+                .flatMap(target -> matrix.requirements().unmet(matrix.plugins(), target, runs).stream())
+                .toList();
+        if (!isShard) {
+            scope = scope.plus(requested(scope, targets, runs)).plus(isShort ? realTime(runs) : new Scope(unmet));
+        }
+        return new CampaignScope(
+                Stream.concat(usable.stream().map(target -> target.builds().problem()), Stream.of(missing))
+                        .filter(text -> !text.isEmpty())
+                        .findFirst(),
+                new Scope(scope.items().stream().map(this::judged).toList()),
+                isShort ? omitted(unmet, scope) : List.of(),
+                CampaignTarget.describeLeftOut(targets),
+                usable.stream()
+                        .map(CampaignTarget::describeReference)
+                        .distinct()
+                        .toList(),
+                usable.stream()
+                        .flatMap(target -> target.knownBugs(matrix.plugins()).stream())
+                        .toList(),
+                List.of());
+    }
+
+    /** Returns what the matrix names and no target has checked. */
+    private Scope requested(Scope scope, List<CampaignTarget> targets, List<CampaignRun> runs) {
+        List<ScopeItem> items = new ArrayList<>();
+        if (!matrix.targets().isEmpty()) {
+            targets.stream()
+                    .filter(target ->
+                            runs.stream().noneMatch(run -> run.target().equals(target.name())))
+                    .forEach(target -> items.add(ScopeItem.leftOut(
+                                    Kind.WORK,
+                                    "runs",
+                                    target.usable() ? Cause.NOT_REACHED : Cause.TARGET,
+                                    target.usable()
+                                            ? Requirements.MORE_TIME
+                                            : "it supports none of the workloads or faults in the matrix")
+                            .requested()
+                            .on(target.name())));
+        }
+        matrix.workloads()
+                .forEach(name -> items.addAll(unchecked(
+                        scope,
+                        Kind.WORKLOAD,
+                        name,
+                        runs.stream().anyMatch(run -> run.workload().equals(name)))));
+        matrix.faults()
+                .forEach(name -> items.addAll(unchecked(
+                        scope,
+                        Kind.FAULT,
+                        name,
+                        runs.stream()
+                                .anyMatch(run -> run.inconclusive()
+                                        && Matrix.selectsAny(name, run.request().faults())))));
+        if (matrix.explore().orElse(false)) {
+            items.addAll(unchecked(
+                    scope, Kind.CHECK, CheckKind.LOCK_STEP.id(), runs.stream().anyMatch(CampaignRun::exploration)));
+        }
+        return new Scope(items);
+    }
+
+    /** One target suffices for something that the matrix names. */
+    private static List<ScopeItem> unchecked(Scope scope, Kind kind, String id, boolean triedInVain) {
+        List<ScopeItem> offered = scope.items().stream()
+                .filter(item -> item.kind() == kind && item.id().equals(id))
+                .toList();
+        if (offered.isEmpty()) {
+            return List.of(ScopeItem.leftOut(kind, id, Cause.TARGET, "not available on any target")
+                    .requested());
+        }
+        String advice = triedInVain ? "no run with it was conclusive" : Requirements.MORE_TIME;
+        return offered.stream().allMatch(ScopeItem::isGap)
+                ? offered.stream()
+                        .map(item -> item.omission().isPresent() ? item : item.because(Cause.NOT_REACHED, advice))
+                        .map(ScopeItem::requested)
+                        .toList()
+                : List.of();
+    }
+
+    private static Scope realTime(List<CampaignRun> runs) {
+        return Scope.of(ScopeItem.checked(
+                        Kind.WORK,
+                        "real-time runs",
+                        runs.stream().filter(CampaignRun::plannedTest).count())
+                .requested()
+                .because(Cause.NOT_REACHED, Requirements.MORE_TIME));
+    }
+
+    /** A kind of check that broke, or that the previous campaign had, must be waived. */
+    private ScopeItem judged(ScopeItem item) {
+        if (!item.isRuledOut()) {
+            return item;
+        }
+        String why = item.omission().map(Omission::detail).orElse("");
+        if (matrix.requirements().waived().contains(item.id())) {
+            return item.because(Cause.WAIVED, why);
+        }
+        String previous = hadBefore.get(keyOf(item));
+        if (previous == null && item.cause() != Cause.BROKEN) {
+            return item;
+        }
+        return item.because(
+                Cause.BROKEN,
+                why + (previous == null ? "" : "; campaign " + previous + " had this check") + "; to accept this, "
+                        + Requirements.howToWaive(List.of(item.id())));
+    }
+
+    /** Names the unmet requirements of a short campaign, and the searches that did not fit. */
+    private static List<String> omitted(List<ScopeItem> unmet, Scope scope) {
+        return Stream.concat(
+                        unmet.stream()
+                                .map(item -> Requirements.nameOf(item)
+                                        + (item.kind() == Kind.WORK ? " (" + ScopeText.name(item) + ")" : "") + " on "
+                                        + item.target()),
+                        scope.gaps().stream()
+                                .filter(item -> item.id().equals(CheckKind.LOCK_STEP.id()) && !item.isRuledOut())
+                                .map(item -> CampaignRun.EXPLORE + " on " + item.target()))
+                .toList();
+    }
+}

@@ -1,0 +1,171 @@
+package io.schism.nightly.internal.plan;
+
+import io.schism.nemesis.plan.FaultLabel;
+import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.results.spi.result.CheckKind;
+import io.schism.results.spi.result.Omission;
+import io.schism.results.spi.result.Omission.Cause;
+import io.schism.results.spi.result.Scope;
+import io.schism.results.spi.result.ScopeItem;
+import io.schism.results.spi.result.ScopeItem.Kind;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The scope of one target of a campaign: what its runs have checked, and what its plan held. Immutable. */
+final class TargetScope {
+    private final CampaignTarget target;
+    private final List<CampaignRun> runs;
+    private final long searches;
+
+    /** Selects the runs of a target among those of its campaign. */
+    TargetScope(CampaignTarget target, List<CampaignRun> all) {
+        this.target = target;
+        this.runs = all.stream()
+                .filter(run -> !run.canary() && run.target().equals(target.name()))
+                .toList();
+        this.searches = all.stream()
+                .filter(run -> run.exploration() && run.target().equals(target.exploredAs()) && run.verdict() != null)
+                .count();
+    }
+
+    /** Returns the scope, with an item for each family of faults and for each of these faults that the target has. */
+    Scope scope(List<String> namedFaults) {
+        Scope ofRuns = new Scope(runs.stream()
+                .flatMap(run -> run.execution().scope().items().stream())
+                .toList());
+        List<ScopeItem> items = new ArrayList<>();
+        for (CheckKind kind : CheckKind.values()) {
+            (switch (kind) {
+                        case RAFT_RULES -> raftRules(ofRuns);
+                        case MESSAGE_FAULTS -> messageFaults(ofRuns);
+                        case LOCK_STEP -> lockStep();
+                        default -> faults(kind);
+                    })
+                    .ifPresent(items::add);
+        }
+        for (String workload : target.workloads()) {
+            items.add(ScopeItem.checked(
+                    Kind.WORKLOAD,
+                    workload,
+                    conclusive().filter(run -> run.workload().equals(workload)).count()));
+        }
+        Stream.concat(target.faults().stream().map(TargetScope::family), namedFaults.stream())
+                .filter(fault -> Matrix.selectsAny(fault, target.faults()))
+                .distinct()
+                .forEach(fault -> items.add(ScopeItem.checked(
+                        Kind.FAULT, fault, verified(label -> Matrix.selectsAny(fault, List.of(label))))));
+        target.leftOut().keySet().stream()
+                .map(TargetScope::family)
+                .filter(family -> !family.equals(CampaignRun.EXPLORE)
+                        && CheckKind.withId(family).isEmpty()
+                        && !Matrix.selectsAny(family, target.faults()))
+                .distinct()
+                .forEach(family -> omission(label -> family(label).equals(family))
+                        .ifPresent(why -> items.add(ScopeItem.leftOut(Kind.FAULT, family, why.cause(), why.detail()))));
+        ofRuns.items().stream().filter(item -> item.kind() != Kind.CHECK).forEach(items::add);
+        return new Scope(items).on(target.name());
+    }
+
+    /** The target was found to have the faults of its plan, so they are broken if a run that needs them lacks them. */
+    private Optional<ScopeItem> faults(CheckKind kind) {
+        Predicate<String> ofKind = label -> kindOf(label).equals(Optional.of(kind));
+        if (target.faults().stream().noneMatch(ofKind)) {
+            return omission(ofKind).map(why -> ScopeItem.leftOut(kind, why.cause(), why.detail()));
+        }
+        ScopeItem item = ScopeItem.checked(Kind.CHECK, kind.id(), verified(ofKind));
+        return runs.stream()
+                .flatMap(run -> ruledOut(run.execution().scope(), kind)
+                        .filter(why -> why.cause() == Cause.BROKEN
+                                || run.request().faults().stream().anyMatch(ofKind))
+                        .stream())
+                .findFirst()
+                .map(why -> item.because(Cause.BROKEN, why.detail()))
+                .or(() -> Optional.of(item));
+    }
+
+    /** A product whose Raft library could not be recognized may have lost message faults by accident. */
+    private Optional<ScopeItem> messageFaults(Scope ofRuns) {
+        CheckKind kind = CheckKind.MESSAGE_FAULTS;
+        String error = target.leftOut().get(kind.id());
+        if (error != null) {
+            return Optional.of(ScopeItem.leftOut(kind, Cause.BROKEN, error));
+        }
+        // Only its runs can tell whether a target is expected to speak Raft.
+        return faults(kind)
+                .filter(item -> !item.isRuledOut()
+                        || !reportsChecks(ofRuns)
+                        || ruledOut(ofRuns, kind).isPresent());
+    }
+
+    /** Message faults and Raft's rules both need decoded messages, so the probe of the former covers the latter. */
+    private Optional<ScopeItem> raftRules(Scope ofRuns) {
+        CheckKind kind = CheckKind.RAFT_RULES;
+        Optional<ScopeItem> messages = faults(CheckKind.MESSAGE_FAULTS);
+        if (!reportsChecks(ofRuns)) {
+            return messages.filter(ScopeItem::isRuledOut)
+                    .flatMap(ScopeItem::omission)
+                    .map(why -> ScopeItem.leftOut(kind, why.cause(), why.detail()));
+        }
+        boolean lost = messages.filter(item -> item.cause() != Cause.TARGET).isPresent()
+                && ofRuns.items().stream().noneMatch(item -> item.kind() == Kind.RULE);
+        return ruledOut(ofRuns, kind)
+                .filter(why -> lost)
+                .map(why -> ScopeItem.leftOut(kind, Cause.BROKEN, why.detail()))
+                .or(() -> ofRuns.items().stream()
+                        .filter(item -> item.id().equals(kind.id()))
+                        .findFirst());
+    }
+
+    private static boolean reportsChecks(Scope ofRuns) {
+        return ofRuns.items().stream().anyMatch(item -> item.kind() == Kind.CHECK);
+    }
+
+    private Optional<ScopeItem> lockStep() {
+        return target.explores()
+                ? Optional.of(ScopeItem.checked(Kind.CHECK, CheckKind.LOCK_STEP.id(), searches))
+                : Optional.ofNullable(target.leftOut().get(CampaignRun.EXPLORE))
+                        .map(reason -> ScopeItem.leftOut(CheckKind.LOCK_STEP, Cause.TARGET, reason));
+    }
+
+    private static Optional<Omission> ruledOut(Scope scope, CheckKind kind) {
+        return scope.items().stream()
+                .filter(item -> item.isRuledOut() && item.id().equals(kind.id()))
+                .findFirst()
+                .flatMap(ScopeItem::omission);
+    }
+
+    /** Returns why the plan has none of some faults. They are ruled out only if none of them could be selected. */
+    private Optional<Omission> omission(Predicate<String> selected) {
+        return target.leftOut().entrySet().stream()
+                .filter(fault -> selected.test(fault.getKey()))
+                .map(Map.Entry::getValue)
+                .filter(reason -> !reason.startsWith(CampaignTarget.ONLY_ON_DEMAND))
+                .map(reason -> new Omission(
+                        reason.equals(CampaignTarget.NOT_SELECTED) ? Cause.NOT_REACHED : Cause.TARGET, reason))
+                .min(Comparator.comparing(Omission::cause));
+    }
+
+    private Stream<CampaignRun> conclusive() {
+        return runs.stream().filter(run -> !run.inconclusive() || run.hasFailure());
+    }
+
+    /** Counts the conclusive runs in which one of some faults was verified. */
+    private long verified(Predicate<String> selected) {
+        return conclusive()
+                .filter(run -> run.execution().verifiedFaults().stream().anyMatch(selected))
+                .count();
+    }
+
+    private static String family(String label) {
+        return FaultLabel.parse(label).fault();
+    }
+
+    private static Optional<CheckKind> kindOf(String label) {
+        return CheckKind.ofFamily(family(label));
+    }
+}

@@ -1,0 +1,68 @@
+package io.schism.nightly.internal.report;
+
+import io.schism.results.spi.spec.KnownBug;
+import io.schism.results.spi.spec.Needs;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Adds what the catalog knows about the bugs of the targets to the {@link Overview}. Stateless. */
+final class CatalogRows {
+    private static final String TAG = "not seen";
+
+    private CatalogRows() {}
+
+    /** Returns a row for each bug that can harm a client and that no run has shown, the most harmful first. */
+    static List<Overview.Row> unseen(CampaignReport campaign) {
+        Set<String> seen = Stream.of(
+                        campaign.survey().causes().stream().map(SurveyedCause::id),
+                        campaign.unclassified().stream().map(SurveyedCause::id),
+                        campaign.kinds().stream().map(FailureKind::bug))
+                .flatMap(ids -> ids)
+                .collect(Collectors.toSet());
+        Map<List<String>, List<ListedBug>> groups = campaign.scope().knownBugs().stream()
+                .filter(listed -> !seen.contains(listed.bug().id()))
+                .filter(listed -> listed.harm().filter(ClientHarm.NONE::equals).isEmpty())
+                .sorted(Comparator.comparing(listed -> listed.harm().orElse(ClientHarm.NONE)))
+                .collect(Collectors.groupingBy(
+                        listed -> List.of(listed.bug().id(), listed.action()),
+                        LinkedHashMap::new,
+                        Collectors.toList()));
+        return groups.values().stream().map(CatalogRows::row).toList();
+    }
+
+    /** Returns the row of a cause that was seen. If the catalog lists its bug, it says who must act. */
+    static Overview.Row withActor(Overview.Row row, CampaignReport campaign) {
+        SurveyedCause cause = row.causes().get(0);
+        return campaign.scope().knownBugs().stream()
+                .filter(listed -> listed.bug().id().equals(cause.id())
+                        && listed.bug().advice(listed.version()).equals(cause.advice())
+                        && cause.exposure() == Sighting.Exposure.OWN_SETTINGS)
+                .findFirst()
+                .map(listed -> new Overview.Row(
+                        row.tag(), row.harm(), row.title(), row.software(), row.needs(), listed.action(), row.anchor(), row.causes()))
+                .orElse(row);
+    }
+
+    private static Overview.Row row(List<ListedBug> builds) {
+        ListedBug first = builds.get(0);
+        KnownBug bug = first.bug();
+        return new Overview.Row(
+                TAG,
+                first.harm().map(ClientHarm::label).orElse("Not rated"),
+                bug.reason(),
+                builds.stream().map(ListedBug::software).distinct().collect(Collectors.joining(", ")),
+                (bug.documented() ? "Documented behavior " : "Known bug ") + bug.id() + ", which no run has shown"
+                        + bug.needs()
+                                .map(faults -> "; " + new Needs(faults, Map.of(), true).summarize())
+                                .orElse("")
+                        + ".",
+                first.action(),
+                "",
+                List.of());
+    }
+}

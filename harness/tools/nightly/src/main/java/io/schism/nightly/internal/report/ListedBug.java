@@ -1,0 +1,32 @@
+package io.schism.nightly.internal.report;
+
+import io.schism.results.spi.spec.KnownBug;
+import java.util.Comparator;
+import java.util.Optional;
+
+/**
+ * A bug of the catalog that a target has, given its version and its settings. Immutable.
+ *
+ * @param version the version of the tested build
+ */
+public record ListedBug(KnownBug bug, String version) {
+    /** Returns the worst harm that its entry names; empty if it names none. */
+    Optional<ClientHarm> harm() {
+        return bug.corrupts()
+                ? Optional.of(ClientHarm.DATA_LOSS)
+                : bug.anomalies().stream().map(ClientHarm::of).min(Comparator.naturalOrder());
+    }
+
+    String software() {
+        return bug.withCaveat((bug.system() + " " + version).strip(), version);
+    }
+
+    /** Returns a sentence that says who must act, and how. */
+    String action() {
+        String advice = bug.advice(version);
+        if (advice.isEmpty()) {
+            return "Operator: no fix or workaround is known.";
+        }
+        return (bug.advisesClient(version) ? "Author of a client: " : "Operator: ") + advice + ".";
+    }
+}
