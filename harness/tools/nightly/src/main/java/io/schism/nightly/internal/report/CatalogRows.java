@@ -44,7 +44,14 @@ final class CatalogRows {
                         && cause.exposure() == Sighting.Exposure.OWN_SETTINGS)
                 .findFirst()
                 .map(listed -> new Overview.Row(
-                        row.tag(), row.harm(), row.title(), row.software(), row.needs(), listed.action(), row.anchor(), row.causes()))
+                        row.tag(),
+                        row.harm(),
+                        row.title(),
+                        row.software(),
+                        row.needs(),
+                        listed.action(),
+                        row.anchor(),
+                        row.causes()))
                 .orElse(row);
     }
 

@@ -69,7 +69,8 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
         Survey survey = campaign.survey();
         List<Row> news = Stream.of(
                         rowsOf(campaign.regressions(), campaign),
-                        survey.newHarm().stream().map(cause -> CatalogRows.withActor(rowOf("new", List.of(cause)), campaign)),
+                        survey.newHarm().stream()
+                                .map(cause -> CatalogRows.withActor(rowOf("new", List.of(cause)), campaign)),
                         rowsOf(
                                 campaign.rejected().stream()
                                         .filter(FailureKind::undecided)
@@ -81,7 +82,9 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
         List<List<SurveyedCause>> others = collapseUnexplained(survey.causes().stream()
                 .filter(cause -> !cause.newHarm() && !hasCard(cause, campaign))
                 .toList());
-        List<Row> risks = rowsWith(Exposure.OWN_SETTINGS, others).stream().map(row -> CatalogRows.withActor(row, campaign)).toList();
+        List<Row> risks = rowsWith(Exposure.OWN_SETTINGS, others).stream()
+                .map(row -> CatalogRows.withActor(row, campaign))
+                .toList();
         int shownNews = Math.min(news.size(), MAX_ROWS - Math.min(MIN_RISKS, risks.size()));
         int shownRisks = Math.min(risks.size(), MAX_ROWS - shownNews);
         List<Row> unseen = CatalogRows.unseen(campaign);
