@@ -96,7 +96,7 @@ class CampaignScopeTest {
         campaign.shards = 2;
 
         assertThat(runHealthy().verdict()).isEqualTo(Verdict.VALID);
-        assertThat(merged().result().scope().obstacle().map(ScopeItem::id)).contains("set");
+        assertThat(merged().result().scope().obstacle().map(ScopeItem::kind)).contains(Kind.WORKLOAD);
     }
 
     @Test

@@ -277,7 +277,7 @@ class SurveyTest {
         assertThat(remembered.rate()).isEqualTo("not in this campaign; last seen in 2027-01-05");
         assertThat(remembered.command()).contains("2027-01-05/runs/explore/1/old.schedule");
         assertThat(report().html()).doesNotContain("href=\"./../", "href=\"../");
-        assertThat(report().banner()).isEqualTo("unknown");
+        assertThat(report().banner().opening().color().id()).isEqualTo("unknown");
         assertThat(report().status()).isEqualTo("valid");
 
         startNight();
@@ -299,12 +299,12 @@ class SurveyTest {
     @Test
     void bannerOfTheFirstNightIsGreenOnlyWithoutHarm() {
         search(found("rule", BROKEN_RULE, needs()));
-        assertThat(report().banner()).isEqualTo("valid");
+        assertThat(report().banner().opening().color().id()).isEqualTo("valid");
 
         search(found("loss", Anomaly.LOST_WRITE, needs()));
 
         assertThat(report().verdict()).isEqualTo(Verdict.VALID);
-        assertThat(report().banner()).isEqualTo("unknown");
+        assertThat(report().banner().opening().color().id()).isEqualTo("unknown");
     }
 
     @Test

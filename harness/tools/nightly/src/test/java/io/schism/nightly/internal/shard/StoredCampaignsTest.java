@@ -71,7 +71,10 @@ class StoredCampaignsTest {
         assertThat(summary.path("old").valueStream().map(each -> each.path("id").asText()))
                 .containsExactlyInAnyOrderElementsOf(items(old));
         assertThat(Files.readString(merged().page()))
-                .contains(Stream.concat(Stream.of(merged().name()), summary.findValuesAsText("id").stream())
+                .contains(Stream.concat(
+                                Stream.of(merged().name()),
+                                Stream.of("failures", "old", "undecided")
+                                        .flatMap(key -> summary.path(key).findValuesAsText("id").stream()))
                         .toList());
         assertThat(merged().runs().stream().map(CampaignRun::fingerprints).skip(1))
                 .isEqualTo(CampaignDirectory.at(shard).runs().stream()
