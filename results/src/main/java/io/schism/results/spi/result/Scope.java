@@ -1,5 +1,6 @@
 package io.schism.results.spi.result;
 
+import io.schism.nemesis.spi.Coverage;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,8 +21,15 @@ public record Scope(List<ScopeItem> items) {
         Map<List<Object>, ScopeItem> sums = new LinkedHashMap<>();
         items.forEach(item -> sums.merge(List.of(item.kind(), item.id(), item.target()), item, ScopeItem::plus));
         items = sums.values().stream()
-                .sorted(Comparator.comparing(ScopeItem::kind))
+                .sorted(Comparator.comparing(ScopeItem::kind).thenComparing(Scope::rankOfCondition))
                 .toList();
+    }
+
+    /** Keeps the conditions in their order of significance, whichever source has named them first. */
+    private static int rankOfCondition(ScopeItem item) {
+        return item.kind() == ScopeItem.Kind.CONDITION
+                ? Coverage.fromKey(item.id()).map(Coverage::ordinal).orElse(Integer.MAX_VALUE)
+                : 0;
     }
 
     public static Scope of(ScopeItem... items) {

@@ -96,6 +96,8 @@ final class RealTimeScope {
             all.add(ScopeItem.leftOut(CheckKind.RAFT_RULES, Cause.NOT_REACHED, "--protocol off"));
         } else if (protocol.isPresent()) {
             all.add(RunScope.raftRules(protocol.get()));
+        } else if (!configuration.endpoints().isEmpty()) {
+            all.add(ScopeItem.leftOut(CheckKind.RAFT_RULES, Cause.TARGET, "--endpoints cannot see peer traffic"));
         } else {
             // The nodes are not expected to speak Raft.
             all.removeIf(item -> item.id().equals(CheckKind.MESSAGE_FAULTS.id()));
