@@ -17,6 +17,7 @@ import io.schism.core.spi.run.LockStepService;
 import io.schism.results.spi.store.RunStoreException;
 import java.io.OutputStream;
 import java.io.OutputStreamWriter;
+import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
@@ -94,7 +95,8 @@ public final class Main implements Runnable, Subcommand.Root {
         System.setProperty("org.fusesource.jansi.Ansi.disable", "true");
         LibraryLogs.configure();
         // Programs parse the standard output, such as that of --json, so what a plug-in prints must go elsewhere.
-        PrintWriter out = utf8(System.out);
+        PrintStream standardOutput = System.out;
+        PrintWriter out = utf8(standardOutput);
         System.setErr(MaskedStream.of(System.err));
         System.setOut(System.err);
 
@@ -104,6 +106,11 @@ public final class Main implements Runnable, Subcommand.Root {
                     .setOut(out)
                     .setErr(utf8(System.err))
                     .execute(arguments);
+            out.flush();
+            if (standardOutput.checkError()) {
+                printError(utf8(System.err), "cannot write to standard output, so the output is incomplete");
+                exit = exit == ExitCode.VALID.number() ? ExitCode.HARNESS.number() : exit;
+            }
         } catch (RuntimeException | Error e) {
             reportCrash(e, utf8(System.err));
         } finally {

@@ -401,16 +401,14 @@ public final class ClusterTest {
      * report.
      */
     public static String explanation(TestResult outcome) {
-        String summary = ConsoleSummary.ofFailure(
-                outcome.record(), outcome.directory().toAbsolutePath().toString());
         RunVerdict verdict = outcome.runVerdict();
+        String summary = ConsoleSummary.ofFailure(
+                outcome.record(), verdict, outcome.directory().toAbsolutePath().toString());
         if (verdict.decisions().stream().allMatch(decision -> decision.status() == Status.NEW)) {
             return Secrets.mask(summary);
         }
-        return Secrets.mask(verdict.verdict().name() + "  " + verdict.reason() + "\n"
-                + Stream.concat(verdict.rejected().stream(), verdict.accepted().stream())
-                        .map(decision -> decision.describe() + "\n")
-                        .collect(Collectors.joining())
-                + "\nWith the library's failures, the run is:\n" + summary);
+        return Secrets.mask(Stream.concat(verdict.rejected().stream(), verdict.accepted().stream())
+                .map(decision -> decision.describe() + "\n")
+                .collect(Collectors.joining("", summary + "\n", "")));
     }
 }

@@ -6,6 +6,7 @@ import io.schism.results.spi.page.Page;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The template model for one checker's result.
@@ -50,5 +51,13 @@ record CheckerSection(String name, String verdict, String glyph, String reason, 
         result.parts().stream()
                 .sorted((a, b) -> b.verdict().compareTo(a.verdict()))
                 .forEach(part -> add(sections, name + " / ", part));
+    }
+
+    /** Returns the results of the individual checkers. */
+    static List<CheckResult> checkers(@Nullable CheckResult result) {
+        if (result == null) {
+            return List.of();
+        }
+        return result.parts().isEmpty() ? List.of(result) : result.parts();
     }
 }

@@ -12,76 +12,68 @@ import io.schism.results.spi.metrics.Aggregates;
 import io.schism.results.spi.metrics.OperationMetrics;
 import io.schism.results.spi.metrics.RunMetrics;
 import io.schism.results.spi.report.SummaryLayout.Priority;
-import io.schism.results.spi.result.RunScope;
-import io.schism.results.spi.result.Scope;
-import io.schism.results.spi.result.ScopeHint;
-import io.schism.results.spi.result.ScopeText;
+import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.Opening;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
+import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.RunVerdict;
+import io.schism.results.spi.verdict.StorageFailure;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The console summary of a run: the verdict, its reason, key metrics and the commands to run next. The HTML report has
+ * The console summary of a run: its {@link Opening}, the evidence, key metrics and the commands to run next. The HTML report has
  * the rest. The summary of a valid or accepted run is cut to {@value #MAX_LINES_IF_VALID} lines, but always says what
  * the run missed, and names a new violation of a Raft rule.
  */
 public final class ConsoleSummary {
-    /** The number of anomalies that are described in addition to the headline's. */
-    private static final int MAX_FURTHER_ANOMALIES = 6;
+    /** The number of findings that are described in addition to the worst. */
+    private static final int MAX_FURTHER_FINDINGS = 6;
 
-    private static final int INDENT = 8;
-    private static final int WIDTH = 80;
     private static final int MAX_LINES_IF_VALID = 15;
-    private static final String ACCEPTED = "accepted";
-    private static final String BOLD = "\u001b[1m";
-    private static final String RESET = "\u001b[0m";
 
     private final SummaryLayout layout = new SummaryLayout();
-    private final boolean colours;
+    private final ConsoleStyle style;
+    private final RunRecord run;
+    private final RunVerdict verdict;
+    private final Result result;
+    private final Opening opening;
 
-    private final List<Failure.Card> cards;
+    private ConsoleSummary(RunRecord run, RunVerdict verdict, boolean colours) {
+        this.style = new ConsoleStyle(colours);
+        this.run = run;
+        this.verdict = verdict;
+        this.result = Result.of(verdict);
+        this.opening = Opening.of(result);
+    }
 
-    private ConsoleSummary(List<Failure.Card> cards, boolean colours) {
-        this.cards = cards;
-        this.colours = colours;
+    /** Like {@link #of(RunRecord, RunVerdict, String, boolean)}, for a run whose failures have not been decided. */
+    public static String of(RunRecord run, String directory, boolean colours) {
+        return of(run, Report.undecided(run), directory, colours);
     }
 
     /**
-     * Returns the summary. Every line ends with a newline.
+     * Returns the summary. Every line ends with a newline. It needs none of the run's files.
      *
      * @param directory the run directory, as the user typed it
      * @param colours whether to use ANSI colours
      */
-    public static String of(RunRecord run, String directory, boolean colours) {
-        return of(run, Headline.of(run.result()).verdict(), List.of(), directory, colours);
-    }
-
-    /**
-     * Returns the summary with a status, such as {@code accepted}, in place of the verdict.
-     *
-     * @param cards the cards of the run's failures; the summary leads with the first
-     */
-    public static String of(RunRecord run, String status, List<Failure.Card> cards, String directory, boolean colours) {
-        ConsoleSummary summary = new ConsoleSummary(cards, colours);
-        boolean accepted = status.equals(ACCEPTED);
-        summary.title(run.info(), status);
-        if (accepted) {
-            // The caller lists what the baseline accepts, and the report has the evidence.
-            cards.stream().findFirst().ifPresent(card -> summary.paragraph("", card.violation(), ""));
-        } else {
-            summary.verdict(run);
-            summary.failures(run);
-        }
-        summary.events(run, status);
-        summary.nextSteps(run.info(), directory);
-        if (accepted || (run.result() != null && run.result().verdict() == Verdict.VALID)) {
+    public static String of(RunRecord run, RunVerdict verdict, String directory, boolean colours) {
+        ConsoleSummary summary = new ConsoleSummary(run, verdict, colours);
+        Optional<Failure.Card> card = summary.card(directory);
+        summary.opening(card);
+        summary.events();
+        summary.nextSteps(card, directory);
+        if (summary.result.verdict() == Verdict.VALID) {
             summary.layout.fit(MAX_LINES_IF_VALID);
         }
         return summary.layout.text();
@@ -93,72 +85,72 @@ public final class ConsoleSummary {
      *
      * @param directory the run directory
      */
-    public static String ofFailure(RunRecord run, String directory) {
-        if (run.result() == null || run.result().verdict() != Verdict.INVALID) {
-            return of(run, directory, false);
+    public static String ofFailure(RunRecord run, RunVerdict verdict, String directory) {
+        if (verdict.verdict() != Verdict.INVALID) {
+            return of(run, verdict, directory, false);
         }
-        ConsoleSummary summary = new ConsoleSummary(List.of(), false);
-        summary.title(run.info(), Verdict.INVALID.id());
-        summary.verdict(run);
-        run.notes().forEach(note -> summary.paragraph("note", note, ""));
-        summary.nextSteps(run.info(), directory);
+        ConsoleSummary summary = new ConsoleSummary(run, verdict, false);
+        summary.opening(summary.card(directory));
+        run.notes().forEach(note -> summary.paragraph("note", note));
+        summary.nextSteps(Optional.empty(), directory);
         return summary.layout.text();
     }
 
-    private void title(RunInfo info, String status) {
-        layout.add(
-                Priority.ESSENTIAL,
-                List.of(styled(colour(status), status.toUpperCase(Locale.ROOT)) + "  " + Texts.oneLine(info.subject())
-                        + " on " + info.system() + ", " + info.environment() + ", seed " + info.seed()));
-        blankLine();
+    /** Returns the card of the worst finding, which has one once it has an id. */
+    private Optional<Failure.Card> card(String directory) {
+        return result.findings().stream()
+                .findFirst()
+                .filter(worst -> !worst.id().isEmpty())
+                .map(worst -> Report.card(run, worst.id(), worst.failures(), directory));
     }
 
-    private void verdict(RunRecord run) {
-        Headline headline = Headline.of(run.result());
-        Optional<Failure.Card> earlier =
-                cards.stream().findFirst().filter(card -> !headline.reason().contains(card.violation()));
-        earlier.ifPresent(card -> {
-            paragraph("", card.violation(), BOLD);
-            card.events().forEach(event -> paragraph("", event, ""));
-            blankLine();
-        });
-        paragraph(earlier.isPresent() ? "also" : "", headline.reason(), earlier.isPresent() ? "" : BOLD);
-        for (CheckResult checker : Headline.checkers(run.result())) {
-            String content = checker.checker() + ": " + checker.reason();
-            boolean inHeadline = headline.reason().equals(content)
-                    || headline.reason().equals(checker.reason())
-                    || earlier.filter(card -> checker.reason().startsWith(card.violation()))
-                            .isPresent()
-                    || headline.results().stream().anyMatch(row -> row.reason().endsWith(checker.reason()));
-            if (checker.verdict() != Verdict.VALID && !inHeadline) {
-                paragraph("", "also " + checker.verdict().id() + ", " + content, "");
-            }
+    /** Prints the opening, with the evidence between the reason and the gaps. */
+    private void opening(Optional<Failure.Card> card) {
+        RunInfo info = run.info();
+        String subject = info.subject() + " on " + info.system() + ", " + info.environment() + ", seed " + info.seed();
+        layout.add(Priority.ESSENTIAL, List.of(OpeningText.title(opening, subject, style)));
+        blankLine();
+        layout.add(Priority.ESSENTIAL, OpeningText.reason(opening, style));
+        // The caller lists what the baseline accepts, and the report has the evidence.
+        if (result.verdict() != Verdict.VALID) {
+            evidence(card);
         }
-        if (run.result() != null && run.result().verdict() == Verdict.INVALID) {
-            violation(run, run.result(), earlier.isEmpty());
-        }
-        if (!headline.results().isEmpty()) {
+        List<Assessment.Row> rows = RunBanner.limits(verdict);
+        if (!rows.isEmpty()) {
             blankLine();
-            headline.results()
-                    .forEach(row -> paragraph(
-                            Priority.DETAIL, "", row.name() + ": " + row.verdict() + " (" + row.reason() + ")"));
+            rows.forEach(row ->
+                    paragraph(Priority.DETAIL, "", row.name() + ": " + row.verdict() + " (" + row.reason() + ")"));
         }
         blankLine();
+        layout.add(Priority.ESSENTIAL, OpeningText.gaps(opening, Report.hint(run, verdict), style));
     }
 
-    private void violation(RunRecord run, CheckResult result, boolean ledByReason) {
+    private void evidence(Optional<Failure.Card> card) {
+        boolean ledByReason = opening.furtherFinding().isEmpty();
+        card.filter(any -> !ledByReason).ifPresent(worst -> worst.events().forEach(event -> paragraph("", event)));
+        CheckerSection.checkers(verdict.result()).stream()
+                .filter(checker -> checker.verdict() == Verdict.UNKNOWN)
+                .skip(verdict.result().verdict() == Verdict.UNKNOWN ? 1 : 0) // the reason is that of the first
+                .forEach(checker -> paragraph("", "also unknown, " + checker.checker() + ": " + checker.reason()));
+        if (verdict.result().verdict() == Verdict.INVALID) {
+            violation(verdict.result(), ledByReason);
+            furtherFailures();
+        }
+    }
+
+    private void violation(CheckResult checked, boolean ledByReason) {
         RunDiagram diagram = RunDiagram.of(run, Report.end(run));
         if (ledByReason && diagram.drawsLaterViolation()) {
-            facts(diagram.eventsBefore(Failure.in(result).get(0)));
+            facts(diagram.eventsBefore(Failure.in(checked).get(0)));
             return;
         }
         if (!diagram.table().isEmpty()) {
             blankLine();
-            diagram.table().forEach(row -> line("", Texts.markControls(row), ""));
+            diagram.table().forEach(row -> line("", row));
         }
         if (!diagram.cause().isEmpty()) {
             blankLine();
-            paragraph("", diagram.cause(), "");
+            paragraph("", diagram.cause());
         }
         facts(diagram.facts());
     }
@@ -166,93 +158,80 @@ public final class ConsoleSummary {
     private void facts(List<String> facts) {
         if (!facts.isEmpty()) {
             blankLine();
-            facts.forEach(fact -> paragraph("", Texts.markControls(fact), ""));
+            facts.forEach(fact -> paragraph("", fact));
         }
     }
 
-    /** Lists the anomalies if a checker found several kinds, because its reason describes only one. */
-    private void anomalies(String headline, List<Failure> failures) {
-        if (failures.stream().map(Failure::checker).distinct().count() < failures.size()) {
-            paragraph(
-                    "found",
-                    failures.stream()
-                            .map(failure -> failure.anomaly() + " × " + Formats.count(failure.count()))
-                            .collect(Collectors.joining(", ")),
-                    "");
-            // The count suffices for the consequences of another violation.
-            (cards.isEmpty()
-                            ? failures.stream().map(Failure::message)
-                            : cards.stream().skip(1).map(Failure.Card::violation))
-                    .filter(message -> !headline.contains(message))
-                    .limit(MAX_FURTHER_ANOMALIES)
-                    .forEach(message -> paragraph("also", Texts.markControls(message), ""));
+    /** Counts the failures by kind, and describes the findings after the worst. */
+    private void furtherFailures() {
+        List<Failure> violations = verdict.failures().stream()
+                .filter(failure -> !failure.exceedsLimit())
+                .toList();
+        List<Failure> anomalies = violations.stream()
+                .filter(failure -> failure.systemFailure().isEmpty())
+                .toList();
+        if (violations.size() > 1) {
+            blankLine();
         }
+        if (anomalies.size() > 1) {
+            paragraph("found", anomalies.stream().map(ConsoleSummary::count).collect(Collectors.joining(", ")));
+        }
+        // The count suffices for the consequences of another violation.
+        result.findings().stream()
+                .skip(1)
+                .map(Finding::lead)
+                .filter(failure -> !failure.exceedsLimit())
+                .limit(MAX_FURTHER_FINDINGS)
+                .forEach(failure -> paragraph("also", failure.message()));
+        violations.stream()
+                .filter(failure -> failure.systemFailure().isPresent())
+                .forEach(failure -> paragraph("system", count(failure)));
     }
 
-    private void failures(RunRecord run) {
-        if (run.result() != null) {
-            List<Failure> failures = Failure.in(run.result());
-            anomalies(
-                    run.result().reason(),
-                    failures.stream()
-                            .filter(failure -> failure.systemFailure().isEmpty())
-                            .toList());
-            failures.stream()
-                    .filter(failure -> failure.systemFailure().isPresent())
-                    .forEach(failure ->
-                            paragraph("system", failure.anomaly() + " × " + Formats.count(failure.count()), ""));
-        }
+    private static String count(Failure failure) {
+        return failure.anomaly() + " × " + Formats.count(failure.count());
     }
 
-    private void events(RunRecord run, String status) {
-        RunDescription.guarantee(run).ifPresent(sentence -> paragraph("model", sentence, ""));
-        load(run);
+    private void events() {
+        RunDescription.guarantee(run).ifPresent(sentence -> paragraph("model", sentence));
+        load();
         errors(Aggregates.of(run).unexpected(), run.isExcerpt() ? "history/" : "history.jsonl");
-        for (CheckResult checker : Headline.checkers(run.result())) {
+        for (CheckResult checker : CheckerSection.checkers(run.result())) {
             checker.details(CheckResult.Summary.class)
                     .ifPresent(metrics -> paragraph(Priority.NOTE, "metrics", metrics.summary()));
         }
-        line("faults", RunDescription.faultCounts(run.faults()), "");
-        list(Priority.DETAIL, RunDescription.faultFamilies(run.faults()));
+        line("faults", RunDescription.faultCounts(run.faults()));
+        layout.add(Priority.DETAIL, style.list(RunDescription.faultFamilies(run.faults())));
 
-        Headline.checkers(run.result()).stream()
+        CheckerSection.checkers(run.result()).stream()
                 .filter(checker -> checker.checker().equals(ProtocolReport.NAME) && checker.verdict() == Verdict.VALID)
                 .forEach(checker -> protocol(checker, run.info()));
-        if (run.result() != null && !status.equals(Verdict.INVALID.id())) {
-            Scope scope = RunScope.of(run.result());
-            if (!scope.gaps().isEmpty()) {
-                String hint = ScopeHint.of(scope, run.info(), run.faults()).orElse("");
-                paragraph(
-                        "scope", ("Not tested: " + String.join("; ", ScopeText.gaps(scope)) + ". " + hint).strip(), "");
-            }
-        }
         RunDescription.caveats(run).forEach(concern -> paragraph(Priority.NOTE, "note", concern));
         blankLine();
     }
 
     /** Known bugs may be cut short, but not a new violation, a gap in the check, or whether a product was checked. */
-    private void protocol(CheckResult result, RunInfo info) {
-        boolean routine = result.details(ProtocolReport.class)
+    private void protocol(CheckResult checker, RunInfo info) {
+        boolean routine = checker.details(ProtocolReport.class)
                 .filter(report -> !info.versions().containsKey(RunInfo.RAFT_LIBRARY))
                 .filter(report -> report.notChecked().isEmpty() && report.syncs() > 0)
                 .filter(report -> report.findings().stream().allMatch(ProtocolReport.Finding::excused))
                 .isPresent();
-        paragraph(routine ? Priority.NOTE : Priority.ESSENTIAL, "raft", result.reason());
+        paragraph(routine ? Priority.NOTE : Priority.ESSENTIAL, "raft", checker.reason());
     }
 
-    private void load(RunRecord run) {
+    private void load() {
         RunMetrics metrics = Aggregates.of(run).metrics();
         long total = metrics.all().total();
         if (total + metrics.bookkeeping() == 0) {
-            line("load", "No operation was recorded.", "");
+            line("load", "No operation was recorded.");
             return;
         }
         line(
                 "load",
                 Formats.count(total, "operation") + " in " + Formats.duration(metrics.span())
-                        + RunDescription.bookkeeping(metrics),
-                "");
-        list(Priority.ESSENTIAL, RunDescription.outcomes(metrics));
+                        + RunDescription.bookkeeping(metrics));
+        layout.add(Priority.ESSENTIAL, style.list(RunDescription.outcomes(metrics)));
         if (total == 0) {
             return;
         }
@@ -292,89 +271,60 @@ public final class ConsoleSummary {
         }
     }
 
+    /** Prints the unexpected errors. A count without a message tells nothing, so the first always stays. */
     private void errors(UnexpectedErrors errors, String history) {
-        if (errors.total() > 0) {
-            List<String> lines =
-                    new ArrayList<>(List.of(pad("errors") + Formats.count(errors.total()) + " unexpected"));
-            // Not wrapped, so that a message can be searched for.
-            errors.groups().forEach(error -> lines.add(pad("") + RunDescription.error(error)));
-            long hidden = errors.total()
-                    - errors.groups().stream()
-                            .mapToLong(UnexpectedErrors.Group::count)
-                            .sum();
-            if (hidden > 0) {
-                lines.add(pad("") + "and " + Formats.count(hidden) + " more in " + history);
-            }
-            layout.add(Priority.NOTE, lines);
+        if (errors.total() == 0) {
+            return;
         }
+        line("errors", Formats.count(errors.total()) + " unexpected");
+        // Not wrapped, so that a message can be searched for.
+        List<String> lines = new ArrayList<>();
+        errors.groups().forEach(error -> lines.add(style.line("", RunDescription.error(error))));
+        long hidden = errors.total()
+                - errors.groups().stream()
+                        .mapToLong(UnexpectedErrors.Group::count)
+                        .sum();
+        if (hidden > 0) {
+            lines.add(style.line("", "and " + Formats.count(hidden) + " more in " + history));
+        }
+        layout.add(Priority.ESSENTIAL, lines.subList(0, 1));
+        layout.add(Priority.PERFORMANCE, lines.subList(1, lines.size()));
     }
 
-    /** Prints comma-separated items, breaking lines only between items. */
-    private void list(Priority priority, List<String> items) {
-        List<String> parts = new ArrayList<>();
-        items.forEach(item -> parts.add(Texts.oneLine(item) + (parts.size() + 1 < items.size() ? "," : "")));
-        layout.add(priority, wrap("", parts, ""));
-    }
-
-    private void nextSteps(RunInfo info, String directory) {
-        Optional<Failure.Card> lead = cards.stream().findFirst();
-        lead.ifPresent(card -> {
-            line("id", Texts.oneLine(card.id()), "");
-            line("build", Texts.oneLine(card.build()), "");
+    private void nextSteps(Optional<Failure.Card> card, String directory) {
+        card.ifPresent(worst -> {
+            line("id", Texts.oneLine(worst.id()));
+            line("build", Texts.oneLine(worst.build()));
         });
-        command("report", directory + "/report.html");
-        if (info.commandLine().isEmpty()) {
-            command("repeat", "the same test with seed = " + info.seed());
-        } else if (lead.isPresent()) {
-            command("replay", lead.get().command());
+        if (!StorageFailure.isIn(verdict.result()) || Files.exists(Path.of(directory, "report.html"))) {
+            command("report", directory + "/report.html");
+        }
+        if (run.info().commandLine().isEmpty()) {
+            command("repeat", "the same test with seed = " + run.info().seed());
+        } else if (card.isPresent()) {
+            command("replay", card.get().command());
         } else {
-            command("repeat", CommandLine.of(info.commandLine()));
+            command("repeat", CommandLine.of(run.info().commandLine()));
         }
     }
 
-    /** Prints a label, followed by text that is wrapped in its own column. */
-    private void paragraph(String name, String content, String style) {
-        layout.add(Priority.ESSENTIAL, wrap(name, CommandLine.unbreakableParts(Texts.oneLine(content)), style));
+    private void paragraph(String label, String text) {
+        paragraph(Priority.ESSENTIAL, label, text);
     }
 
-    private void paragraph(Priority priority, String name, String content) {
-        layout.add(priority, wrap(name, CommandLine.unbreakableParts(Texts.oneLine(content)), ""));
+    private void paragraph(Priority priority, String label, String text) {
+        layout.add(priority, style.paragraph(label, text));
     }
 
-    private List<String> wrap(String name, List<String> words, String style) {
-        List<String> lines = new ArrayList<>(Texts.wrap(words, WIDTH - INDENT));
-        for (int i = 0; i < lines.size(); i++) {
-            lines.set(i, pad(i == 0 ? name : "") + styled(style, lines.get(i)));
-        }
-        return lines;
+    private void line(String label, String text) {
+        layout.add(Priority.ESSENTIAL, List.of(style.line(label, text)));
     }
 
-    private void line(String name, String content, String style) {
-        layout.add(Priority.ESSENTIAL, List.of(pad(name) + styled(style, content.stripTrailing())));
+    private void command(String label, String command) {
+        layout.add(Priority.ESSENTIAL, List.of(style.command(label, command)));
     }
 
     private void blankLine() {
         layout.add(Priority.SPACING, List.of(""));
-    }
-
-    /** Prints a command without wrapping, so that it can be copied. */
-    private void command(String name, String command) {
-        line(name, Texts.oneLine(command), BOLD);
-    }
-
-    private static String pad(String name) {
-        return name + " ".repeat(INDENT - name.length());
-    }
-
-    private String styled(String style, String content) {
-        return colours && !style.isEmpty() ? style + content + RESET : content;
-    }
-
-    private static String colour(String verdict) {
-        return switch (verdict) {
-            case "valid" -> "\u001b[1;32m";
-            case "invalid" -> "\u001b[1;31m";
-            default -> "\u001b[1;33m";
-        };
     }
 }

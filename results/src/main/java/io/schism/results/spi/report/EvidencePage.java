@@ -7,6 +7,9 @@ import io.schism.results.internal.timeline.Timeline;
 import io.schism.results.spi.metrics.OperationMetrics;
 import io.schism.results.spi.metrics.RunMetrics;
 import io.schism.results.spi.page.Page;
+import io.schism.results.spi.result.Opening;
+import io.schism.results.spi.result.RunScope;
+import io.schism.results.spi.verdict.RunVerdict;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -26,27 +29,32 @@ final class EvidencePage {
                 result, new EvidenceSection.Context(history, List.of(), null, MAX_SURROUNDING_CALLS));
         RunMetrics metrics = RunMetrics.of(history);
         OperationMetrics all = metrics.all();
+        RunVerdict verdict = RunVerdict.of(result);
+        String operations = Formats.count(all.total(), "operation") + ": " + Formats.count(all.ok()) + " ok, "
+                + Formats.count(all.preconditionFailed() + all.unavailable()) + " failed, "
+                + Formats.count(all.info()) + " indeterminate" + RunDescription.bookkeeping(metrics);
         Model model = new Model(
-                Headline.of(result),
-                name,
-                Formats.count(all.total(), "operation") + ": " + Formats.count(all.ok()) + " ok, "
-                        + Formats.count(all.preconditionFailed() + all.unavailable()) + " failed, "
-                        + Formats.count(all.info())
-                        + " indeterminate" + RunDescription.bookkeeping(metrics),
+                new Banner(
+                        Opening.of(verdict),
+                        name,
+                        List.of(),
+                        VerdictMeaning.of(verdict) + " " + operations + ".",
+                        true,
+                        false),
+                ScopeTable.of(RunScope.of(result)),
                 evidence,
-                CheckerSection.of(Headline.checkers(result)),
+                CheckerSection.of(CheckerSection.checkers(result)),
                 Tables.Metrics.of(metrics.operations()),
                 CommandLine.of(command));
         record Data(Map<String, Timeline> timelines, ChartData.@Nullable Charts charts) {}
         return Page.withCharts(
-                model.headline().verdict() + ": " + name, "evidence-page", model, new Data(evidence.drawings(), null));
+                verdict.status() + ": " + name, "evidence-page", model, new Data(evidence.drawings(), null));
     }
 
     /** The model for {@code evidence-page.mustache}. */
     private record Model(
-            Headline headline,
-            String heading,
-            String subheading,
+            Banner banner,
+            ScopeTable scope,
             EvidenceSections evidence,
             List<CheckerSection> checkers,
             List<Tables.Metrics> metrics,

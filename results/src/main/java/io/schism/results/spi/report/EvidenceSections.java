@@ -49,7 +49,7 @@ record EvidenceSections(List<EvidenceSection> sections, String omittedNote, Map<
         Map<String, Integer> shown = new LinkedHashMap<>();
         int images = 0;
         long omitted = 0;
-        List<CheckerEvidence> all = found(Headline.checkers(result));
+        List<CheckerEvidence> all = found(CheckerSection.checkers(result));
         boolean diverged =
                 all.stream().anyMatch(found -> found.evidence().anomaly().isDivergence());
         for (CheckerEvidence found : all) {

@@ -6,7 +6,6 @@ import io.schism.checkers.Guarantee;
 import io.schism.checkers.history.Exemption;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -25,10 +24,6 @@ record GuaranteeSummary(List<Guarantee> guarantees) {
     /** Returns the summary of a result and its parts, which is empty without a result. */
     static GuaranteeSummary of(@Nullable CheckResult result) {
         return new GuaranteeSummary(result == null ? List.of() : result.allGuarantees());
-    }
-
-    public Optional<String> notTested() {
-        return Guarantee.notTested(guarantees);
     }
 
     public boolean any() {

@@ -1,24 +1,21 @@
 package io.schism.results.spi.report;
 
 import io.schism.base.spi.text.Formats;
-import io.schism.base.spi.text.Texts;
 import io.schism.results.spi.cluster.RunDiagram;
 import io.schism.results.spi.logs.MergedLog;
+import io.schism.results.spi.result.Opening;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.verdict.BugLabel;
+import io.schism.results.spi.verdict.RunVerdict;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /** Formats a run as a bug report in GitHub-flavored Markdown, for readers who do not have the run. Single-use. */
 final class IssueText {
-    /** Matches what would start markup, a mention or a reference to another issue. */
-    private static final Pattern MARKUP = Pattern.compile("[\\\\`*_\\[\\]<>|@#&~]");
-
     private final RunRecord run;
     private final RunInfo info;
     private final Presentation presentation;
@@ -36,10 +33,16 @@ final class IssueText {
 
     /** Returns the report. Its first line is the title. */
     static String of(
-            RunRecord run, String title, Optional<BugLabel> bug, RunDiagram diagram, MergedLog logs, Path directory) {
+            RunRecord run,
+            RunVerdict verdict,
+            String title,
+            Optional<BugLabel> bug,
+            RunDiagram diagram,
+            MergedLog logs,
+            Path directory) {
         IssueText issue = new IssueText(run, LeaseIds.of(run, logs.format()), new LocalPaths(run.info(), directory));
         issue.paragraph("# " + issue.escape(title));
-        issue.outcome(bug, diagram);
+        issue.outcome(verdict, bug, diagram);
         issue.logs(logs);
         issue.setup();
         issue.steps();
@@ -53,11 +56,9 @@ final class IssueText {
         return issue.text.toString().stripTrailing() + "\n";
     }
 
-    private void outcome(Optional<BugLabel> bug, RunDiagram diagram) {
-        Headline headline = Headline.of(run.result());
-        paragraph("## What happened");
-        paragraph(escape(RunDescription.asSentence(headline.reason())));
-        paragraph("Verdict: **" + headline.verdict() + "**. " + escape(headline.meaning()));
+    private void outcome(RunVerdict verdict, Optional<BugLabel> bug, RunDiagram diagram) {
+        paragraph(OpeningText.markdown(Opening.of(verdict).map(this::portable), ""));
+        paragraph(escape(VerdictMeaning.of(verdict)));
         bug.ifPresent(label -> paragraph(escape(label.summary())));
         if (!diagram.table().isEmpty()) {
             paragraph("## Evidence");
@@ -143,8 +144,11 @@ final class IssueText {
         paragraph(MarkdownText.block(language, content));
     }
 
+    private String portable(String prose) {
+        return paths.removeFrom(leaseIds.printedIn(prose));
+    }
+
     private String escape(String prose) {
-        String portable = paths.removeFrom(leaseIds.printedIn(prose));
-        return MARKUP.matcher(Texts.blankControls(portable)).replaceAll("\\\\$0");
+        return MarkdownText.escape(portable(prose));
     }
 }

@@ -21,7 +21,7 @@ record LeaseIds(List<Id> all) {
     public record Id(String recorded, String printed) {}
 
     static LeaseIds of(RunRecord run, LogFormat format) {
-        return new LeaseIds(Headline.checkers(run.result()).stream()
+        return new LeaseIds(CheckerSection.checkers(run.result()).stream()
                 .flatMap(checker -> checker.allEvidence().limit(1))
                 .flatMap(evidence -> Stream.concat(
                         evidence.subject().lease().stream(),

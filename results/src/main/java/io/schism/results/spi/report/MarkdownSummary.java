@@ -3,8 +3,8 @@ package io.schism.results.spi.report;
 import static io.schism.results.spi.report.MarkdownText.escape;
 
 import io.schism.base.spi.text.Formats;
-import io.schism.results.spi.page.Page;
 import io.schism.results.spi.report.ChangeSummary.ChangeExample;
+import io.schism.results.spi.result.Opening;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.verdict.RunVerdict;
@@ -21,9 +21,8 @@ final class MarkdownSummary {
     static String of(RunRecord run, RunVerdict verdict, Path directory) {
         RunInfo info = run.info();
         List<String> blocks = new ArrayList<>();
-        blocks.add("## " + Page.glyph(verdict.verdict()) + " " + escape(info.workload() + " on " + info.software())
-                + ": " + verdict.status());
-        blocks.add("**Result:** " + escape(Abridged.line(StepTimes.inSteps(verdict.reason()))));
+        blocks.add(OpeningText.markdown(
+                Opening.of(verdict).map(StepTimes::inSteps), info.workload() + " on " + info.software()));
         ChangeSummary.read(info, verdict, directory).ifPresent(change -> addChange(blocks, change));
         if (!info.commandLine().isEmpty()) {
             blocks.add("To repeat this run:");

@@ -7,6 +7,7 @@ import io.schism.results.spi.page.Page;
 import io.schism.results.spi.result.Opening;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Renders an {@link Opening} in each format of text: the title with a subject, the reason, the worst finding and the
@@ -22,12 +23,27 @@ public final class OpeningText {
      */
     public static List<String> console(Opening opening, String subject, boolean colours) {
         ConsoleStyle style = new ConsoleStyle(colours);
-        List<String> lines = new ArrayList<>();
-        lines.add(style.verdict(opening.color(), Texts.oneLine(opening.title())) + after(subject));
-        lines.addAll(style.boldParagraph("", opening.reason()));
-        opening.furtherFinding().ifPresent(finding -> lines.addAll(style.paragraph("worst", finding)));
-        opening.notTested().ifPresent(gaps -> lines.addAll(style.paragraph("scope", "Not tested: " + gaps + ".")));
+        List<String> lines = new ArrayList<>(List.of(title(opening, subject, style), ""));
+        lines.addAll(reason(opening, style));
+        lines.addAll(gaps(opening, Optional.empty(), style));
         return lines;
+    }
+
+    static String title(Opening opening, String subject, ConsoleStyle style) {
+        return style.verdict(opening.color(), Texts.oneLine(opening.title())) + after(subject);
+    }
+
+    static List<String> reason(Opening opening, ConsoleStyle style) {
+        List<String> lines = new ArrayList<>(style.boldParagraph("", opening.reason()));
+        opening.furtherFinding().ifPresent(finding -> lines.addAll(style.paragraph("worst", finding)));
+        return lines;
+    }
+
+    static List<String> gaps(Opening opening, Optional<String> hint, ConsoleStyle style) {
+        String end = hint.map(sentence -> ". " + sentence).orElse(".");
+        return opening.notTested()
+                .map(gaps -> style.paragraph("scope", "Not tested: " + gaps + end))
+                .orElse(List.of());
     }
 
     /** Returns a heading of the second level and some paragraphs, without a final newline. */

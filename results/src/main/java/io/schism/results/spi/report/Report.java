@@ -20,6 +20,8 @@ import io.schism.results.spi.metrics.Aggregates;
 import io.schism.results.spi.metrics.NodeRecovery;
 import io.schism.results.spi.metrics.RunMetrics;
 import io.schism.results.spi.page.Page;
+import io.schism.results.spi.result.RunScope;
+import io.schism.results.spi.result.ScopeHint;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.store.RunDirectory;
@@ -133,6 +135,19 @@ public final class Report {
                 .html();
     }
 
+    /** Returns the verdict of a run whose failures have not been decided, or that was not even checked. */
+    static RunVerdict undecided(RunRecord run) {
+        return RunVerdict.of(Objects.requireNonNullElseGet(
+                run.result(), () -> CheckResult.unknown("run", "the run ended before its history was checked")));
+    }
+
+    /** Says how another run in real time can close the gaps of one that has found no violation. */
+    static Optional<String> hint(RunRecord run, RunVerdict verdict) {
+        return verdict.verdict() == Verdict.INVALID || run.info().inLockStep()
+                ? Optional.empty()
+                : ScopeHint.of(RunScope.of(verdict.result()), run.info(), run.faults());
+    }
+
     private static int bytes(String html) {
         return html.getBytes(StandardCharsets.UTF_8).length;
     }
@@ -177,12 +192,13 @@ public final class Report {
                 maxSections);
         RunDiagram cluster = RunDiagram.of(run, end(run));
         Presentation presentation = Presentation.of(run);
-        Headline headline = stored.verdict().map(Headline::ofVerdict).orElseGet(() -> Headline.of(run.result()));
+        RunVerdict verdict = stored.verdict().orElseGet(() -> undecided(run));
         // What is stored does not apply if the history was checked again with another result.
         boolean invalid = run.result() != null && run.result().verdict() == Verdict.INVALID;
         Optional<BugLabel> bug = stored.bug().filter(unused -> invalid);
         Optional<Failure.Card> card = stored.card().filter(unused -> invalid);
-        String heading = heading(run, headline, evidence);
+        String heading = heading(run, verdict, evidence);
+        Banner banner = RunBanner.of(verdict, heading, presentation.subject() + ", " + setup(info), bug);
         LeaseIds leaseIds = LeaseIds.of(run, logs.format());
         var chartSection = new ReportModel.ChartSection(
                 !charts.empty(),
@@ -205,25 +221,19 @@ public final class Report {
                 CommandLine.of(info.commandLine()),
                 presentation.reproducer().isPresent() ? CommandLine.replay(info, directory) : null,
                 CommandLine.schism(List.of("check", directory)) + budgetOption(run.result()),
-                IssueText.of(run, heading, bug, cluster, logs, Path.of(directory)),
+                IssueText.of(run, verdict, heading, bug, cluster, logs, Path.of(directory)),
                 Tables.Setting.of(info.configuration()),
                 info.versions().entrySet().stream()
                         .map(version -> new Tables.Setting(version.getKey(), version.getValue()))
                         .toList(),
                 run.isExcerpt());
         ReportModel model = new ReportModel(
-                new ReportModel.Banner(
-                        headline,
-                        heading,
-                        presentation.subject() + ", " + setup(info),
-                        bug.filter(label ->
-                                        label.confirmed() || headline.verdict().equals(Verdict.INVALID.id()))
-                                .orElse(null)),
+                banner,
                 new ReportModel.FailureOverview(
-                        stored.verdict().map(RunVerdict::decisions).orElse(List.of()),
+                        verdict.decisions(),
                         stored.comparison().orElse(null),
                         card.orElse(null),
-                        card.filter(lead -> !headline.reason().contains(lead.violation())
+                        card.filter(lead -> banner.opening().furtherFinding().isPresent()
                                         || !lead.consequences().isEmpty())
                                 .isPresent(),
                         stored.steps()),
@@ -237,9 +247,11 @@ public final class Report {
                 new ReportModel.Measurements(
                         chartSection, ResourceSection.of(run.resources()), points, faultSection, operationSection),
                 new ReportModel.CheckSections(
+                        ScopeTable.of(RunScope.of(verdict.result()))
+                                .withHint(hint(run, verdict).orElse("")),
                         GuaranteeSummary.of(run.result()),
-                        ProtocolSection.of(Headline.checkers(run.result())),
-                        CheckerSection.of(Headline.checkers(run.result()))),
+                        ProtocolSection.of(CheckerSection.checkers(run.result())),
+                        CheckerSection.of(CheckerSection.checkers(run.result()))),
                 repeatSection);
         Data data = new Data(
                 evidence.drawings(),
@@ -260,7 +272,7 @@ public final class Report {
                 logs.empty() ? null : logs.json(),
                 leaseIds.all(),
                 info.origin() == null ? null : info.origin().toEpochMilli());
-        String title = headline.verdict() + ": " + heading + ", seed " + info.seed();
+        String title = verdict.status() + ": " + heading + ", seed " + info.seed();
         return model.viewer()
                 ? Page.withViewer(title, "report", model, data)
                 : Page.withCharts(title, "report", model, data);
@@ -333,13 +345,13 @@ public final class Report {
     }
 
     /** Names the anomaly and the system, or else the workload and the system. */
-    private static String heading(RunRecord run, Headline headline, EvidenceSections evidence) {
+    private static String heading(RunRecord run, RunVerdict verdict, EvidenceSections evidence) {
         RunInfo info = run.info();
         if (ApplicationEvents.onlyTestFailed(run.result())) {
             return info.testName().orElse("The test") + " failed";
         }
         String subject = ApplicationEvents.onlyApplicationFailed(run.result()) ? "the application" : info.software();
-        return headline.verdict().equals(Verdict.INVALID.id()) && evidence.any()
+        return verdict.verdict() == Verdict.INVALID && evidence.any()
                 ? evidence.sections().get(0).title() + " in " + subject
                 : info.subject() + " on " + info.software();
     }

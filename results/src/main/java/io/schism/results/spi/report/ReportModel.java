@@ -1,10 +1,8 @@
 package io.schism.results.spi.report;
 
-import io.schism.base.spi.text.Formats;
 import io.schism.nemesis.spi.crash.CrashPointTable;
 import io.schism.results.spi.cluster.RunDiagram;
 import io.schism.results.spi.logs.MergedLog;
-import io.schism.results.spi.verdict.BugLabel;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.Status;
@@ -34,12 +32,6 @@ record ReportModel(
         return (part, out) -> out.write(presentation.convertTimes(part.execute()));
     }
 
-    record Banner(
-            Headline headline,
-            String heading,
-            String subheading,
-            @Nullable BugLabel bug) {}
-
     record FailureOverview(
             List<Decision> decisions,
             @Nullable ComparisonSection comparison,
@@ -53,14 +45,6 @@ record ReportModel(
                     .max(Comparator.naturalOrder())
                     .orElse(Status.NEW)
                     .id();
-        }
-
-        /** Lists the failures that do not make the run invalid. */
-        List<String> notCounted() {
-            return decisions.stream()
-                    .filter(decision -> decision.status() != Status.NEW)
-                    .map(Decision::describe)
-                    .toList();
         }
 
         /** A long schedule would push the evidence off the page. */
@@ -105,21 +89,13 @@ record ReportModel(
         }
     }
 
-    record CheckSections(GuaranteeSummary guarantees, List<ProtocolSection> protocol, List<CheckerSection> checkers) {
-        @Nullable String notTested() {
-            return guarantees.notTested().orElse(null);
-        }
-
-        /** Explains the broken rules of Raft that leave the verdict alone; null if there are none. */
-        @Nullable String brokenRules() {
-            if (protocol.isEmpty()) {
-                return null;
-            }
-            return protocol.stream().allMatch(ProtocolSection::known)
-                    ? "The messages between the nodes showed a known issue of this software. On its own, it does not"
-                            + " fail the run; a wrong result to a client would."
-                    : "The messages between the nodes broke " + Formats.count(protocol.size(), "rule")
-                            + " of Raft. With --protocol advisory, that does not fail the run.";
+    record CheckSections(
+            ScopeTable scope,
+            GuaranteeSummary guarantees,
+            List<ProtocolSection> protocol,
+            List<CheckerSection> checkers) {
+        boolean brokenRules() {
+            return !protocol.isEmpty();
         }
     }
 

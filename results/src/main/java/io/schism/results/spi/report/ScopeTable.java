@@ -11,8 +11,10 @@ import java.util.List;
 /**
  * The model of the partial {@code scope}, which shows a whole {@link Scope} as a table, with the gaps first: {@code
  * {{#scope}}{{>scope}}{{/scope}}}. Immutable.
+ *
+ * @param hint a sentence on how to close the gaps; may be empty
  */
-public record ScopeTable(List<Row> rows) {
+public record ScopeTable(List<Row> rows, String hint) {
     public ScopeTable {
         rows = List.copyOf(rows);
     }
@@ -22,10 +24,16 @@ public record ScopeTable(List<Row> rows) {
             String kind, String name, String target, boolean gap, String checked, String excused, String why) {}
 
     public static ScopeTable of(Scope scope) {
-        return new ScopeTable(scope.items().stream()
-                .sorted(Comparator.comparing(item -> !item.isGap()))
-                .map(ScopeTable::row)
-                .toList());
+        return new ScopeTable(
+                scope.items().stream()
+                        .sorted(Comparator.comparing(item -> !item.isGap()))
+                        .map(ScopeTable::row)
+                        .toList(),
+                "");
+    }
+
+    ScopeTable withHint(String sentence) {
+        return new ScopeTable(rows, sentence);
     }
 
     boolean any() {

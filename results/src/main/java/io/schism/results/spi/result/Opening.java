@@ -2,9 +2,12 @@ package io.schism.results.spi.result;
 
 import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.check.Harm;
+import io.schism.results.spi.verdict.RunVerdict;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * The first facts of a {@link Result}, in the words that the console, Markdown, JUnit XML and the pages share. They are
@@ -21,16 +24,32 @@ public record Opening(String title, Verdict color, String reason, Optional<Strin
     }
 
     public static Opening of(Result result) {
-        // A violation stands whatever else was checked.
-        String without = result.verdict() == Verdict.INVALID ? "" : ScopeText.without(result.scope());
-        boolean harmful =
-                result.findings().stream().anyMatch(found -> found.harm().compareTo(Harm.BROKEN_RULE) < 0);
         return new Opening(
-                (result.status().toUpperCase(Locale.ROOT) + " " + without).strip(),
-                harmful ? result.verdict().and(Verdict.UNKNOWN) : result.verdict(),
+                (result.status().toUpperCase(Locale.ROOT) + " " + result.qualifier()).strip(),
+                color(result.verdict(), result.findings().stream().map(Finding::harm)),
                 result.reason(),
                 result.findings().stream().findFirst().map(found -> found.lead().message()),
                 ScopeText.gaps(result.scope()));
+    }
+
+    /** Returns the opening of one run. */
+    public static Opening of(RunVerdict run) {
+        return of(Result.of(run));
+    }
+
+    /** Returns the verdict whose color stands above findings with these harms. */
+    public static Verdict color(Verdict verdict, Stream<Harm> harms) {
+        return harms.anyMatch(harm -> harm.compareTo(Harm.BROKEN_RULE) < 0) ? verdict.and(Verdict.UNKNOWN) : verdict;
+    }
+
+    /** Returns a copy whose reason, finding and gaps have passed through a function, such as one that hides paths. */
+    public Opening map(UnaryOperator<String> change) {
+        return new Opening(
+                title,
+                color,
+                change.apply(reason),
+                finding.map(change),
+                gaps.stream().map(change).toList());
     }
 
     /** Returns the finding that follows the reason; empty if there is none, or the reason quotes it. */

@@ -38,6 +38,11 @@ public record Result(Verdict verdict, String reason, List<Finding> findings, Sco
         return new Result(run.verdict(), run.reason(), findings, RunScope.of(run.result()));
     }
 
+    /** Returns the result of one run for its own outputs, which name the target themselves. */
+    public static Result of(RunVerdict run) {
+        return of(run, new TestTarget("", "", "", false));
+    }
+
     private static Harm harm(Failure failure, RunVerdict run) {
         return failure.evidenceIn(run.result()).map(Harm::of).orElseGet(() -> Harm.of(failure.anomaly()));
     }
@@ -45,5 +50,11 @@ public record Result(Verdict verdict, String reason, List<Finding> findings, Sco
     /** Returns the id of the verdict, or {@code accepted} if it is valid although there are findings. */
     public String status() {
         return verdict == Verdict.VALID && !findings.isEmpty() ? "accepted" : verdict.id();
+    }
+
+    /** Returns what follows the status, such as {@code without disk faults}; may be empty. */
+    public String qualifier() {
+        // A violation stands whatever else was checked.
+        return verdict == Verdict.INVALID ? "" : ScopeText.without(scope);
     }
 }

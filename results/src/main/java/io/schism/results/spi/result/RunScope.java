@@ -4,6 +4,7 @@ import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.Records;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.results.spi.CoverageSummary;
 import io.schism.results.spi.result.ScopeItem.Kind;
@@ -132,6 +133,11 @@ public final class RunScope {
                 .map(item ->
                         (item.kind() == Kind.WORK ? "too-few-" : "") + item.id().replace(' ', '-'))
                 .toList());
+    }
+
+    /** Returns the whole scope of a run as values for JSON, with the keys of the part in {@code verdict.json}. */
+    public static List<?> json(CheckResult run) {
+        return of(run).items().stream().map(Entry::of).map(Records::toJson).toList();
     }
 
     private static Optional<CheckResult> part(CheckResult run) {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.UUID;
+import shaded.schism.org.apache.commons.io.FileUtils;
 
 /** Replaces files and links atomically: readers see the old or the new version, never a partial one. */
 public final class AtomicFile {
@@ -34,6 +35,7 @@ public final class AtomicFile {
             }
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
+            FileUtils.deleteQuietly(temporary.toFile()); // it would keep a full disk full
             throw new RunStoreException("cannot write", file, e);
         } finally {
             if (interrupted) {

@@ -1,15 +1,19 @@
 package io.schism.results.spi.web;
 
 import io.schism.base.spi.file.DirectoryTree;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.check.Harm;
 import io.schism.results.spi.format.CampaignLine;
 import io.schism.results.spi.format.ResultFormats;
 import io.schism.results.spi.format.StoredFormat;
+import io.schism.results.spi.result.Opening;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.store.StoredJson;
 import io.schism.results.spi.verdict.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
@@ -17,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /**
  * A campaign in the list of runs.
@@ -38,6 +44,9 @@ record CampaignRow(
         List<Count> counts,
         String reason) {
     private static final String RUNS = "campaign.jsonl";
+    /** How far below the served directory a campaign may lie. A tested system's own files lie deeper. */
+    static final int MAX_DEPTH = 2;
+
     private static final String PAGE = "campaign.html";
     private static final StoredFormat<Run> FORMAT = StoredJson.withSameKeys(CampaignLine.FORMAT, Run.class);
 
@@ -50,22 +59,37 @@ record CampaignRow(
 
     /** Returns the newest campaigns in a runs directory. */
     static List<CampaignRow> newest(Path root, int limit) {
-        Path campaigns = root.resolve("campaigns");
         Map<Path, Instant> started = new HashMap<>();
-        try {
-            DirectoryTree.entries(campaigns).stream()
-                    .filter(path -> Files.isRegularFile(path.resolve(RUNS)))
-                    .forEach(path -> started.put(path, started(path)));
-        } catch (IOException e) {
-            throw new RunStoreException("cannot list the campaigns in", campaigns, e);
-        }
+        find(root, MAX_DEPTH).forEach(path -> started.put(path, started(path)));
         return started.entrySet().stream()
                 .sorted(Map.Entry.<Path, Instant>comparingByValue()
                         .thenComparing(Map.Entry.comparingByKey())
                         .reversed())
                 .limit(limit)
-                .map(campaign -> of(campaign.getKey()))
+                .map(campaign -> of(root, campaign.getKey()))
                 .toList();
+    }
+
+    /** Returns whether a directory holds a campaign, whatever its name and place. */
+    static boolean isCampaign(Path directory) {
+        return Files.isRegularFile(directory.resolve(RUNS));
+    }
+
+    private static List<Path> find(Path directory, int depth) {
+        if (isCampaign(directory)) {
+            return List.of(directory);
+        }
+        try {
+            return depth == 0
+                    ? List.of()
+                    : DirectoryTree.entries(directory).stream()
+                            .filter(path ->
+                                    Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) && Files.isReadable(path))
+                            .flatMap(path -> find(path, depth - 1).stream())
+                            .toList();
+        } catch (IOException e) {
+            throw new RunStoreException("cannot list the campaigns in", directory, e);
+        }
     }
 
     private static Instant started(Path path) {
@@ -78,36 +102,40 @@ record CampaignRow(
         }
     }
 
-    private static CampaignRow of(Path path) {
+    private static CampaignRow of(Path root, Path path) {
         try {
             return of(
+                    root,
                     path,
                     JsonLines.read(path.resolve(RUNS), FORMAT),
                     ResultFile.read(path.resolve("summary.json"), ResultFormats.SUMMARY));
         } catch (RunStoreException e) {
-            return of(path, List.of(), ResultFile.unreadable(path.resolve(RUNS), e));
+            return of(root, path, List.of(), ResultFile.unreadable(path.resolve(RUNS), e));
         }
     }
 
-    private static CampaignRow of(Path path, List<Run> recorded, ResultFile summary) {
+    private static CampaignRow of(Path root, Path path, List<Run> recorded, ResultFile summary) {
         String name = String.valueOf(path.getFileName());
         List<Run> runs = recorded.stream()
                 .filter(run -> !"canary".equals(run.purpose().get("kind")))
                 .toList();
-        Map<String, Long> counts = runs.stream()
-                .collect(Collectors.groupingBy(
-                        run -> run.verdict().equals("failed") ? "unknown" : run.verdict(),
-                        TreeMap::new,
-                        Collectors.counting()));
-
         String label = summary.text("verdict")
                 .map(id -> id.equals("accepted") ? id : summary.verdict())
                 .orElse("none");
+        boolean passed = label.equals("accepted") || label.equals("valid");
+        Map<String, Long> counts = runs.stream()
+                .collect(Collectors.groupingBy(run -> status(run, passed), TreeMap::new, Collectors.counting()));
+        Stream<Harm> harms =
+                runs.stream().flatMap(run -> run.failures().stream()).map(failure -> Harm.of(failure.anomaly()));
         return new CampaignRow(
                 name,
-                "campaigns/" + RunFiles.encode(name),
+                path.equals(root)
+                        ? "."
+                        : StreamSupport.stream(root.relativize(path).spliterator(), false)
+                                .map(segment -> RunFiles.encode(segment.toString()))
+                                .collect(Collectors.joining("/")),
                 Files.isRegularFile(path.resolve(PAGE)) ? PAGE : "",
-                label.equals("accepted") ? "valid" : summary.verdict(),
+                passed ? Opening.color(Verdict.VALID, harms).id() : summary.verdict(),
                 label,
                 runs.stream().map(Run::target).distinct().sorted().toList(),
                 counts.entrySet().stream()
@@ -119,5 +147,14 @@ record CampaignRow(
                                 .map(Failure::name)
                                 .distinct()
                                 .collect(Collectors.joining(", "))));
+    }
+
+    /** A line has the checkers' verdict, so an invalid run of a campaign that has passed was accepted. */
+    private static String status(Run run, boolean campaignPassed) {
+        return switch (run.verdict()) {
+            case "failed" -> "unknown";
+            case "invalid" -> campaignPassed ? "accepted" : "invalid";
+            default -> run.verdict();
+        };
     }
 }

@@ -47,7 +47,7 @@ final class RunFiles {
             return;
         }
         long size = Files.size(path);
-        HttpReply.file(exchange, type(root.toRealPath().relativize(path)), size, out -> {
+        HttpReply.file(exchange, type(usualPath(root.toRealPath(), path)), size, out -> {
             // A file of a run in progress may have grown, so send no more than the announced Content-Length.
             try (InputStream in = Files.newInputStream(path, LinkOption.NOFOLLOW_LINKS)) {
                 copy(in, out, size);
@@ -83,6 +83,19 @@ final class RunFiles {
             out.write(buffer, 0, read);
             left -= read;
         }
+    }
+
+    /** Returns a file's path below the root, as if the campaign that holds it, if any, were in its usual place. */
+    private static Path usualPath(Path root, Path file) {
+        Path relative = root.relativize(file);
+        Path directory = root;
+        for (int depth = 0; depth <= CampaignRow.MAX_DEPTH && depth < relative.getNameCount(); depth++) {
+            if (CampaignRow.isCampaign(directory)) {
+                return Path.of("campaigns", "any").resolve(directory.relativize(file));
+            }
+            directory = directory.resolve(relative.getName(depth));
+        }
+        return relative;
     }
 
     /**

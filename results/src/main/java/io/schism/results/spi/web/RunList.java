@@ -2,8 +2,13 @@ package io.schism.results.spi.web;
 
 import io.schism.checkers.Verdict;
 import io.schism.results.spi.page.Page;
+import io.schism.results.spi.result.Opening;
+import io.schism.results.spi.result.Result;
+import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.run.RunInfo;
+import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.store.RunSummary;
+import io.schism.results.spi.verdict.RunVerdict;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +20,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** Renders the list of runs, newest first. The page also lists campaigns and tuning results. */
@@ -102,7 +108,8 @@ final class RunList {
     private static Line line(RunSummary run) {
         Verdict verdict = run.verdict();
         RunInfo info = run.info();
-        String glyph = verdict == null ? "…" : Page.glyph(verdict);
+        Optional<Result> result = result(run);
+        Verdict color = result.map(Opening::of).map(Opening::color).orElse(Verdict.UNKNOWN);
         boolean running =
                 verdict == null && recentlyModified(run.directory().history().newestFile());
         return new Line(
@@ -112,10 +119,31 @@ final class RunList {
                 info == null ? "?" : info.software() + ", " + info.environment(),
                 info == null ? "" : info.describeSettings(),
                 info == null ? "?" : String.valueOf(info.seed()),
-                verdict == null ? "unknown" : verdict.id(),
-                glyph + " " + (verdict == null ? "none" : verdict.id()),
+                color.id(),
+                result.map(ended -> Page.glyph(color) + " " + ended.status()).orElse("… none"),
+                result.map(Result::qualifier).orElse(""),
                 verdict != null ? run.reason() : running ? "running" : "no verdict: still running, or killed",
                 Files.isRegularFile(run.directory().reportFile()));
+    }
+
+    /** Returns the stored result; empty if the run has none yet. */
+    private static Optional<Result> result(RunSummary run) {
+        Verdict verdict = run.verdict();
+        if (verdict == null) {
+            return Optional.empty();
+        }
+        Result bare = new Result(verdict, run.reason(), List.of(), Scope.EMPTY);
+        if (verdict == Verdict.INVALID) {
+            return Optional.of(bare); // its evidence is large, and would not change its line
+        }
+        try {
+            return run.directory()
+                    .readVerdict()
+                    .map(checked -> Result.of(RunVerdict.of(checked)))
+                    .map(checked -> new Result(verdict, run.reason(), checked.findings(), checked.scope()));
+        } catch (RunStoreException damaged) {
+            return Optional.of(new Result(Verdict.UNKNOWN, run.reason(), List.of(), Scope.EMPTY));
+        }
     }
 
     private static boolean recentlyModified(Path history) {
@@ -151,6 +179,7 @@ final class RunList {
             String seed,
             String verdict,
             String chip,
+            String qualifier,
             String reason,
             boolean report) {}
 

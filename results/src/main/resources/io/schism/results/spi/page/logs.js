@@ -218,6 +218,9 @@
     goTo(Math.max(0, Math.min(rows.length - 1, index)), false);
     if (current) {
       page.axis.mark(current.time);
+      if (current.path) {
+        history.replaceState(null, '', '#' + new URLSearchParams({ log: current.path + ':' + current.line }));
+      }
     }
   }
 
@@ -307,4 +310,19 @@
     const start = rows.findIndex(row => row.kind === 'fault');
     goTo(start >= 0 ? start : d3.bisector(row => row.time).center(rows, 0), true);
   }
+
+  /** Goes to the line that the URL names, which a fold of repeats might hide. */
+  function followLink() {
+    const name = new URLSearchParams(location.hash.slice(1)).get('log'),
+      linked = lines.find(row => row.path + ':' + row.line === name);
+    if (linked) {
+      folding.checked &&= rows.includes(linked);
+      current = linked;
+      page.unfold(root);
+      refilter();
+      page.axis.mark(linked.time);
+    }
+  }
+  addEventListener('hashchange', followLink);
+  followLink();
 })();

@@ -377,8 +377,21 @@ const page = (() => {
       ),
     );
 
-  // A link to a collapsed section opens it.
-  const reveal = () => document.getElementById(location.hash.slice(1))?.closest('details')?.setAttribute('open', '');
+  /** Opens every collapsed section around an element, and scrolls to it. */
+  function unfold(element) {
+    for (let fold = element.closest('details'); fold; fold = fold.parentElement.closest('details')) {
+      fold.open = true;
+    }
+    element.scrollIntoView();
+  }
+
+  // The browser scrolls to a linked section while it is still collapsed, and the page may then be too short.
+  function reveal() {
+    const target = document.getElementById(location.hash.slice(1));
+    if (target) {
+      unfold(target);
+    }
+  }
   addEventListener('hashchange', reveal);
   reveal();
 
@@ -394,6 +407,7 @@ const page = (() => {
     data,
     inLanguage,
     OUTCOMES,
+    unfold,
     show,
     hide,
     addTooltip,

@@ -335,6 +335,10 @@ function viewer(
         $input('everything').checked ||= link.has('t') && exact >= 0 && !stops.includes(exact);
         filter(time);
       })();
+      // The logs and the charts follow.
+      announcing = true;
+      page.axis.select(time);
+      announcing = false;
     }
     return time >= 0;
   }

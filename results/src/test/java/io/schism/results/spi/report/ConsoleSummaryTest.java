@@ -23,8 +23,12 @@ import io.schism.results.SampleRuns;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.store.StoredJson;
+import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.RunVerdict;
+import io.schism.results.spi.verdict.Status;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +54,9 @@ class ConsoleSummaryTest {
 
     @Test
     void omitsTheEvidenceOfAnAcceptedRun() {
-        String text = ConsoleSummary.of(SampleRuns.invalid(900), "accepted", List.of(), "r", false);
+        RunRecord run = SampleRuns.invalid(900);
+
+        String text = ConsoleSummary.of(run, decided(run, Status.ACCEPTED), "r", false);
 
         assertThat(text)
                 .startsWith("ACCEPTED  ")
@@ -118,6 +124,11 @@ class ConsoleSummaryTest {
         assertThat(cardOfStates("a", "b").events()).isEmpty();
     }
 
+    private static RunVerdict decided(RunRecord run, Status status) {
+        List<Failure> failures = Failure.chronological(Failure.in(run.result()));
+        return RunVerdict.of(run.result(), List.of(new Decision("3fa9c2d1", status, "", failures, false)), false);
+    }
+
     private static Failure.Card cardOfStates(String... hashes) {
         ReplicaStates states = new ReplicaStates(IntStream.range(0, hashes.length)
                 .mapToObj(i -> new ReplicaStates.Reported("n" + (i + 1), hashes[i], true))
@@ -149,9 +160,9 @@ class ConsoleSummaryTest {
         Failure.Card card = Report.card(run, "3fa9c2d1", Failure.chronological(Failure.in(result)), "r");
 
         assertThat(card.events()).containsExactly("Last events on n1 before 0.001 s: elected in term 1.");
-        assertThat(ConsoleSummary.of(run, "invalid", List.of(card), "r", false))
+        assertThat(ConsoleSummary.of(run, decided(run, Status.NEW), "r", false))
                 .containsSubsequence(
-                        "Replicas diverged on n1", card.events().get(0), "also    Stale read", "id      3fa9c2d1")
+                        "worst   Replicas diverged on n1", card.events().get(0), "id      3fa9c2d1")
                 .endsWith("replay  ./schism replay r --set read=default\n");
     }
 
@@ -193,7 +204,10 @@ class ConsoleSummaryTest {
 
         assertThat(ConsoleSummary.of(run, "r", false).lines()).contains("scope   Not tested: guarantee expiry (skew).");
         assertThat(Report.html(run, "r"))
-                .contains("<b>Not tested:</b> expiry (skew)", "a &lt;clock&gt; jumped", "n2 from 1.000 s to 2.000 s");
+                .contains(
+                        "<b>Not tested:</b> guarantee expiry (skew)",
+                        "a &lt;clock&gt; jumped",
+                        "n2 from 1.000 s to 2.000 s");
     }
 
     @Test
@@ -339,5 +353,17 @@ class ConsoleSummaryTest {
     @Test
     void quotesACommandForTheShell() {
         assertThat(CommandLine.of(List.of("a", "b c", "it's", "", "x=y"))).isEqualTo("a 'b c' 'it'\\''s' '' x=y");
+    }
+
+    @Test
+    void keepsTheMessageOfAnUnexpectedErrorInAShortSummary() {
+        History history = History.of(List.of(
+                new Operation(0, 0, 0, Operation.Type.INVOKE, "read", null, null, null),
+                new Operation(1, 1, 0, Operation.Type.INFO, "read", null, null, "other: channel closed")));
+        List<String> notes = Collections.nCopies(20, "a remark");
+        RunRecord run = new RunRecord(
+                SampleRuns.info(), history, List.of(), CheckResult.valid("set", "fine"), notes, List.of());
+
+        assertThat(ConsoleSummary.of(run, "r", false)).contains("errors  1 unexpected\n", "channel closed");
     }
 }

@@ -13,6 +13,7 @@ import io.schism.checkers.linear.Linearizable;
 import io.schism.results.SampleRuns;
 import io.schism.results.spi.metrics.RunMetrics;
 import io.schism.results.spi.run.RunRecord;
+import io.schism.results.spi.verdict.RunVerdict;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -36,8 +37,10 @@ class HeadlineAccuracyTest {
         RunRecord run = SampleRuns.invalid(calls);
         List<Operation> all = run.history().operations();
 
-        Matcher extent = EXTENT.matcher(Headline.of(run.result()).meaning());
-        assertThat(extent.matches()).as(Headline.of(run.result()).meaning()).isTrue();
+        Matcher extent = EXTENT.matcher(VerdictMeaning.of(RunVerdict.of(run.result())));
+        assertThat(extent.matches())
+                .as(VerdictMeaning.of(RunVerdict.of(run.result())))
+                .isTrue();
         List<Object> keys = all.stream()
                 .filter(Operation::ofClient)
                 .map(Operation::key)

@@ -9,7 +9,9 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.OperationWriter;
 import io.schism.checkers.spi.txn.IsolationDetails;
-import io.schism.results.spi.Thoroughness;
+import io.schism.results.spi.result.Opening;
+import io.schism.results.spi.result.Result;
+import io.schism.results.spi.result.RunScope;
 import io.schism.results.spi.verdict.BugLabel;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.RunVerdict;
@@ -18,11 +20,13 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
 import shaded.schism.com.fasterxml.jackson.core.JsonGenerator;
@@ -87,11 +91,14 @@ interface CheckOutput {
 
         @Override
         public void write(Checked checked) {
-            out.println(checked.verdict().status() + "  " + duration(checked.millis()) + "  " + checked.path());
+            Result result = Result.of(checked.verdict());
+            Opening opening = Opening.of(result);
+            out.println((result.status() + " " + result.qualifier()).strip() + "  " + duration(checked.millis()) + "  "
+                    + checked.path());
             checked.dropped().ifPresent(dropped -> detail("Ignored " + dropped));
             checked.notes().forEach(note -> detail(note));
             if (checked.result().verdict() != Verdict.VALID) {
-                explain(checked);
+                explain(checked, opening);
             }
             if (baseline) {
                 checked.verdict().decisions().forEach(decision -> detail(decision.describe()));
@@ -100,9 +107,7 @@ interface CheckOutput {
                     detail(checked.verdict().reason());
                 }
             }
-            if (checked.verdict().verdict() != Verdict.INVALID) {
-                Thoroughness.of(checked.result()).missed().ifPresent(missed -> detail("Not tested: " + missed));
-            }
+            opening.notTested().ifPresent(gaps -> detail("Not tested: " + gaps));
             out.flush();
         }
 
@@ -123,11 +128,16 @@ interface CheckOutput {
             out.println(INDENT + text.replace("\n", "\\n"));
         }
 
-        private void explain(Checked checked) {
-            List<Evidence> evidence = checked.result().allEvidence().toList();
-            if (evidence.isEmpty()) {
-                detail(checked.result().reason());
-                return;
+        /** Prints the first violations, starting with the worst finding, or else the reason. */
+        private void explain(Checked checked, Opening opening) {
+            Predicate<Evidence> worst = found -> opening.finding().equals(Optional.of(found.message()));
+            List<Evidence> evidence = checked.result()
+                    .allEvidence()
+                    .sorted(Comparator.comparing(found -> !worst.test(found)))
+                    .toList();
+            if (evidence.stream().noneMatch(worst)) {
+                detail(opening.reason());
+                opening.furtherFinding().ifPresent(this::detail);
             }
             for (Evidence shown : evidence.subList(0, Math.min(MAX_SHOWN, evidence.size()))) {
                 detail(shown.message() + " [" + shown.anomaly() + "]");
@@ -185,6 +195,8 @@ interface CheckOutput {
             if (!result.notTested().isEmpty()) {
                 writeArray(generator, "notTested", result.notTested());
             }
+            generator.writeFieldName("scope");
+            generator.writeRawValue(Json.line(RunScope.json(result)));
             if (checked.dropped().isPresent()) {
                 generator.writeStringField("dropped", checked.dropped().get());
             }

@@ -10,6 +10,7 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.report.ConsoleSummary;
+import io.schism.results.spi.result.RunScope;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
@@ -171,8 +172,7 @@ public record RunSeries(
                 "\n"
                         + ConsoleSummary.of(
                                 outcome.record(),
-                                outcome.verdict().status(),
-                                outcome.cards(),
+                                outcome.verdict(),
                                 outcome.directory().toString(),
                                 Terminal.OUT.supportsColor()));
         out.print(suggestion(test, outcome.record().info()));
@@ -223,6 +223,7 @@ public record RunSeries(
                 bug.filter(label -> !label.confirmed()).map(BugLabel::id).orElse(null),
                 verdict.assessment(),
                 verdict.failures(),
+                RunScope.json(outcome.result()),
                 baseline.isPresent() ? verdict.accepted() : null,
                 baseline.isPresent() ? verdict.rejected() : null,
                 verdict.failedFast(),
@@ -245,6 +246,7 @@ public record RunSeries(
             @Nullable String resembles,
             Assessment results,
             List<Failure> failures,
+            List<?> scope,
             @Nullable List<Decision> accepted,
             @Nullable List<Decision> rejected,
             boolean failedFast,

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,7 @@ public final class Recorder implements HistoryArchive, AutoCloseable {
     private long written;
     private boolean closed;
     private boolean writerFailed;
+    private final CompletableFuture<String> writeFailure = new CompletableFuture<>();
     private @Nullable String problem;
 
     private Recorder(
@@ -205,6 +207,16 @@ public final class Recorder implements HistoryArchive, AutoCloseable {
         }
     }
 
+    /** Calls a listener, on any thread, as soon as the file can no longer be written. */
+    public void onWriteFailure(Consumer<String> listener) {
+        var unused = writeFailure.thenAccept(listener);
+    }
+
+    /** Returns why the file lacks the end of the history, if writing it has failed. */
+    public Optional<String> writeFailure() {
+        return Optional.ofNullable(writeFailure.getNow(null));
+    }
+
     /** Flushes the remaining operations and stops the writer. Idempotent. */
     @Override
     public void close() {
@@ -250,12 +262,15 @@ public final class Recorder implements HistoryArchive, AutoCloseable {
                 batch = nextBatch();
             }
         } catch (IOException | InterruptedException | OutOfMemoryError e) {
+            String message;
             synchronized (lock) {
                 writerFailed = true;
-                problem = "the history could not be written: " + e.getMessage()
+                message = "the history could not be written: " + e.getMessage()
                         + "; the file is incomplete from operation " + written + " onwards";
+                problem = message;
                 lock.notifyAll();
             }
+            writeFailure.complete(message);
         }
     }
 

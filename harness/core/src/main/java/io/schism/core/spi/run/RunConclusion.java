@@ -30,7 +30,9 @@ import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.ClusterLog;
 import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.verdict.RunVerdict;
+import io.schism.results.spi.verdict.StorageFailure;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -62,6 +64,7 @@ final class RunConclusion {
         this.recorder = recording.recorder;
         this.info = recording.info;
         this.logFormat = LogFormat.of(run.configuration().system());
+        recorder.onWriteFailure(run.progressLog());
         OnlineChecking checking = recording.checking;
         this.replicas = new ReplicaCheck(
                 recording.activity::nemesisHistory,
@@ -117,7 +120,7 @@ final class RunConclusion {
     private void collectNotes(CheckResult result) {
         notes.addAll(run.problems().notes());
         Statistics.untested(result).ifPresent(notes::add);
-        recorder.problem().ifPresent(notes::add);
+        recorder.problem().filter(any -> recorder.writeFailure().isEmpty()).ifPresent(notes::add);
         run.events().describeSlowdown().ifPresent(notes::add);
         directory
                 .history()
@@ -129,12 +132,19 @@ final class RunConclusion {
     }
 
     /** Stores the result at once, so that it remains whatever follows, and then reaches the verdict. */
-    RunOutcome write(CheckResult result, Baseline baseline, boolean failedFast) {
+    RunOutcome write(CheckResult checked, Baseline baseline, boolean failedFast) {
         run.progress().enter(Phase.REPORTING);
         info = info.endedAt(Instant.now());
-        directory.writeInfo(info);
-        collectNotes(result);
-        directory.writeVerdict(RunVerdict.of(result, List.of(), failedFast), notes);
+        collectNotes(checked);
+        CheckResult result = recorder.writeFailure()
+                .map(problem -> StorageFailure.addTo(checked, problem))
+                .orElse(checked);
+        try {
+            directory.writeInfo(info);
+            directory.writeVerdict(RunVerdict.of(result, List.of(), failedFast), notes);
+        } catch (RunStoreException e) {
+            result = StorageFailure.addTo(result, String.valueOf(e.getMessage()));
+        }
         OnlineChecking.Options options = recording.checking.options();
         return new CheckedRun(
                         record(result),

@@ -24,11 +24,13 @@ import io.schism.results.spi.run.Cause;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.verdict.BugLabel;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.RunVerdict;
+import io.schism.results.spi.verdict.StorageFailure;
 import java.time.LocalDate;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -210,16 +212,14 @@ public record CheckedRun(
     }
 
     /**
-     * Reaches the {@link #verdict}, and writes it and the report. The verdict
-     * remains even if the report cannot be written.
+     * Reaches the {@link #verdict}, and writes it and the report. A violation stands even if no file can be
+     * written; a valid run then becomes {@linkplain StorageFailure unknown}.
      *
      * @param progressLog receives one-line progress messages
      */
     public RunOutcome conclude(RunDirectory directory, Baseline baseline, Consumer<String> progressLog) {
         // The comparison reads a long history again, which can take minutes. Let the user start without it.
-        if (record.isExcerpt()
-                && result().verdict() == Verdict.INVALID
-                && writeReport(record, RunVerdict.of(result()), directory).isEmpty()) {
+        if (record.isExcerpt() && result().verdict() == Verdict.INVALID && writeEarlyReport(directory)) {
             progressLog.accept("invalid, see " + directory.reportFile() + "; comparing the violations with known bugs");
         }
         List<String> notes = new ArrayList<>(record.notes());
@@ -235,15 +235,41 @@ public record CheckedRun(
         return store(directory, verdict, notes);
     }
 
-    /** Writes a verdict and its report, and adds a note if the latter fails. */
+    /** Writes a verdict and its report. Adds a note if the report cannot be rendered. */
     RunOutcome store(RunDirectory directory, RunVerdict verdict, List<String> notes) {
-        directory.writeVerdict(verdict, notes);
         RunRecord explained = record.withCause(verdict.cause());
-        writeReport(explained.with(verdict.result(), notes), verdict, directory).ifPresent(problem -> {
-            notes.add("the report could not be written: " + problem);
+        RunVerdict stored = verdict;
+        try {
             directory.writeVerdict(verdict, notes);
-        });
-        return new RunOutcome(directory.path(), verdict, explained.with(verdict.result(), notes));
+            writeReport(explained.with(verdict.result(), notes), verdict, directory)
+                    .ifPresent(problem -> {
+                        notes.add("the report could not be written: " + problem);
+                        directory.writeVerdict(verdict, notes);
+                    });
+        } catch (RunStoreException e) {
+            stored = new RunVerdict(
+                    StorageFailure.addTo(verdict.result(), String.valueOf(e.getMessage())),
+                    verdict.failures(),
+                    verdict.decisions(),
+                    verdict.label(),
+                    verdict.cause(),
+                    verdict.failedFast());
+            try {
+                directory.writeVerdict(stored, notes);
+            } catch (RunStoreException again) {
+                // The outcome names the first file that failed.
+            }
+        }
+        return new RunOutcome(directory.path(), stored, explained.with(stored.result(), notes));
+    }
+
+    /** Writes the report before the failures are decided, and returns whether that worked. */
+    private boolean writeEarlyReport(RunDirectory directory) {
+        try {
+            return writeReport(record, RunVerdict.of(result()), directory).isEmpty();
+        } catch (RunStoreException e) {
+            return false; // storing the final report says why
+        }
     }
 
     private static List<Failure.Card> cards(RunRecord run, RunVerdict verdict, RunDirectory directory) {
@@ -256,7 +282,11 @@ public record CheckedRun(
                 .toList();
     }
 
-    /** Writes the cards of the failures and the report, and returns the reason if that failed. */
+    /**
+     * Writes the cards of the failures and the report, and returns the reason if they cannot be rendered.
+     *
+     * @throws RunStoreException if a file cannot be written
+     */
     private Optional<String> writeReport(RunRecord run, RunVerdict verdict, RunDirectory directory) {
         try {
             if (!verdict.decisions().isEmpty()) {
@@ -267,6 +297,8 @@ public record CheckedRun(
             Report.picture(run).ifPresent(directory::writePicture);
             Report.markdown(run, verdict, directory.path()).ifPresent(directory::writeSummary);
             return Optional.empty();
+        } catch (RunStoreException e) {
+            throw e;
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
             // The report contains arbitrary responses of the system; a rendering error must not lose the verdict.
             return Optional.of(describe(e));

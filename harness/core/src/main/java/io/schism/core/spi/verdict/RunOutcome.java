@@ -2,11 +2,8 @@ package io.schism.core.spi.verdict;
 
 import io.schism.checkers.CheckResult;
 import io.schism.results.spi.run.RunRecord;
-import io.schism.results.spi.store.RunStore;
-import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.RunVerdict;
 import java.nio.file.Path;
-import java.util.List;
 
 /**
  * The outcome of a run. Immutable.
@@ -19,10 +16,5 @@ public record RunOutcome(Path directory, RunVerdict verdict, RunRecord record) {
     /** Returns the combined result of the checkers, which ignores the baseline. */
     public CheckResult result() {
         return verdict.result();
-    }
-
-    /** Returns the stored cards of the run's failures, with those that the baseline accepts last. */
-    public List<Failure.Card> cards() {
-        return RunStore.open(directory).readCards();
     }
 }

@@ -133,7 +133,7 @@ class WorstFirstTest {
     }
 
     private static void assertAllLeadWith(RunOutcome outcome, String start) throws IOException {
-        String lead = outcome.cards().get(0).violation();
+        String lead = directory.readCards().get(0).violation();
         String report = Files.readString(outcome.directory().resolve("report.html"));
         String banner = report.substring(report.indexOf("<header class=\"verdict"), report.indexOf("</header>"));
 
@@ -147,8 +147,8 @@ class WorstFirstTest {
         assertThat(ViolationCalls.of(outcome.record()).orElseThrow().evidence().message())
                 .isEqualTo(lead);
         for (String summary : List.of(
-                ConsoleSummary.of(outcome.record(), "invalid", outcome.cards(), "run", false),
-                ConsoleSummary.ofFailure(outcome.record(), "run"))) {
+                ConsoleSummary.of(outcome.record(), outcome.verdict(), "run", false),
+                ConsoleSummary.ofFailure(outcome.record(), outcome.verdict(), "run"))) {
             assertThat(summary.substring(summary.indexOf('\n')).strip().replaceAll("\\s+", " "))
                     .startsWith(lead);
         }

@@ -9,6 +9,7 @@ import io.schism.explore.internal.search.SearchTotals;
 import io.schism.lockstep.spi.engine.Tolerance;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.ReferenceComparison;
+import io.schism.results.spi.result.RunScope;
 import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.verdict.Decision;
 import java.util.Collections;
@@ -28,6 +29,7 @@ record ExploreJson(
         @JsonUnwrapped Effort effort,
         @JsonUnwrapped Exercised exercised,
         @JsonUnwrapped Caveats caveats,
+        List<?> scope,
         List<Decision> rejected,
         @JsonUnwrapped SavedFiles files,
         String status,
@@ -46,6 +48,7 @@ record ExploreJson(
                 Effort.of(result),
                 Exercised.of(result.totals()),
                 Caveats.of(result),
+                RunScope.json(outcome.result()),
                 outcome.verdict().rejected(),
                 SavedFiles.of(result),
                 outcome.verdict().status(),

@@ -221,7 +221,8 @@ public final class PlayCommand extends Subcommand {
     private void print(RunOutcome outcome) {
         verdict = outcome.result().verdict();
         // Bypass escaping: the summary contains its own color codes and sanitizes the text that it quotes.
-        printTrusted(
-                "\n" + ConsoleSummary.of(outcome.record(), outcome.directory().toString(), supportsColor()));
+        printTrusted("\n"
+                + ConsoleSummary.of(
+                        outcome.record(), outcome.verdict(), outcome.directory().toString(), supportsColor()));
     }
 }
