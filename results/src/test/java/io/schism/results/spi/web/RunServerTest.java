@@ -95,7 +95,7 @@ class RunServerTest {
                 .contains(">change<", "no result: still running, or interrupted", "/?all=true")
                 .doesNotContain("the canary", "20261201");
         Files.writeString(campaign.resolve("summary.json"), "{\"verdict\":\"valid\",\"reason\":\"all accepted\"}");
-        assertThat(get("/")).contains("chip valid\">valid<", "all accepted");
+        assertThat(get("/")).contains("chip unknown\">valid<", ">1 accepted, 1 valid<", "all accepted");
         assertThat(get("/?all=true")).contains("20261201");
         assertThat(get("/runs/tune/20261206/tune.html")).contains("text/html");
 
@@ -118,9 +118,10 @@ class RunServerTest {
         assertThat(get("/?text=%22%3E%3Cscript%3E")).doesNotContain("<script>");
     }
 
-    @Test
-    void showsCampaignsAndTheirRuns() throws IOException {
-        Path campaign = directory.resolve("runs/campaigns/2026-12-17");
+    @ParameterizedTest
+    @ValueSource(strings = {"campaigns/2026-12-17", "copied", "artifacts/night"})
+    void showsCampaignsAndTheirRuns(String place) throws IOException {
+        Path campaign = directory.resolve("runs").resolve(place);
         Path run = Files.createDirectories(campaign.resolve("runs/store/1/nodes"));
         Files.writeString(campaign.resolve("campaign.jsonl"), "");
         Files.writeString(campaign.resolve("campaign.html"), "<h1>Night</h1>");
@@ -130,13 +131,11 @@ class RunServerTest {
                 Files.createDirectories(campaign.resolve("part-1/runs/store/2")).resolve("report.html"),
                 "<h1>Part</h1>");
 
-        assertThat(get("/")).contains("/runs/campaigns/2026-12-17/campaign.html");
-        assertThat(get("/runs/campaigns/2026-12-17/campaign.html")).contains("text/html");
-        assertThat(get("/runs/campaigns/2026-12-17/runs/store/1/report.html")).contains("text/html");
-        assertThat(get("/runs/campaigns/2026-12-17/runs/store/1/nodes/report.html"))
-                .contains("text/plain");
-        assertThat(get("/runs/campaigns/2026-12-17/part-1/runs/store/2/report.html"))
-                .contains("text/html");
+        assertThat(get("/")).contains("/runs/" + place + "/campaign.html");
+        assertThat(get("/runs/" + place + "/campaign.html")).contains("text/html");
+        assertThat(get("/runs/" + place + "/runs/store/1/report.html")).contains("text/html");
+        assertThat(get("/runs/" + place + "/runs/store/1/nodes/report.html")).contains("text/plain");
+        assertThat(get("/runs/" + place + "/part-1/runs/store/2/report.html")).contains("text/html");
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.report.ConsoleSummary;
+import io.schism.results.spi.result.Result;
 import io.schism.results.spi.result.RunScope;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestKey;
@@ -26,7 +27,6 @@ import java.io.Writer;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -156,10 +156,12 @@ public record RunSeries(
     }
 
     private String line(int number, RunOutcome outcome) {
+        Result result = Result.of(outcome.verdict());
         String reason = outcome.result().verdict() == Verdict.VALID
                 ? ""
                 : "  " + outcome.verdict().reason();
-        return "run " + number + " of " + maxRuns + "  " + outcome.verdict().status() + "  seed "
+        return "run " + number + " of " + maxRuns + "  " + (result.status() + " " + result.qualifier()).strip()
+                + "  seed "
                 + outcome.record().info().seed() + "  "
                 + Formats.count(outcome.record().activity().invocations(), "operation") + "  " + outcome.directory()
                 + reason;
@@ -194,7 +196,7 @@ public record RunSeries(
                     "accept  " + CommandLine.schism(List.of("nightly", "accept", decision.id(), "--reason", "TEXT")));
         }
         out.println();
-        out.println(run.verdict().id().toUpperCase(Locale.ROOT) + "  " + run.reason());
+        out.println((run.verdict().name() + " " + Result.of(run).qualifier()).strip() + "  " + run.reason());
     }
 
     /**

@@ -133,7 +133,7 @@ class WorstFirstTest {
     }
 
     private static void assertAllLeadWith(RunOutcome outcome, String start) throws IOException {
-        String lead = directory.readCards().get(0).violation();
+        String lead = RunStore.open(outcome.directory()).readCards().get(0).violation();
         String report = Files.readString(outcome.directory().resolve("report.html"));
         String banner = report.substring(report.indexOf("<header class=\"verdict"), report.indexOf("</header>"));
 

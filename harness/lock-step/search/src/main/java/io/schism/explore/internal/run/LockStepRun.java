@@ -41,10 +41,12 @@ import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.RunVerdict;
+import io.schism.results.spi.verdict.StorageFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -59,6 +61,7 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
 import shaded.schism.com.fasterxml.jackson.core.JsonGenerator;
+import shaded.schism.org.apache.commons.io.function.IORunnable;
 
 /** The run directory of a search or a replay. It holds the files of one episode. Not thread-safe. */
 final class LockStepRun {
@@ -68,6 +71,7 @@ final class LockStepRun {
     private final RunDirectory directory;
     private final Map<Path, Owned> schedules = new ConcurrentHashMap<>();
     private Scope scope = Scope.EMPTY;
+    private final List<RunStoreException> storageProblems = new ArrayList<>();
 
     /**
      * Creates the directory.
@@ -223,21 +227,24 @@ final class LockStepRun {
     }
 
     /** Stores a value as a JSON file of the run. */
-    <T> void store(RunFile<T> file, T value) throws IOException {
-        try {
-            file.write(directory.path(), value);
-        } catch (RunStoreException e) {
-            throw new IOException(e.getMessage(), e);
-        }
+    <T> void store(RunFile<T> file, T value) {
+        attempt(() -> file.write(directory.path(), value));
     }
 
     /** Replaces a file atomically, and returns it. */
-    private static Path write(Path file, String text) throws IOException {
+    private Path write(Path file, String text) {
+        attempt(() -> AtomicFile.write(file, text));
+        return file;
+    }
+
+    /** Writes files. If that fails, the verdict says so, because a full disk must not cost the run its failure. */
+    private void attempt(IORunnable writing) {
         try {
-            AtomicFile.write(file, text);
-            return file;
+            writing.run();
+        } catch (IOException e) {
+            storageProblems.add(new RunStoreException("cannot write to", directory.path(), e));
         } catch (RunStoreException e) {
-            throw new IOException(e.getMessage(), e);
+            storageProblems.add(e);
         }
     }
 
@@ -277,14 +284,19 @@ final class LockStepRun {
             Function<Failure, ReferenceEvidence> comparisons)
             throws IOException {
         RunInfo ended = describe(episode);
-        directory.writeInfo(ended);
-        if (episode.isPresent()) {
-            store(episode.get());
-        } else {
-            Files.write(directory.historyFile(), List.of());
-        }
-        return checked(episode, RunScope.add(result, scope), notes, ended, comparisons)
-                .conclude(directory, target.baseline(), line -> {});
+        attempt(() -> {
+            directory.writeInfo(ended);
+            if (episode.isPresent()) {
+                store(episode.get());
+            } else {
+                Files.write(directory.historyFile(), List.of());
+            }
+        });
+        CheckResult stored = storageProblems.isEmpty()
+                ? result
+                : StorageFailure.addTo(
+                        result, String.valueOf(storageProblems.get(0).getMessage()));
+        return checked(episode, RunScope.add(stored, scope), notes, ended, comparisons).conclude(directory, target.baseline(), line -> {});
     }
 
     /** Describes the run as ended, with the nodes and the settings of an episode. */
