@@ -51,7 +51,7 @@ class StoredReportTest {
                 List.of());
         assertThat(banner(Report.html(run, RunVerdict.of(run.result()), directory, LogFormat.TEXT)))
                 .contains(" in " + run.info().software() + "</h1>")
-                .contains("<b>Known bug old-reads</b>: it matches. Workaround: upgrade.");
+                .contains("<b>Known bug old-reads:</b> it matches. Workaround: upgrade.");
         assertThat(Report.html(run, RunVerdict.of(run.result()), directory, LogFormat.TEXT))
                 .doesNotContain("standalone reproduction");
 
@@ -140,12 +140,17 @@ class StoredReportTest {
         RunRecord run = SampleRuns.invalid(300);
 
         String issue = IssueText.of(
-                run, "Stale <read> @all", Optional.empty(), RunDiagram.of(run, Report.end(run)), MergedLog.EMPTY, runs);
+                run,
+                Report.undecided(run),
+                "Stale <read> @all",
+                Optional.empty(),
+                RunDiagram.of(run, Report.end(run)),
+                MergedLog.EMPTY,
+                runs);
 
         assertThat(issue)
-                .startsWith("# Stale \\<read\\> \\@all\n")
-                .containsSubsequence(
-                        "## What happened", "## Evidence", "```text", "✗ process", "## Version and settings")
+                .startsWith("# Stale &lt;read&gt; @\u200ball\n")
+                .containsSubsequence("## ✗ INVALID", "## Evidence", "```text", "✗ process", "## Version and settings")
                 .containsSubsequence("## Steps to reproduce", "1. Start 5 nodes of ", "3. At ", "```sh");
         run.info().versions().keySet().forEach(name -> assertThat(issue).contains("| " + name + " | "));
     }
@@ -200,7 +205,8 @@ class StoredReportTest {
         MergedLog logs = MergedLog.read(runs, Instant.EPOCH, hexadecimal, List.of(new MergedLog.Moment(0, 1)), 100_000);
         BugLabel bug = new BugLabel("early", true, "it matches", "upgrade", "findings/early.sh", false);
 
-        String issue = IssueText.of(run, "Title", Optional.of(bug), RunDiagram.of(run, Report.end(run)), logs, runs);
+        String issue = IssueText.of(
+                run, Report.undecided(run), "Title", Optional.of(bug), RunDiagram.of(run, Report.end(run)), logs, runs);
 
         assertThat(issue)
                 .contains("/registry/kkk", value, "(lease=694d9a0c51e3f207) → revision 77", "findings/early.sh")
