@@ -234,6 +234,7 @@ public final class Report {
                         stored.comparison().orElse(null),
                         card.orElse(null),
                         card.filter(lead -> banner.opening().furtherFinding().isPresent()
+                                        || !banner.opening().finding().equals(Optional.of(lead.violation()))
                                         || !lead.consequences().isEmpty())
                                 .isPresent(),
                         stored.steps()),

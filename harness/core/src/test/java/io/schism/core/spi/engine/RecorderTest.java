@@ -106,6 +106,7 @@ class RecorderTest {
             // Then
             assertThat(recorder.history().size()).isEqualTo(200_000);
             assertThat(recorder.problem()).get().asString().contains("could not be written");
+            assertThat(recorder.writeFailure()).isEqualTo(recorder.problem());
         }
     }
 
