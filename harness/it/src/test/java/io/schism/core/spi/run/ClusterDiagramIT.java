@@ -187,6 +187,19 @@ class ClusterDiagramIT {
             assertThat(browser.evaluate("window.copied").asText())
                     .startsWith("# Stale read in ratis\n")
                     .contains("At 4.000 s, for 4.00 s: isolate leader n3.");
+
+            browser.evaluate(
+                    "navigator.clipboard.writeText = undefined; document.querySelector('[data-copy]').click()");
+            browser.await("$('issue').checkVisibility() && document.activeElement === $('issue')");
+
+            browser.open(stored.reportFile());
+            browser.evaluate("location.hash = 't=2.5'");
+            browser.await("document.querySelector('" + CURRENT + "').textContent.includes('2.500 s')");
+            browser.evaluate("location.hash = 'log=nodes/n2/output.log:60'");
+            browser.await("document.querySelector('" + CURRENT + "').textContent.includes('nodes/n2/output.log:60,')");
+            press(browser, ".log .lines", "ArrowDown");
+            assertThat(browser.evaluate("decodeURIComponent(location.hash)").asText())
+                    .isEqualTo("#log=nodes/n3/output.log:60");
             assertThat(browser.consoleErrors()).isEmpty();
         }
     }

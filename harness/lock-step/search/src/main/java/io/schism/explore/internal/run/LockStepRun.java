@@ -296,7 +296,8 @@ final class LockStepRun {
                 ? result
                 : StorageFailure.addTo(
                         result, String.valueOf(storageProblems.get(0).getMessage()));
-        return checked(episode, RunScope.add(stored, scope), notes, ended, comparisons).conclude(directory, target.baseline(), line -> {});
+        return checked(episode, RunScope.add(stored, scope), notes, ended, comparisons)
+                .conclude(directory, target.baseline(), line -> {});
     }
 
     /** Describes the run as ended, with the nodes and the settings of an episode. */
