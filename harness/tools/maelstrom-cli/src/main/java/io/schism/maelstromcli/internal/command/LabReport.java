@@ -3,14 +3,25 @@ package io.schism.maelstromcli.internal.command;
 import static java.util.stream.Collectors.joining;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.check.Harm;
 import io.schism.maelstromcli.internal.lab.CaseOutcome;
 import io.schism.maelstromcli.internal.lab.LabCase;
 import io.schism.maelstromcli.internal.lab.LabStage;
 import io.schism.maelstromcli.internal.lab.StageGrade;
-import io.schism.maelstromcli.internal.lab.StageGrade.Result;
 import io.schism.results.spi.report.JunitXml;
 import io.schism.results.spi.report.JunitXml.CaseStatus;
+import io.schism.results.spi.report.OpeningText;
+import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.Omission;
+import io.schism.results.spi.result.Opening;
+import io.schism.results.spi.result.Result;
+import io.schism.results.spi.result.Scope;
+import io.schism.results.spi.result.ScopeItem;
+import io.schism.results.spi.result.TestTarget;
+import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.Status;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,9 +36,40 @@ import java.util.stream.Stream;
 /** The grades of one node, for the console, as JSON and as JUnit XML. {@code chosen} are the cases asked for. */
 record LabReport(List<LabCase> chosen, List<CaseOutcome> outcomes) {
     private static final String SUITE = "schism.raft";
+    private static final String SUBJECT = "Raft lab";
+    private static final TestTarget TARGET = new TestTarget(SUBJECT, "maelstrom", "your program", false);
 
     Verdict verdict() {
-        return cause().map(CaseOutcome::verdict).orElse(notRun().isEmpty() ? Verdict.VALID : Verdict.UNKNOWN);
+        return result().verdict();
+    }
+
+    /** Returns the result. Its only finding is the {@link #cause}, because other failures may follow from that. */
+    Result result() {
+        List<Finding> findings =
+                cause().filter(cause -> cause.verdict() == Verdict.INVALID).map(LabReport::finding).stream()
+                        .toList();
+        return new Result(
+                cause().map(CaseOutcome::verdict).orElse(Verdict.VALID),
+                cause().map(CaseOutcome::reason).orElse(Formats.count(outcomes.size(), "case") + " passed"),
+                findings,
+                new Scope(Stream.of(LabCase.values()).map(this::scopeOf).toList()));
+    }
+
+    private static Finding finding(CaseOutcome failed) {
+        Anomaly anomaly = failed.anomaly().map(Anomaly::of).orElse(Anomaly.UNSPECIFIED);
+        Failure failure = new Failure(failed.labCase().id(), anomaly, "", 1, failed.reason());
+        return new Finding(anomaly.id(), TARGET, Status.NEW, Harm.of(anomaly), List.of(failure), Optional.empty());
+    }
+
+    private ScopeItem scopeOf(LabCase labCase) {
+        long decided = outcomes.stream()
+                .filter(outcome -> outcome.labCase() == labCase && outcome.verdict() != Verdict.UNKNOWN)
+                .count();
+        ScopeItem item = ScopeItem.checked(ScopeItem.Kind.CONDITION, labCase.id(), decided);
+        return chosen.contains(labCase)
+                ? item.requested()
+                        .because(Omission.Cause.NOT_REACHED, notRun().contains(labCase) ? "not run" : "undecided")
+                : item.because(Omission.Cause.NOT_REACHED, "not selected");
     }
 
     private List<StageGrade> grades() {
@@ -58,12 +100,13 @@ record LabReport(List<LabCase> chosen, List<CaseOutcome> outcomes) {
     /** Returns the first stage that failed, or else one that did not run although all before it passed. */
     private Optional<LabStage> next() {
         return grades().stream()
-                .filter(grade -> grade.result() == Result.FAIL)
+                .filter(grade -> grade.result() == StageGrade.Result.FAIL)
                 .findFirst()
                 .or(() -> grades().stream()
-                        .dropWhile(grade -> grade.result() == Result.PASS)
+                        .dropWhile(grade -> grade.result() == StageGrade.Result.PASS)
                         .findFirst()
-                        .filter(grade -> grade.result() == Result.NOT_RUN && grade.stage() != LabStage.ELECTIONS))
+                        .filter(grade ->
+                                grade.result() == StageGrade.Result.NOT_RUN && grade.stage() != LabStage.ELECTIONS))
                 .map(StageGrade::stage);
     }
 
@@ -97,8 +140,11 @@ record LabReport(List<LabCase> chosen, List<CaseOutcome> outcomes) {
         List<String> lines = new ArrayList<>();
         search().ifPresent(search -> lines.addAll(lines(
                 search.status(), "Search", search.verdict() == Verdict.VALID ? search.notes() : search.details())));
-        long passed =
-                grades().stream().filter(grade -> grade.result() == Result.PASS).count();
+        long passed = grades().stream()
+                .filter(grade -> grade.result() == StageGrade.Result.PASS)
+                .count();
+        lines.add("");
+        lines.addAll(OpeningText.console(Opening.of(result()), SUBJECT, false));
         lines.add("");
         lines.add("Passed " + passed + " of " + LabStage.values().length + " stages.");
         next().ifPresent(stage -> lines.add("Next: " + stage.id() + ". " + stage.task()));
@@ -139,25 +185,32 @@ record LabReport(List<LabCase> chosen, List<CaseOutcome> outcomes) {
         return fields;
     }
 
-    /** Returns one test for each stage that was chosen or failed, and one for the search. */
+    /** Returns one test for each stage that was chosen or failed, and one for the search. The first has the opening. */
     String toJunit() {
         List<JunitXml.Case> tests = new ArrayList<>();
+        String opening = OpeningText.junit(Opening.of(result()), SUBJECT) + "\n";
         for (StageGrade grade : grades()) {
             if (grade.cause().isPresent() || grade.stage().cases().stream().anyMatch(chosen::contains)) {
                 boolean complete = grade.notRun().stream().noneMatch(chosen::contains);
-                tests.add(test(grade.stage().id(), grade.outcomes(), grade.cause(), complete));
+                tests.add(test(
+                        grade.stage().id(), grade.outcomes(), grade.cause(), complete, tests.isEmpty() ? opening : ""));
             }
         }
         if (chosen.contains(LabCase.SEARCH)) {
             Optional<CaseOutcome> cause = search().filter(search -> search.verdict() != Verdict.VALID);
-            tests.add(test(LabCase.SEARCH.id(), search().stream().toList(), cause, search().isPresent()));
+            tests.add(test(
+                    LabCase.SEARCH.id(),
+                    search().stream().toList(),
+                    cause,
+                    search().isPresent(),
+                    tests.isEmpty() ? opening : ""));
         }
         return JunitXml.of(SUITE, tests);
     }
 
     /** What is unknown or did not run is an error, because graders count a skipped test as passed. */
     private static JunitXml.Case test(
-            String name, List<CaseOutcome> cases, Optional<CaseOutcome> cause, boolean complete) {
+            String name, List<CaseOutcome> cases, Optional<CaseOutcome> cause, boolean complete, String opening) {
         CaseStatus status = cause.map(
                         outcome -> outcome.verdict() == Verdict.INVALID ? CaseStatus.FAILURE : CaseStatus.ERROR)
                 .orElse(complete ? CaseStatus.PASSED : CaseStatus.ERROR);
@@ -168,7 +221,7 @@ record LabReport(List<LabCase> chosen, List<CaseOutcome> outcomes) {
                 cases.stream().map(CaseOutcome::time).reduce(Duration.ZERO, Duration::plus),
                 status,
                 cause.map(CaseOutcome::reason).orElse(complete ? "" : "not run"),
-                String.join("\n", cause.map(CaseOutcome::details).orElse(List.of())),
+                opening + String.join("\n", cause.map(CaseOutcome::details).orElse(List.of())),
                 List.of());
     }
 }
