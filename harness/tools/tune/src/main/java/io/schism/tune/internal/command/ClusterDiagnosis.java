@@ -10,7 +10,6 @@ import io.schism.tune.internal.observation.ClusterLogs.Stall;
 import io.schism.tune.internal.observation.ClusterMetrics;
 import io.schism.tune.internal.observation.Histogram;
 import io.schism.tune.internal.observation.Observations;
-import io.schism.tune.internal.observation.Period;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.time.Duration;
@@ -37,7 +36,7 @@ record ClusterDiagnosis(Observations observed) {
                     + ", " + Formats.count(member.restarts(), "restart")
                     + member.setting()
                             .map(setting -> setting.complete()
-                                    ? ", " + setting.timeouts()
+                                    ? ", " + setting.description()
                                     : ", heartbeat "
                                             + Timeouts.format(setting.timeouts().heartbeat()))
                             .orElse("")
@@ -72,32 +71,6 @@ record ClusterDiagnosis(Observations observed) {
                         .limit(MAX_LISTED)
                         .forEach(failure -> lines.add("Not read: " + failure + ".")));
         return lines;
-    }
-
-    /** Returns sentences on how the data falls short of what the user asked for, or believes to have passed. */
-    List<String> reservations() {
-        List<String> sentences = new ArrayList<>();
-        observed.metrics().ifPresent(metrics -> {
-            Duration covered = metrics.members().stream()
-                    .map(ClusterMetrics.Member::period)
-                    .reduce(Period::with)
-                    .orElseThrow()
-                    .length();
-            // The steps of a query miss a little at its start.
-            metrics.asked()
-                    .filter(asked -> covered.toSeconds() < 0.95 * asked.toSeconds())
-                    .ifPresent(asked -> sentences.add(
-                            "The metrics cover only " + span(covered) + " of the " + span(asked) + " asked for."));
-            if (!metrics.warnings().isEmpty()) {
-                sentences.add("The server of the metrics warned: " + abbreviated(metrics.warnings()) + ".");
-            }
-        });
-        observed.logs()
-                .map(logs -> logs.mixed().files())
-                .filter(files -> !files.isEmpty())
-                .ifPresent(files -> sentences.add(
-                        "The members in " + abbreviated(files) + " cannot be told apart; pass one file for each."));
-        return sentences;
     }
 
     /** Returns sentences such as {@code 14 elections in 6 h; 12 followed an fsync above 1 s on n2.} */

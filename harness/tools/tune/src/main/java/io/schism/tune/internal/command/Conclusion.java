@@ -1,8 +1,19 @@
 package io.schism.tune.internal.command;
 
 import io.schism.base.spi.json.Json;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.check.Harm;
 import io.schism.results.spi.report.JunitXml;
+import io.schism.results.spi.report.OpeningText;
+import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.Opening;
+import io.schism.results.spi.result.Result;
+import io.schism.results.spi.result.Scope;
+import io.schism.results.spi.result.TestTarget;
+import io.schism.results.spi.verdict.Assessment;
+import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.Status;
 import io.schism.tune.internal.Advice;
 import io.schism.tune.internal.Advisor;
 import io.schism.tune.internal.Evaluation;
@@ -21,14 +32,15 @@ import java.util.stream.Stream;
  *
  * @param decided the advice, unless it is withheld or none was asked for
  * @param decisive the objection that withholds an approval, if any
+ * @param violated whether the tested servers violated consistency
  */
-record Conclusion(Evaluation evaluation, Optional<Advice> decided, Optional<Objection> decisive) {
+record Conclusion(Evaluation evaluation, Optional<Advice> decided, Optional<Objection> decisive, boolean violated) {
     static Conclusion of(Recommendation result, List<Objection> objections, Advisor advisor) {
         Evaluation evaluation = result.evaluation();
         boolean violated = evaluation.unmet().contains(Requirement.ROLLOUT)
                 || result.measured().stream().anyMatch(Measurement::violatesConsistency);
         if (violated) {
-            return new Conclusion(evaluation, Optional.empty(), Optional.empty());
+            return new Conclusion(evaluation, Optional.empty(), Optional.empty(), true);
         }
         Optional<Objection> decisive = objections.stream()
                 .filter(objection -> result.advice()
@@ -37,7 +49,10 @@ record Conclusion(Evaluation evaluation, Optional<Advice> decided, Optional<Obje
                 .findFirst();
         if (decisive.isEmpty()) {
             return new Conclusion(
-                    evaluation, result.advice().filter(any -> evaluation.verdict() != Verdict.UNKNOWN), decisive);
+                    evaluation,
+                    result.advice().filter(any -> evaluation.verdict() != Verdict.UNKNOWN),
+                    decisive,
+                    false);
         }
         Evaluation unchanged = result.advice()
                 .map(advice -> advice.evaluation(advice.current()))
@@ -64,7 +79,8 @@ record Conclusion(Evaluation evaluation, Optional<Advice> decided, Optional<Obje
                         unchanged.setting(),
                         Stream.concat(Stream.of(data), rows.stream()).toList()),
                 Optional.empty(),
-                decisive);
+                decisive,
+                false);
     }
 
     private static Requirement doubted(Requirement row) {
@@ -76,6 +92,26 @@ record Conclusion(Evaluation evaluation, Optional<Advice> decided, Optional<Obje
 
     Verdict verdict() {
         return evaluation.verdict();
+    }
+
+    /**
+     * Returns the result. Its findings are the unmet requirements and the problems of the user's cluster, which rank
+     * above a limit, but do not change the verdict on a setting.
+     */
+    Result result(String reason, List<Health.Problem> problems, Scope scope, TestTarget target) {
+        Stream<Finding> unmet = evaluation.rows().stream()
+                .filter(row -> row.verdict() == Verdict.INVALID)
+                .map(row -> violated
+                        ? finding("consistency", row.name(), row.finding(), Harm.WRONG_RESULT, target)
+                        : finding(Assessment.LIMITS, row.name(), row.finding(), Harm.OUTAGE, target));
+        Stream<Finding> unhealthy = problems.stream()
+                .map(problem -> finding("health", problem.id(), problem.message(), Harm.OUTAGE, target));
+        return new Result(verdict(), reason, Stream.concat(unmet, unhealthy).toList(), scope);
+    }
+
+    private static Finding finding(String checker, String id, String message, Harm harm, TestTarget target) {
+        Failure failure = new Failure(checker, Anomaly.of(id), "", 1, message);
+        return new Finding(id, target, Status.NEW, harm, List.of(failure), Optional.empty());
     }
 
     boolean decides(Advice.Decision decision) {
@@ -99,8 +135,11 @@ record Conclusion(Evaluation evaluation, Optional<Advice> decided, Optional<Obje
                                 .toList()));
     }
 
-    /** Returns one test case per requirement. An unknown result is an error, so that it fails a build. */
-    String junitXml(String system, Instant started) {
+    /**
+     * Returns one test case per requirement, the first of which starts with the opening. An unknown result is an error,
+     * so that it fails a build.
+     */
+    String junitXml(Opening opening, String system, Instant started) {
         return JunitXml.of(
                 "schism tune",
                 evaluation.rows().stream()
@@ -111,7 +150,8 @@ record Conclusion(Evaluation evaluation, Optional<Advice> decided, Optional<Obje
                                 Duration.ZERO,
                                 outcome(row),
                                 row.onlyReports() && row.finding().isEmpty() ? "no limit is set" : row.finding(),
-                                Json.indented(TuneJson.of(row)),
+                                (row.equals(evaluation.rows().get(0)) ? OpeningText.junit(opening, "") + "\n" : "")
+                                        + Json.indented(TuneJson.of(row)),
                                 List.of(TuneReport.PAGE)))
                         .toList());
     }

@@ -23,10 +23,12 @@ record CurrentSetting(Timeouts timeouts, DeploymentProfile deployment, boolean a
      * order.
      *
      * @param given the value of {@code --current}
+     * @param origin the option or the file that has that value
      * @param known the deployment that the user or the logs name
      */
     static CurrentSetting find(
             Optional<Configuration> given,
+            String origin,
             Optional<DeploymentProfile> known,
             Observations observed,
             TimeoutModel model) {
@@ -34,7 +36,7 @@ record CurrentSetting(Timeouts timeouts, DeploymentProfile deployment, boolean a
         DeploymentProfile deployment =
                 known.or(() -> given.map(Configuration::deployment)).orElse(plain);
         if (given.isPresent() && given.get().stated()) {
-            return of(given.get(), deployment, "--current");
+            return of(given.get(), deployment, origin);
         }
         Optional<ClusterLogs.Setting> logged = observed.settings().stream().findFirst();
         if (logged.isPresent() && logged.get().complete()) {

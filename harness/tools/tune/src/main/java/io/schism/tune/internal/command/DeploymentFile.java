@@ -124,6 +124,11 @@ final class DeploymentFile {
         return values.containsKey(option.substring("--".length()));
     }
 
+    /** Returns where the value of an option comes from: this file, or else the option itself. */
+    String originOf(String option) {
+        return sets(option) ? String.valueOf(path) : option;
+    }
+
     /** Spells some of the options that come from this file as arguments. */
     List<String> arguments(CommandSpec command, Predicate<String> wanted) {
         List<String> words = new ArrayList<>();

@@ -2,6 +2,7 @@ package io.schism.tune.internal.command;
 
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.base.spi.text.Formats;
+import io.schism.results.spi.result.ScopeText;
 import io.schism.tune.internal.Advisor;
 import io.schism.tune.internal.StallProfile;
 import io.schism.tune.internal.observation.ClusterLogs;
@@ -78,7 +79,7 @@ record Health(String status, String summary, List<Problem> problems) {
                 .sorted(Comparator.comparing(same -> same.get(0).kind() == Kind.PAUSES
                         && same.get(0).longest().toSeconds() == 0))
                 .map(same -> problem(same.get(0).kind(), same, observed.span()))
-                .sorted(Comparator.comparing(Problem::tolerable))
+                .sorted(Comparator.comparing(Problem::tolerable).thenComparing(Problem::inconclusive))
                 .toList();
         List<Problem> serious =
                 problems.stream().filter(problem -> !problem.tolerable).toList();
@@ -91,8 +92,9 @@ record Health(String status, String summary, List<Problem> problems) {
                         .map(count ->
                                 " Not listed: " + Formats.count(count, "warning") + " that another event explains.")
                         .orElse("")
-                + new ClusterDiagnosis(observed)
-                        .reservations().stream().map(sentence -> " " + sentence).collect(Collectors.joining());
+                + ScopeText.gaps(DataScope.of(observed)).stream()
+                        .map(gap -> " Not tested: " + gap + ".")
+                        .collect(Collectors.joining());
         if (serious.stream().anyMatch(problem -> !problem.inconclusive)) {
             return new Health("unhealthy", Formats.count(serious.size(), "problem") + data, problems);
         }
@@ -228,11 +230,16 @@ record Health(String status, String summary, List<Problem> problems) {
         return ObservedProblem.counted(kind, member, count, Optional.empty());
     }
 
-    /** Returns the first problem that makes the cluster unhealthy. */
-    Optional<Problem> worst() {
+    /** Returns the problems that make the cluster unhealthy, the worst first. */
+    List<Problem> serious() {
         return problems.stream()
                 .filter(problem -> !problem.tolerable && !problem.inconclusive)
-                .findFirst();
+                .toList();
+    }
+
+    /** Returns the first problem that makes the cluster unhealthy. */
+    Optional<Problem> worst() {
+        return serious().stream().findFirst();
     }
 
     /** Returns the status, and then each problem with its action and its evidence. */

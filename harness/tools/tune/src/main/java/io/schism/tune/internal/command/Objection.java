@@ -3,6 +3,7 @@ package io.schism.tune.internal.command;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.base.spi.text.Formats;
+import io.schism.results.spi.result.ScopeItem;
 import io.schism.simulation.StallForecast;
 import io.schism.tune.internal.Advice;
 import io.schism.tune.internal.Advisor;
@@ -141,21 +142,12 @@ record Objection(Reach reach, String text) {
                 .filter(files -> !files.isEmpty())
                 .ifPresent(files -> found.add(incomplete("some files were not understood: "
                         + ClusterDiagnosis.abbreviated(files) + ". Convert them to text, or leave them out.")));
-        observed.logs()
-                .map(logs -> logs.mixed().files())
-                .filter(files -> !files.isEmpty())
-                .ifPresent(files -> found.add(
-                        0,
-                        incomplete("the lines of several members cannot be told apart in "
-                                + ClusterDiagnosis.abbreviated(files) + ". Pass one file for each member.")));
-        observed.metrics()
-                .map(ClusterMetrics::warnings)
-                .filter(warnings -> !warnings.isEmpty())
-                .ifPresent(warnings -> found.add(
-                        0,
-                        incomplete("the metrics may be partial, because their server warned: "
-                                + ClusterDiagnosis.abbreviated(warnings)
-                                + ". Query again when it answers without a warning.")));
+        found.addAll(
+                0,
+                DataScope.of(observed).items().stream()
+                        .filter(ScopeItem::preventsValid)
+                        .map(item -> incomplete(item.omission().orElseThrow().detail() + "."))
+                        .toList());
         LeaderlessMembers.of(observed).ifPresent(members -> found.add(0, toLeaderless(members)));
         for (ClusterMetrics.Member member : observed.measured()) {
             member.lacking()

@@ -9,6 +9,7 @@ import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.results.spi.report.CommandLine;
+import io.schism.results.spi.store.RunStoreException;
 import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.tune.internal.Advisor;
 import io.schism.tune.internal.Conditions;
@@ -248,7 +249,10 @@ public final class TuneCommand extends Subcommand {
                 Optional.ofNullable(model).filter(any -> input.hasMetrics()).map(input::readMetrics),
                 cluster.nodes());
         ClusterDiagnosis diagnosis = new ClusterDiagnosis(observed);
-        if (check == null && !observed.isEmpty()) {
+        if (!observed.isEmpty()
+                && (check == null
+                        || Health.of(observed).worst().isPresent()
+                        || !DataScope.of(observed).gaps().isEmpty())) {
             // The simulation takes seconds, so do not let this answer wait for it.
             Health.of(observed).lines().forEach(progress::println);
             progress.println();
@@ -285,13 +289,15 @@ public final class TuneCommand extends Subcommand {
         TuneReport report = response.report();
         var unused =
                 Thread.interrupted(); // an interrupt has ended the lease trials early; their result is still written
-        report.write(response.directory(), started);
-        return print(
-                report.verdict(),
-                json
-                        ? report.json()
-                        : report.text(verbose) + "\npage    "
-                                + response.directory().resolve(TuneReport.PAGE));
+        Optional<RunStoreException> failure = response.store(started);
+        String page =
+                failure.isPresent() ? "" : "\npage    " + response.directory().resolve(TuneReport.PAGE);
+        int exitCode = print(report.verdict(), json ? report.json() : report.text(verbose) + page);
+        if (failure.isPresent() && report.verdict() != Verdict.INVALID) {
+            throw failure.get();
+        }
+        failure.ifPresent(e -> err().println("schism: " + e.getMessage()));
+        return exitCode;
     }
 
     private int compare(Conditions conditions, ClusterDiagnosis diagnosis, Path directory) {
@@ -335,7 +341,11 @@ public final class TuneCommand extends Subcommand {
         }
         Optional<Timeouts> other = given.checked().map(Configuration::timeouts);
         CurrentSetting setting = CurrentSetting.find(
-                        given.current(), given.deployment(), foreignLogs ? Observations.NONE : observed, model)
+                        given.current(),
+                        keys.originOf("--current"),
+                        given.deployment(),
+                        foreignLogs ? Observations.NONE : observed,
+                        model)
                 .namedBy(other);
         ServerConfiguration servers = ServerConfiguration.of(given.configurations(), conditions);
         boolean onlySession = given.session().isPresent() && other.isEmpty() && file == null && spikes.isEmpty();

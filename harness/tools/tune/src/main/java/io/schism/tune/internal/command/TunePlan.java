@@ -1,6 +1,7 @@
 package io.schism.tune.internal.command;
 
 import io.schism.base.spi.file.DirectoryTree;
+import io.schism.results.spi.store.RunStoreException;
 import io.schism.tune.internal.TunedDeployment;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,9 +33,13 @@ record TunePlan(TuneRequest request, String software) {
         return Optional.empty();
     }
 
-    void save(Path directory) throws IOException {
-        Files.createDirectories(directory);
-        Files.writeString(directory.resolve(NAME), text());
+    void save(Path directory) {
+        try {
+            Files.createDirectories(directory);
+            Files.writeString(directory.resolve(NAME), text());
+        } catch (IOException e) {
+            throw new RunStoreException("cannot write", directory.resolve(NAME), e);
+        }
     }
 
     private String text() {

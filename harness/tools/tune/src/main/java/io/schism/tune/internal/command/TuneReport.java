@@ -5,7 +5,14 @@ import io.schism.base.spi.json.Json;
 import io.schism.checkers.Verdict;
 import io.schism.results.spi.format.ResultFormats;
 import io.schism.results.spi.page.Page;
+import io.schism.results.spi.report.Banner;
+import io.schism.results.spi.report.OpeningText;
+import io.schism.results.spi.result.Opening;
+import io.schism.results.spi.result.Result;
+import io.schism.results.spi.result.Scope;
+import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.store.AtomicFile;
+import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.store.StoredJson;
 import io.schism.simulation.StallForecast;
 import io.schism.tune.internal.Advice;
@@ -99,18 +106,56 @@ final class TuneReport {
     }
 
     Verdict verdict() {
-        return conclusion.verdict();
+        return result().verdict();
     }
 
-    /** Writes the page, the JUnit XML, the job summary, and last the JSON, which marks a search as finished. */
-    void write(Path directory, Instant started) throws IOException {
-        Files.createDirectories(directory);
+    private Result result() {
+        // For a lease TTL alone, the data may be that of clients, and only its pauses count.
+        Scope scope = deployment.limits().elections().isEmpty() ? Scope.EMPTY : DataScope.of(observed);
+        return conclusion.result(
+                headline(),
+                health.map(Health::serious).orElse(List.of()),
+                scope,
+                new TestTarget(conditions.system(), conditions.system(), software(), false));
+    }
+
+    /** Returns the problem of the user's cluster that precedes the advice, unless a violation is worse. */
+    private Optional<Health.Problem> leadingProblem() {
+        return health.flatMap(Health::worst).filter(any -> !conclusion.violated());
+    }
+
+    /** Returns the opening of the result, under the title that tune gives it. */
+    private Opening opening() {
+        Opening shared = Opening.of(result());
+        return new Opening(
+                leadingProblem().isPresent() ? "UNHEALTHY" : label(),
+                shared.color(),
+                leadingProblem()
+                        .map(problem -> problem.message() + " " + problem.action())
+                        .orElse(shared.reason()),
+                shared.finding(),
+                shared.gaps());
+    }
+
+    /**
+     * Writes the page, the JUnit XML, the job summary, and last the JSON, which marks a search as finished.
+     *
+     * @throws RunStoreException if a file cannot be written
+     */
+    void write(Path directory, Instant started) {
+        try {
+            Files.createDirectories(directory);
+        } catch (IOException e) {
+            throw new RunStoreException("cannot create", directory, e);
+        }
+        String healthText =
+                health.map(found -> String.join("\n", found.lines()) + "\n\n").orElse("");
         AtomicFile.write(directory.resolve(PAGE), page());
-        AtomicFile.write(directory.resolve("junit.xml"), conclusion.junitXml(conditions.system(), started));
+        AtomicFile.write(directory.resolve("junit.xml"), conclusion.junitXml(opening(), conditions.system(), started));
         AtomicFile.write(
                 directory.resolve("summary.md"),
-                "## Timeouts: " + label() + "\n\n" + text(false).indent(4) + "\n- Report: [" + PAGE + "](./" + PAGE
-                        + ")\n");
+                OpeningText.markdown(opening(), "timeouts of " + software()) + "\n\n"
+                        + (healthText + text(false)).indent(4) + "\n- Report: [" + PAGE + "](./" + PAGE + ")\n");
         AtomicFile.write(directory.resolve(TuneCommand.RESULT), json());
     }
 
@@ -131,11 +176,20 @@ final class TuneReport {
         return conditions.describe(conclusion.evaluation().setting());
     }
 
+    /** Names the two numbers of the setting, unless the system's own notation does. */
+    private String namedSetting() {
+        Timeouts timeouts = conclusion.evaluation().setting();
+        return setting().equals(timeouts.toString())
+                ? "heartbeat " + Timeouts.format(timeouts.heartbeat()) + " and election timeout "
+                        + Timeouts.format(timeouts.election())
+                : setting();
+    }
+
     private String headline() {
         if (conclusion.decided().isPresent()) {
             return adviceText.orElseThrow().decision();
         }
-        return verdict() == Verdict.VALID
+        return conclusion.verdict() == Verdict.VALID
                 ? setting() + " meets the requirements."
                 : conclusion.evaluation().findings().get(0);
     }
@@ -195,13 +249,7 @@ final class TuneReport {
     }
 
     private List<String> diagnosis() {
-        List<String> sentences = new ArrayList<>(new ClusterDiagnosis(observed).sentences());
-        predicted
-                .filter(any -> !deployment.stalls().longest().isZero())
-                .ifPresent(forecast -> sentences.add("Elections that the stalls cause in the simulation: "
-                        + AdviceText.estimate(forecast.elections(), ClusterDiagnosis::number) + " in "
-                        + ClusterDiagnosis.span(observed.span()) + "."));
-        return sentences;
+        return new ClusterDiagnosis(observed).sentences();
     }
 
     private List<Section> notes() {
@@ -216,13 +264,15 @@ final class TuneReport {
                     + (conditions.timeouts().metrics().isPresent() ? " --from-prometheus URL --since 7d" : ""));
             notes.add(new Section("To collect more data", commands));
         }
-        if (changes()) {
-            notes.add(new Section("What it costs", adviceText.orElseThrow().costs()));
-        }
         List<String> basis = new ArrayList<>(adviceText.map(AdviceText::caveats).orElse(List.of()));
         basis.add(conditions());
         notes.add(new Section(BASIS, basis));
         return notes;
+    }
+
+    /** Returns what to know before copying the configuration; empty if nothing is to change. */
+    private List<String> costs() {
+        return changes() ? adviceText.orElseThrow().costs() : List.of();
     }
 
     /** Returns the ways to configure the recommended setting; empty if nothing is to change. */
@@ -257,7 +307,7 @@ final class TuneReport {
     String text(boolean verbose) {
         List<String> blocks = new ArrayList<>();
         blocks.add(block(label() + "  " + headline(), reasons()));
-        blocks.add(conclusion.table(setting()).text());
+        blocks.add(conclusion.table(namedSetting()).text());
         measured.table().ifPresent(table -> blocks.add(table.text()));
         List<String> input =
                 Stream.concat(input(verbose).stream(), diagnosis().stream()).toList();
@@ -271,6 +321,9 @@ final class TuneReport {
                 .ifPresent(snippet -> blocks.add(block(
                         snippet.title() + (others.contains("|") ? " (--deployment " + others + ")" : ""),
                         List.of(snippet.text()))));
+        if (changes()) {
+            blocks.add(block("What it costs", costs()));
+        }
         notes().stream()
                 .filter(section -> verbose
                         || !section.title().equals(BASIS)
@@ -384,12 +437,19 @@ final class TuneReport {
                         .toList());
     }
 
+    private Banner banner() {
+        List<Banner.Remark> remarks = new ArrayList<>();
+        leadingProblem().ifPresent(any -> {
+            remarks.add(new Banner.Remark("", health.orElseThrow().summary(), "diagnosis"));
+            remarks.add(new Banner.Remark(label(), headline(), "requirements"));
+        });
+        String heading = leadingProblem().isPresent() ? "The cluster has a problem" : "With " + namedSetting();
+        return new Banner(opening(), heading, remarks, conditions(), false, false);
+    }
+
     /** The template's view model. */
     private record Model(
-            String verdict,
-            String label,
-            String title,
-            String summary,
+            Banner banner,
             String setting,
             List<Requirement> requirements,
             List<Table> measured,
@@ -398,18 +458,16 @@ final class TuneReport {
             List<String> diagnosis,
             List<Table> tables,
             List<Snippet> snippets,
+            List<String> costs,
             List<Section> notes,
             boolean searched) {}
 
     /** Renders {@code tune.html}, a self-contained page. */
     String page() {
-        String[] sentences = headline().split("(?<=\\.) ", 2);
+        Banner banner = banner();
         Model model = new Model(
-                verdict().id(),
-                label().toLowerCase(Locale.ROOT),
-                sentences[0],
-                sentences.length > 1 ? sentences[1] : conditions(),
-                setting(),
+                banner,
+                namedSetting(),
                 conclusion.evaluation().rows(),
                 measured.table().stream().toList(),
                 reasons(),
@@ -418,8 +476,9 @@ final class TuneReport {
                         .toList(),
                 simulatedTables(true),
                 snippets(),
+                costs(),
                 notes(),
                 result.advice().isPresent());
-        return Page.withTimeouts("Timeouts: " + sentences[0], "tune", model, data());
+        return Page.withTimeouts("Timeouts: " + banner.opening().title() + ", " + setting(), "tune", model, data());
     }
 }

@@ -2,6 +2,7 @@ package io.schism.tune.internal.command;
 
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.cli.spi.console.Interrupts;
+import io.schism.results.spi.store.RunStoreException;
 import io.schism.simulation.StallForecast;
 import io.schism.tune.internal.Advisor;
 import io.schism.tune.internal.Conditions;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,8 +48,24 @@ record TuneRequest(
         List<Assumption> assumptions,
         String command) {
 
-    /** A report, and the directory for its files. */
-    record Response(TuneReport report, Path directory) {}
+    /**
+     * A report, and the directory for its files.
+     *
+     * @param unwritable why that directory could not take a measurement
+     */
+    record Response(TuneReport report, Path directory, Optional<RunStoreException> unwritable) {
+        /** Writes the report's files, and returns why that failed, if it did. */
+        Optional<RunStoreException> store(Instant started) {
+            try {
+                if (unwritable.isEmpty()) {
+                    report.write(directory, started);
+                }
+                return unwritable;
+            } catch (RunStoreException e) {
+                return Optional.of(e);
+            }
+        }
+    }
 
     /** Simulates, and measures if that is asked for. An interrupted measurement resumes in its own directory. */
     Response run(Path newDirectory, PrintWriter progress) throws IOException {
@@ -60,6 +78,7 @@ record TuneRequest(
         List<String> remarks = describeInput();
         Optional<String> software = Optional.empty();
         Path directory = newDirectory;
+        Optional<RunStoreException> unwritable = Optional.empty();
         if (checked.isPresent() || confirm) {
             Timeouts setting = result.evaluation().setting();
             if (!evaluator.isWorthMeasuring(setting)) {
@@ -68,14 +87,21 @@ record TuneRequest(
                     && Conclusion.of(result, objections, advisor).decisive().isPresent()) {
                 remarks.add("No cluster was started, because the logs and metrics rule out an approval.");
             } else {
-                software = Optional.of(deployment().conditions().software(setting));
-                remarks.addAll(testConditions());
-                TunePlan plan = new TunePlan(this, software.get());
+                TunePlan plan = new TunePlan(this, deployment().conditions().software(setting));
                 Optional<Path> interrupted = plan.unfinished(newDirectory.resolveSibling(""));
                 interrupted.ifPresent(before -> progress.println("resuming " + before + "; delete it to start again"));
                 directory = interrupted.orElse(newDirectory);
-                plan.save(directory);
-                result = measure(directory, progress);
+                try {
+                    plan.save(directory);
+                    result = measure(directory, progress);
+                    software = Optional.of(plan.software());
+                    remarks.addAll(testConditions());
+                } catch (RunStoreException e) {
+                    if (checked.isPresent()) {
+                        throw e; // unlike advice, a check has no result without its measurement
+                    }
+                    unwritable = Optional.of(e);
+                }
             }
         }
         result.advice()
@@ -83,7 +109,7 @@ record TuneRequest(
                         each -> each.objectTo(advice, advisor.preferences()).ifPresent(objections::add)));
         TuneReport.Provenance provenance =
                 new TuneReport.Provenance(current, software, ignored(software.isPresent()), remarks, command);
-        return new Response(new TuneReport(result, advisor, objections, predicted, provenance), directory);
+        return new Response(new TuneReport(result, advisor, objections, predicted, provenance), directory, unwritable);
     }
 
     TunedDeployment deployment() {

@@ -122,8 +122,9 @@ public record ClusterLogs(
      * A logged setting.
      *
      * @param complete whether the election timeout was logged, rather than derived from the heartbeat interval
+     * @param description the timeouts in the terms of the system that logged them
      */
-    public record Setting(Timeouts timeouts, boolean complete, boolean preVote) {}
+    public record Setting(Timeouts timeouts, boolean complete, boolean preVote, String description) {}
 
     /**
      * An election that produced a leader.

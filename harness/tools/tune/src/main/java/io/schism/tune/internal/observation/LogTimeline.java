@@ -227,8 +227,8 @@ final class LogTimeline {
         boolean preVote = last(member, LogEvent.PreVote.class, time)
                 .map(entry -> entry.event.enabled())
                 .orElse(true);
-        return Optional.of(
-                new Setting(new Timeouts(interval, election.orElse(derived)), election.isPresent(), preVote));
+        Timeouts timeouts = new Timeouts(interval, election.orElse(derived));
+        return Optional.of(new Setting(timeouts, election.isPresent(), preVote, model.describe(timeouts)));
     }
 
     /** Returns the shortest time that followers waited for their leader at some time. */

@@ -17,13 +17,13 @@ public record ObservedProblem(
     /** Clients time out during a problem of this length, so it matters however rare it is. */
     public static final Duration OUTAGE = Duration.ofSeconds(5);
 
-    /** A symptom, with the next action. Causes precede their effects. */
+    /** A symptom, with the next action. Damaged data is first, and then causes precede their effects. */
     public enum Kind {
+        CORRUPTION("Data is corrupt, or differs between members", "Back up all members, and replace the damaged one."),
         QUOTA(
                 "The database exceeds its quota, so every write fails",
                 "Compact and defragment it, or raise the quota; then disarm the alarm."),
         DISK_ERROR("The disk is full or fails", "Free space, or repair the disk."),
-        CORRUPTION("Data is corrupt, or differs between members", "Back up all members, and replace the damaged one."),
         CERTIFICATE("TLS certificates are rejected", "Renew them, or check their names, their CA and the clocks."),
         RESOURCES("Memory or file descriptors run out", "Raise the limit, or reduce the load."),
         MISMATCH(

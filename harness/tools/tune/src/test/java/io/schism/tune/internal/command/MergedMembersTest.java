@@ -119,7 +119,7 @@ class MergedMembersTest {
 
         assertThat(health.summary()).contains("all.log cannot be told apart; pass one file for each");
         assertThat(health.worst().orElseThrow().members()).isEmpty();
-        assertThat(Objection.toInput(observed).get(0).text()).contains("Pass one file for each member");
+        assertThat(Objection.toInput(observed).get(0).text()).contains("pass one file for each member");
     }
 
     private Path write(String file, String form, List<String> members, Predicate<String> kept) throws IOException {

@@ -2,6 +2,7 @@ package io.schism.tune.internal.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.base.spi.file.DirectoryTree;
 import io.schism.cli.CommandRun;
 import io.schism.cli.spi.console.ExitCode;
 import java.io.IOException;
@@ -24,6 +25,61 @@ class TuneCommandTest {
 
         assertThat(run.exit()).isEqualTo(ExitCode.INVALID.number());
         assertThat(run.out()).contains("INVALID  The election timeout (60 ms) is not above the round trip (80 ms)");
+    }
+
+    @Test
+    void everyOutputStartsWithTheProblemOfAnUnhealthyCluster(@TempDir Path directory) throws IOException {
+        Path log = Files.writeString(directory.resolve("n1.log"), """
+                {"level":"info","ts":"2026-02-03T08:00:00.000Z","msg":"starting an etcd server","heartbeat-interval":"100ms","election-timeout":"1s"}
+                {"level":"info","ts":"2026-02-03T08:00:01.000Z","logger":"raft","msg":"3c became leader at term 2"}
+                {"level":"warn","ts":"2026-02-03T08:12:03.000Z","msg":"slow fdatasync","took":"1.4s","expected-duration":"1s"}
+                {"level":"warn","ts":"2026-02-03T09:12:03.000Z","msg":"alarm raised","alarm":"NOSPACE","from":"3c"}
+                """);
+
+        CommandRun run = tune("--from-logs", log.toString(), "--nodes=3", "--rtt=1ms", "--pause=2s");
+
+        assertThat(run.exit()).as(run.out()).isZero();
+        assertThat(run.out()).startsWith("UNHEALTHY").contains("CHANGE  ");
+        assertThat(stored("summary.md")).containsPattern("^## . UNHEALTHY.*\n\n.*every write fails");
+        assertThat(stored("junit.xml")).containsPattern("UNHEALTHY\n.*every write fails");
+        assertThat(stored("tune.html"))
+                .containsPattern(
+                        "(?s)<header class=\"verdict unknown.*?UNHEALTHY.*?every write fails.*?CHANGE.*?</header>")
+                .containsPattern("</details>\\s*<h3>What it costs</h3>\\s*<ul>.*\n.*\n<li>During the rollout")
+                .contains("Requirements with heartbeat ")
+                .doesNotContain("stalls cause in the simulation");
+    }
+
+    @Test
+    void showsTheLoggedSettingInTheTermsOfItsSystem() {
+        CommandRun run = tune("--verbose", "--from-logs", "src/test/resources/tuning/inputs/two-of-five-are-cut-off");
+
+        assertThat(run.out()).containsPattern("Log of m1: .*, min 1 s/max 2 s").doesNotContain(", 500 ms/2 s");
+    }
+
+    @Test
+    void namesTheSourceOfTheCurrentSetting(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("plan.yaml"), "current: 100ms/1s\n");
+
+        assertThat(tune(file.toString()).out()).contains("100 ms/1 s (from " + file + ")");
+        assertThat(tune(file.toString(), "--current", "200ms/2s").out()).contains("200 ms/2 s (from --current)");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--no-confirm, 70, KEEP", "--check=100ms/50ms, 1, INVALID"})
+    void printsItsResultIfItCannotStoreIt(String option, int exit, String label) throws IOException {
+        Files.writeString(runs.resolve("tune"), "in the way");
+
+        CommandRun run = tune(option);
+
+        assertThat(run.exit()).as(run.err()).isEqualTo(exit);
+        assertThat(run.out()).startsWith(label).doesNotContain("tune.html");
+        assertThat(run.err()).hasLineCount(1).startsWith("schism: cannot create");
+    }
+
+    private String stored(String name) throws IOException {
+        return Files.readString(
+                DirectoryTree.entries(runs.resolve("tune")).get(0).resolve(name));
     }
 
     @Test

@@ -50,7 +50,8 @@ class TuneReportTest {
                 .startsWith(verdict.name())
                 .contains(reason, "pause of 500 ms: 0 of " + failovers);
         assertThat(Files.readString(directory.resolve("junit.xml"))).contains(counts);
-        assertThat(Files.readString(directory.resolve("summary.md"))).startsWith("## Timeouts: " + verdict);
+        assertThat(Files.readString(directory.resolve("summary.md")))
+                .containsPattern("^## . " + verdict + ": timeouts");
         assertThat(Files.readString(directory.resolve("tune.json")))
                 .startsWith("{\"formatVersion\":1,\"verdict\":\"" + verdict.id());
         assertThat(StoredResults.keysOf(report.json()))
