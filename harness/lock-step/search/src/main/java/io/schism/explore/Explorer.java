@@ -21,7 +21,8 @@ import io.schism.explore.internal.search.SearchFocus;
 import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ScheduleFile;
-import io.schism.results.spi.report.StepTimes;
+import io.schism.results.spi.report.OpeningText;
+import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.verdict.Decision;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,7 +32,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -258,12 +258,13 @@ public final class Explorer {
             PassedTest.print(outcome.record(), outcome.verdict(), old, outcome.directory());
             return outcome.directory();
         }
+        RunInfo info = outcome.record().info();
         List<String> lines = new ArrayList<>();
-        lines.add(outcome.verdict().status().toUpperCase(Locale.ROOT) + "  "
-                + outcome.record().info().workload() + " on "
-                + outcome.record().info().software() + suffix);
-        lines.add(story.map(FailureStory::violation)
-                .orElseGet(() -> StepTimes.inSteps(outcome.verdict().reason())));
+        OpeningText.junit(
+                        FailureStory.opening(outcome.verdict(), story),
+                        info.workload() + " on " + info.software() + suffix)
+                .lines()
+                .forEach(lines::add);
         story.ifPresent(found -> lines.add("story: " + String.join(" ", found.events())));
         also.ifPresent(violation -> lines.add("also: " + violation));
         schedule.ifPresent(file -> lines.add("schedule: " + file));

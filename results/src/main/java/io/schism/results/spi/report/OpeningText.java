@@ -22,9 +22,15 @@ public final class OpeningText {
      * @param subject what was tested, such as {@code register on etcd}; may be empty
      */
     public static List<String> console(Opening opening, String subject, boolean colours) {
+        return console(opening, subject, List.of(), colours);
+    }
+
+    /** Like {@link #console(Opening, String, boolean)}, with paragraphs that explain the reason before the gaps. */
+    public static List<String> console(Opening opening, String subject, List<String> explanation, boolean colours) {
         ConsoleStyle style = new ConsoleStyle(colours);
         List<String> lines = new ArrayList<>(List.of(title(opening, subject, style), ""));
         lines.addAll(reason(opening, style));
+        explanation.forEach(paragraph -> lines.addAll(style.paragraph("", paragraph)));
         lines.addAll(gaps(opening, Optional.empty(), style));
         return lines;
     }

@@ -52,6 +52,11 @@ public record Opening(String title, Verdict color, String reason, Optional<Strin
                 gaps.stream().map(change).toList());
     }
 
+    /** Returns a copy with a reason that says more, such as a violation with its likely remedy. */
+    public Opening withReason(String other) {
+        return new Opening(title, color, other, finding, gaps);
+    }
+
     /** Returns the finding that follows the reason; empty if there is none, or the reason quotes it. */
     public Optional<String> furtherFinding() {
         return finding.filter(message -> !reason.contains(message));

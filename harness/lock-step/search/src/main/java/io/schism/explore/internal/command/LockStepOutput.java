@@ -3,11 +3,10 @@ package io.schism.explore.internal.command;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.run.FailureStory;
 import io.schism.lockstep.spi.schedule.ScheduleFile;
-import io.schism.results.spi.report.StepTimes;
+import io.schism.results.spi.report.OpeningText;
 import io.schism.results.spi.run.RunInfo;
 import java.io.PrintWriter;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,22 +19,18 @@ record LockStepOutput(PrintWriter out) {
     private static final Pattern ITEM_LINE = Pattern.compile("\\S.{0,69}(?= |$)|\\S+");
     private static final int MAX_STEPS = 30;
 
-    /** Prints the verdict, and the story of the failure or else the reason. */
+    /** Prints the opening, and the story of the failure if there is one. */
     void headline(RunOutcome outcome, String suffix, Optional<FailureStory> story) {
         RunInfo info = outcome.record().info();
         out.println();
-        out.println(outcome.verdict().status().toUpperCase(Locale.ROOT) + "  " + info.workload() + " on "
-                + info.software() + suffix);
+        OpeningText.console(
+                        FailureStory.opening(outcome.verdict(), story),
+                        info.workload() + " on " + info.software() + suffix,
+                        story.flatMap(FailureStory::rule).stream().toList(),
+                        false)
+                .forEach(out::println);
         out.println();
-        if (story.isPresent()) {
-            row("", story.get().violation());
-            story.get().rule().ifPresent(rule -> row("", rule));
-            out.println();
-            row("story", String.join(" ", story.get().events()));
-        } else {
-            row("", StepTimes.inSteps(outcome.verdict().reason()));
-            out.println();
-        }
+        story.ifPresent(found -> row("story", String.join(" ", found.events())));
     }
 
     /** Prints the last steps of a schedule with their numbers and reactions. */

@@ -9,6 +9,7 @@ import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.results.spi.report.StepTimes;
+import io.schism.results.spi.result.Opening;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.RunVerdict;
@@ -26,6 +27,12 @@ import java.util.stream.Stream;
  */
 public record FailureStory(String violation, Optional<String> rule, List<String> events) {
     private static final int MAX_EVENTS = 8;
+
+    /** Returns the opening of a run, whose reason is the violation of its story if it has one. */
+    public static Opening opening(RunVerdict verdict, Optional<FailureStory> story) {
+        Opening opening = Opening.of(verdict).map(StepTimes::inSteps);
+        return story.map(found -> opening.withReason(found.violation())).orElse(opening);
+    }
 
     /** Describes the violation with which the report of an episode starts; empty if the verdict rejects none. */
     static Optional<FailureStory> ofLead(Episode episode, RunVerdict verdict) {

@@ -147,7 +147,7 @@ final class CampaignExports {
             text.append("- Report: [" + MarkdownText.escape(card.report()) + "](./" + card.report() + ")\n");
         }
         kind.sideBySide().ifPresent(builds -> text.append("\n" + builds.markdown()));
-        return text + "\n```sh\n" + card.command().replaceAll("[`\\r\\n]", " ") + "\n```\n";
+        return text + "\n" + MarkdownText.block("sh", card.command()) + "\n";
     }
 
     /**
