@@ -513,6 +513,7 @@
   documented: true
   canary: true
   reason: With read=serializable, a partitioned member reads from its local state
+  leads-to: stale-read
   issue: https://jepsen.io/analyses/etcd-3.4.3
   settings: {read: serializable}
   match: # only for a history that is too long for SerializableReads

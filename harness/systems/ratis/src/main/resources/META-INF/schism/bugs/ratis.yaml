@@ -414,12 +414,14 @@
   documented: true
   canary: true
   reason: With read=stale, a partitioned server reads from its local state
+  leads-to: stale-read
   reproducer: {nodes: 3, set: {read: stale}, faults: partition@one, fault-interval: 3s, time-limit: 12s}
   control: {set: {read: logged}}
 
 - id: ratis-default-reads
   documented: true
   reason: With Ratis' default reads, a stale leader reads from its local state
+  leads-to: stale-read
   settings: {read: default}
   match:
     - anomaly: "*"
