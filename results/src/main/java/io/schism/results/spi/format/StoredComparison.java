@@ -2,6 +2,7 @@ package io.schism.results.spi.format;
 
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
@@ -38,7 +39,13 @@ public record StoredComparison(
             Cause diagnosis) {}
 
     /** The cause of a finding. */
-    public record Cause(String cause, String title, String advice, String leadsTo, Needs needs) {}
+    public record Cause(
+            String cause,
+            String title,
+            String advice,
+            String leadsTo,
+            Needs needs,
+            @Omissible @Nullable Boolean documented) {}
 
     /** The faults and settings that a reproducer needs. */
     public record Needs(List<String> faults, Map<String, String> settings, boolean shrunk) {}

@@ -1,7 +1,7 @@
 package io.schism.results.spi.report;
 
 import io.schism.base.spi.text.Formats;
-import io.schism.results.spi.comparison.ReferenceComparison;
+import io.schism.results.spi.comparison.ListedFailure;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunFile;
@@ -35,7 +35,7 @@ record ComparisonSection(ChangeSummary change, List<Row> rows) {
                                 .toList()));
     }
 
-    private static Stream<Row> rows(Status status, List<ReferenceComparison.Finding> findings) {
+    private static Stream<Row> rows(Status status, List<ListedFailure> findings) {
         return findings.stream()
                 .map(finding -> new Row(
                         status.id(),

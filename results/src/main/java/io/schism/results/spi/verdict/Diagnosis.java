@@ -9,6 +9,7 @@ import io.schism.results.spi.spec.Needs;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 
 /**
  * What a survey says about the cause of a failure. Immutable.
@@ -18,9 +19,21 @@ import java.util.TreeMap;
  * @param title a short name in plain words
  * @param advice how to avoid it, as a clause such as {@code upgrade to 3.5.13}; empty if no way is known
  * @param leadsTo the {@linkplain KnownBug#leadsTo worst anomaly} of its known bug, or else its own
+ * @param documented whether it is {@linkplain KnownBug#documented documented behavior}, and no bug
  */
-public record Diagnosis(String cause, String title, String advice, Anomaly leadsTo, Needs needs) {
+public record Diagnosis(
+        String cause,
+        String title,
+        String advice,
+        Anomaly leadsTo,
+        Needs needs,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean documented) {
     private static final int MAX_DETAIL = 60;
+
+    /** Creates the diagnosis of a bug. */
+    public Diagnosis(String cause, String title, String advice, Anomaly leadsTo, Needs needs) {
+        this(cause, title, advice, leadsTo, needs, false);
+    }
 
     /**
      * Returns the diagnosis of an anomaly.
@@ -34,13 +47,14 @@ public record Diagnosis(String cause, String title, String advice, Anomaly leads
                         known.reason(),
                         known.advice(version),
                         known.leadsTo().orElse(anomaly),
-                        relevant(needs, anomaly, known)))
+                        relevant(needs, anomaly, known),
+                        known.documented()))
                 .orElseGet(() -> new Diagnosis(unexplainedCause(anomaly, needs), title(anomaly), "", anomaly, needs));
     }
 
     /** Returns a copy with other needs. */
     public Diagnosis withNeeds(Needs others) {
-        return new Diagnosis(cause, title, advice, leadsTo, others);
+        return new Diagnosis(cause, title, advice, leadsTo, others, documented);
     }
 
     /**

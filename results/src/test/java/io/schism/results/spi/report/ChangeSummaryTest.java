@@ -8,6 +8,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.results.SampleRuns;
 import io.schism.results.spi.comparison.ChangeCoverage;
 import io.schism.results.spi.comparison.ChangeReport;
+import io.schism.results.spi.comparison.ListedFailure;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.comparison.SideBySide;
 import io.schism.results.spi.logtext.LogFormat;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ChangeSummaryTest {
     private static final String HOSTILE = "<img src=x>|\n# [a](b)\u001b[2J";
     private static final Anomaly LOST = Anomaly.of("lost-write");
-    private static final ReferenceComparison.Finding LISTED = new ReferenceComparison.Finding(
+    private static final ListedFailure LISTED = new ListedFailure(
             LOST,
             1,
             "lost",
@@ -174,8 +175,7 @@ class ChangeSummaryTest {
                 false);
     }
 
-    private static ReferenceComparison comparison(
-            List<ReferenceComparison.Finding> old, List<ReferenceComparison.Finding> undecided) {
+    private static ReferenceComparison comparison(List<ListedFailure> old, List<ListedFailure> undecided) {
         return new ReferenceComparison(
                 new ReferenceComparison.Build("etcd", "", false, "base/etcd"),
                 9,

@@ -10,6 +10,7 @@ import io.schism.explore.internal.search.SearchTotals;
 import io.schism.lockstep.spi.engine.MemberTransitions.MemberTransition;
 import io.schism.lockstep.spi.engine.Tolerance;
 import io.schism.lockstep.spi.schedule.StepKind;
+import io.schism.results.spi.comparison.ListedFailure;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.report.ChangeAnswer;
 import io.schism.results.spi.report.ChangeSummary;
@@ -143,7 +144,7 @@ final class ExploreOutput {
         }
     }
 
-    private static String describe(ReferenceComparison.Finding finding) {
+    private static String describe(ListedFailure finding) {
         return finding.describeCause() + ": " + finding.describeAnomalies() + " ("
                 + Formats.count(finding.episodes(), "episode") + ", " + finding.reproducer() + ")";
     }

@@ -7,8 +7,8 @@ import io.schism.explore.internal.compare.Diagnoser.Cause;
 import io.schism.explore.internal.compare.FailureGroup;
 import io.schism.explore.internal.compare.Suspect;
 import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.results.spi.comparison.ListedFailure;
 import io.schism.results.spi.comparison.ReferenceComparison;
-import io.schism.results.spi.comparison.ReferenceComparison.Finding;
 import io.schism.results.spi.store.RunFile;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence.Sampled;
@@ -74,11 +74,11 @@ record FailureListing(ReferenceComparison comparison, Optional<Hit> firstOld) {
                 : 0;
     }
 
-    private static List<Finding> save(LockStepRun run, String prefix, List<Cause> causes) throws IOException {
-        List<Finding> findings = new ArrayList<>();
+    private static List<ListedFailure> save(LockStepRun run, String prefix, List<Cause> causes) throws IOException {
+        List<ListedFailure> findings = new ArrayList<>();
         for (Cause cause : causes) {
             SavedSchedule saved = run.save(prefix + (findings.size() + 1), cause.example(), List.of());
-            findings.add(new Finding(
+            findings.add(new ListedFailure(
                     cause.anomalies().get(0),
                     cause.episodes().size(),
                     saved.story().violation(),

@@ -9,7 +9,7 @@ import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.spi.verdict.UserSettings;
 import io.schism.nightly.internal.report.CampaignRun;
-import io.schism.results.spi.comparison.ReferenceComparison.Finding;
+import io.schism.results.spi.comparison.ListedFailure;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.Need;
@@ -78,7 +78,7 @@ final class RunDiagnoses {
     }
 
     /** Returns the broken rules of Raft that known bugs of a release explain, and that the verdict has left out. */
-    List<Finding> excused(CheckResult result) {
+    List<ListedFailure> excused(CheckResult result) {
         return result.find(ProtocolReport.NAME).stream()
                 .flatMap(protocol -> protocol.details(ProtocolReport.class).stream()
                         .flatMap(report -> report.findings().stream())
@@ -88,9 +88,9 @@ final class RunDiagnoses {
                 .toList();
     }
 
-    private Finding excused(ProtocolReport.Finding found, KnownBug bug) {
+    private ListedFailure excused(ProtocolReport.Finding found, KnownBug bug) {
         Anomaly rule = Anomaly.of(found.rule());
-        return new Finding(
+        return new ListedFailure(
                 rule,
                 1,
                 found.describe(),

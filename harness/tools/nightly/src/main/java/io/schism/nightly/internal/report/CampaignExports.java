@@ -128,7 +128,7 @@ final class CampaignExports {
         }
     }
 
-    private static String markdownCard(FailureKind kind) {
+    private static String markdownCard(FindingCard kind) {
         Failure.Card card = kind.card();
         StringBuilder text = new StringBuilder("\n### " + MarkdownText.escape(kind.title()) + "\n\n**"
                 + MarkdownText.escape(card.violation().strip()) + "**\n\n");
@@ -156,7 +156,7 @@ final class CampaignExports {
      */
     static List<String> console(CampaignReport campaign) {
         List<String> lines = new ArrayList<>();
-        for (FailureKind kind : campaign.rejected()) {
+        for (FindingCard kind : campaign.rejected()) {
             lines.add(kind.title());
             lines.addAll(campaign.consoleCard(kind).lines());
             kind.sideBySide().ifPresent(builds -> lines.addAll(builds.lines()));
@@ -165,7 +165,7 @@ final class CampaignExports {
             }
             lines.add("seen    " + kind.frequency());
             if (kind.entry() != null) {
-                lines.add("        " + kind.decision().reason());
+                lines.add("        " + kind.basis());
             }
 
             lines.add("accept  " + kind.acceptCommand());
@@ -173,7 +173,7 @@ final class CampaignExports {
         }
         campaign.changes().forEach(change -> listAnswers(change, lines));
         int notesFrom = lines.size();
-        for (SurveyedCause cause : campaign.unclassified()) {
+        for (CauseView cause : campaign.unclassified()) {
             lines.add("UNDECIDED  " + cause.id() + ": " + cause.lead().rate() + "; "
                     + cause.lead().evidence());
             lines.add("        " + cause.lead().command());
@@ -256,8 +256,8 @@ final class CampaignExports {
 
     private record FailureLists(
             List<FailureSummary> failures,
-            List<SurveyedCause> old,
-            List<SurveyedCause> undecided,
+            List<CauseView> old,
+            List<CauseView> undecided,
             List<EarlierCampaigns.Fixed> fixed,
             List<CampaignReport.StaleEntry> staleEntries) {}
 

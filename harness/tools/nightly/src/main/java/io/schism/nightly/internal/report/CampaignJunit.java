@@ -61,7 +61,7 @@ final class CampaignJunit {
             cases.add(newHarm());
         }
         List<CampaignRun> failedCanaries = campaign.kinds().stream()
-                .map(FailureKind::representative)
+                .map(FindingCard::representative)
                 .filter(CampaignRun::canary)
                 .distinct()
                 .toList();
@@ -76,7 +76,7 @@ final class CampaignJunit {
         List<String> rejected = new ArrayList<>();
         List<CampaignRun> failing = new ArrayList<>();
         StringBuilder text = new StringBuilder();
-        for (FailureKind kind : campaign.rejected()) {
+        for (FindingCard kind : campaign.rejected()) {
             if (selected.test(kind.failure())
                     && runs.stream()
                             .anyMatch(run ->

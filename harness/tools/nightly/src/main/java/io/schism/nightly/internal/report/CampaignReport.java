@@ -52,10 +52,10 @@ public final class CampaignReport {
     private final List<CampaignRun> runs;
     private final Gate gate;
     private final Map<String, List<String>> sightings;
-    private final List<FailureKind> kinds;
+    private final List<FindingCard> kinds;
     private final List<EarlierCampaigns.Fixed> fixed;
     private final Survey survey;
-    private final List<SurveyedCause> unclassified;
+    private final List<CauseView> unclassified;
     private final List<TargetChange> changes;
     private final CampaignScope scope;
     private final Completeness completeness;
@@ -70,13 +70,13 @@ public final class CampaignReport {
         this.sightings = earlier.sightings();
         this.scope = scope;
 
-        this.kinds = FailureKind.of(campaign.path(), all, earlier, gate);
+        this.kinds = FindingCard.of(campaign.path(), all, earlier, gate);
         this.fixed = earlier.fixedBy(runs, gate);
         this.changes = TargetChange.of(directory, all, gate);
         this.survey = Survey.of(directory, all, earlier, gate);
         this.unclassified = Survey.undecided(directory, runs);
         Optional<String> undecided = Stream.concat(
-                        kinds.stream().filter(FailureKind::undecided).map(FailureKind::heading),
+                        kinds.stream().filter(FindingCard::undecided).map(FindingCard::heading),
                         unclassified.stream()
                                 .map(cause -> cause.id() + " in " + cause.lead().rate()))
                 .findFirst()
@@ -92,7 +92,7 @@ public final class CampaignReport {
     }
 
     /** Returns the failures that searches in lock-step could not classify. */
-    List<SurveyedCause> unclassified() {
+    List<CauseView> unclassified() {
         return unclassified;
     }
 
@@ -106,8 +106,11 @@ public final class CampaignReport {
 
     private String describeOldFailures() {
         List<String> counts = new ArrayList<>();
-        if (survey.knownBugs() > 0) {
-            counts.add(Formats.count(survey.knownBugs(), "known bug"));
+        if (survey.knownBugs() > survey.documented()) {
+            counts.add(Formats.count(survey.knownBugs() - survey.documented(), "known bug"));
+        }
+        if (survey.documented() > 0) {
+            counts.add(Formats.count(survey.documented(), "documented behavior"));
         }
         if (survey.unexplained() > 0) {
             counts.add(Formats.count(survey.unexplained(), "possible new bug"));
@@ -122,8 +125,8 @@ public final class CampaignReport {
 
     /** Names the worst of the harm that no earlier campaign saw. There must be some. */
     String describeNewHarm() {
-        List<SurveyedCause> causes = survey.newHarm();
-        SurveyedCause worst = causes.get(0);
+        List<CauseView> causes = survey.newHarm();
+        CauseView worst = causes.get(0);
         return "harm that no earlier campaign saw, in " + worst.software() + ": " + worst.title()
                 + (causes.size() == 1 ? "" : ", and " + (causes.size() - 1) + " more");
     }
@@ -136,7 +139,7 @@ public final class CampaignReport {
     }
 
     /** Returns the failures that make the campaign invalid, most urgent first. */
-    List<FailureKind> regressions() {
+    List<FindingCard> regressions() {
         return rejected().stream().filter(kind -> !kind.undecided()).toList();
     }
 
@@ -147,10 +150,10 @@ public final class CampaignReport {
      */
     public Map<String, CampaignRun> toShrink() {
         Map<String, CampaignRun> selected = new LinkedHashMap<>();
-        List<FailureKind> harmfulOld = kinds.stream()
+        List<FindingCard> harmfulOld = kinds.stream()
                 .filter(kind -> kind.old() && kind.harm() != ClientHarm.NONE)
                 .toList();
-        for (FailureKind kind : rejected().isEmpty() ? harmfulOld : regressions()) {
+        for (FindingCard kind : rejected().isEmpty() ? harmfulOld : regressions()) {
             if ((kind.isNew() || (kind.old() && !isShrunk(kind)))
                     && kind.bug().isEmpty()
                     && kind.reproducer().isEmpty()
@@ -165,7 +168,7 @@ public final class CampaignReport {
     }
 
     /** Returns whether this or an earlier campaign has found what an old failure needs. */
-    private boolean isShrunk(FailureKind kind) {
+    private boolean isShrunk(FindingCard kind) {
         Anomaly effect = kind.representative().effectOf(kind.failure());
         return survey.causes().stream()
                 .flatMap(cause -> cause.symptoms().stream())
@@ -215,7 +218,7 @@ public final class CampaignReport {
     }
 
     /** Returns the card of a failure, with a path of its report that a shell can open. */
-    Failure.Card consoleCard(FailureKind kind) {
+    Failure.Card consoleCard(FindingCard kind) {
         Failure.Card card = kind.card();
         return card.report().isEmpty() ? card : card.withReport(fromWorkingDirectory(directory.resolve(card.report())));
     }
@@ -266,17 +269,17 @@ public final class CampaignReport {
                 .sorted(Finding.WORST_FIRST)
                 .toList();
         return Stream.concat(
-                        kinds.stream().map(FailureKind::finding),
+                        kinds.stream().map(FindingCard::finding),
                         Finding.group(passedOver, found -> found).stream().map(cause -> cause.get(0)))
                 .toList();
     }
 
     /** Returns the three separate results. */
     public Assessment assessment() {
-        List<FailureKind> violations = kinds.stream()
+        List<FindingCard> violations = kinds.stream()
                 .filter(kind -> !kind.failure().exceedsLimit() && !kind.undecided())
                 .toList();
-        List<FailureKind> exceeded =
+        List<FindingCard> exceeded =
                 kinds.stream().filter(kind -> kind.failure().exceedsLimit()).toList();
         Assessment.Result complete = completeness.result();
         Assessment.Result safety = result(
@@ -308,8 +311,8 @@ public final class CampaignReport {
                 || run.failures().stream().anyMatch(Failure::exceedsLimit);
     }
 
-    private static Assessment.Result result(List<FailureKind> found, String noun, String none) {
-        long accepted = found.stream().filter(FailureKind::accepted).count();
+    private static Assessment.Result result(List<FindingCard> found, String noun, String none) {
+        long accepted = found.stream().filter(FindingCard::accepted).count();
         long rejected = found.size() - accepted;
         if (rejected > 0) {
             return new Assessment.Result(
@@ -323,11 +326,11 @@ public final class CampaignReport {
     }
 
     /** Returns the failures that the baseline does not accept, most urgent first. */
-    List<FailureKind> rejected() {
+    List<FindingCard> rejected() {
         return kinds.stream().filter(kind -> !kind.accepted()).toList();
     }
 
-    List<FailureKind> accepted() {
+    List<FindingCard> accepted() {
         return kinds.stream().filter(kind -> kind.accepted() && !kind.old()).toList();
     }
 
@@ -396,13 +399,13 @@ public final class CampaignReport {
         return runs;
     }
 
-    List<FailureKind> kinds() {
+    List<FindingCard> kinds() {
         return kinds;
     }
 
     /** Returns the reason for the verdict, in one line. */
     public String reason() {
-        List<FailureKind> regressions = regressions();
+        List<FindingCard> regressions = regressions();
         String all =
                 Formats.count(runs.stream().map(CampaignRun::purpose).distinct().count(), "run");
         if (!regressions.isEmpty()) {

@@ -7,6 +7,7 @@ import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nightly.internal.format.TargetNames;
+import io.schism.results.spi.comparison.ListedFailure;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.report.PathAliases;
 import io.schism.results.spi.result.Finding;
@@ -87,7 +88,7 @@ public record CampaignRun(
 
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean referenceInconclusive,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Diagnosis> diagnoses,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ReferenceComparison.Finding> excused) {
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ListedFailure> excused) {
         public static final Explanation NONE = new Explanation("", "", "", "", "", List.of());
 
         /** Creates the explanation of a run that was not compared with a reference. */
@@ -130,7 +131,7 @@ public record CampaignRun(
         }
 
         /** Returns a copy with the diagnoses of the run's failures, and with its excused violations. */
-        public Explanation withDiagnoses(Map<String, Diagnosis> ofFailures, List<ReferenceComparison.Finding> rules) {
+        public Explanation withDiagnoses(Map<String, Diagnosis> ofFailures, List<ListedFailure> rules) {
             return new Explanation(
                     cause,
                     bug,
@@ -239,7 +240,7 @@ public record CampaignRun(
     }
 
     /** Returns the finding of a failure that the run has only listed, and continued past. */
-    public Finding findingOf(ReferenceComparison.Finding listed, Status status) {
+    public Finding findingOf(ListedFailure listed, Status status) {
         Failure failure = new Failure(workload(), listed.anomaly(), listed.bug(), listed.episodes(), listed.message())
                 .withComparison(listed.comparison());
         return new Finding(
@@ -335,12 +336,12 @@ public record CampaignRun(
     }
 
     /** Returns the failures that a search has continued past because the reference has them too. */
-    public List<ReferenceComparison.Finding> oldFindings() {
+    public List<ListedFailure> oldFindings() {
         return explanation.search == null ? List.of() : explanation.search.old();
     }
 
     /** Returns {@link Explanation#excused}. */
-    List<ReferenceComparison.Finding> excusedFindings() {
+    List<ListedFailure> excusedFindings() {
         return explanation.excused;
     }
 
@@ -382,7 +383,7 @@ public record CampaignRun(
     }
 
     /** Returns the failures that a search has left undecided. */
-    public List<ReferenceComparison.Finding> undecidedFindings() {
+    public List<ListedFailure> undecidedFindings() {
         return explanation.search == null ? List.of() : explanation.search.undecided();
     }
 

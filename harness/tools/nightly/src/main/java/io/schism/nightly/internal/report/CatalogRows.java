@@ -19,9 +19,9 @@ final class CatalogRows {
     /** Returns a row for each bug that can harm a client and that no run has shown, the most harmful first. */
     static List<Overview.Row> unseen(CampaignReport campaign) {
         Set<String> seen = Stream.of(
-                        campaign.survey().causes().stream().map(SurveyedCause::id),
-                        campaign.unclassified().stream().map(SurveyedCause::id),
-                        campaign.kinds().stream().map(FailureKind::bug))
+                        campaign.survey().causes().stream().map(CauseView::id),
+                        campaign.unclassified().stream().map(CauseView::id),
+                        campaign.kinds().stream().map(FindingCard::bug))
                 .flatMap(ids -> ids)
                 .collect(Collectors.toSet());
         Map<List<String>, List<ListedBug>> groups = campaign.scope().knownBugs().stream()
@@ -37,7 +37,7 @@ final class CatalogRows {
 
     /** Returns the row of a cause that was seen. If the catalog lists its bug, it says who must act. */
     static Overview.Row withActor(Overview.Row row, CampaignReport campaign) {
-        SurveyedCause cause = row.causes().get(0);
+        CauseView cause = row.causes().get(0);
         return campaign.scope().knownBugs().stream()
                 .filter(listed -> listed.bug().id().equals(cause.id())
                         && listed.bug().advice(listed.version()).equals(cause.advice())

@@ -54,7 +54,7 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
             String needs,
             String action,
             String anchor,
-            List<SurveyedCause> causes) {
+            List<CauseView> causes) {
         boolean grouped() {
             return causes.size() > 1;
         }
@@ -73,13 +73,13 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
                                 .map(cause -> CatalogRows.withActor(rowOf("new", List.of(cause)), campaign)),
                         rowsOf(
                                 campaign.rejected().stream()
-                                        .filter(FailureKind::undecided)
+                                        .filter(FindingCard::undecided)
                                         .toList(),
                                 campaign),
                         campaign.unclassified().stream().map(cause -> rowOf("undecided", List.of(cause))))
                 .flatMap(rows -> rows)
                 .toList();
-        List<List<SurveyedCause>> others = collapseUnexplained(survey.causes().stream()
+        List<List<CauseView>> others = collapseUnexplained(survey.causes().stream()
                 .filter(cause -> !cause.newHarm() && !hasCard(cause, campaign))
                 .toList());
         List<Row> risks = rowsWith(Exposure.OWN_SETTINGS, others).stream()
@@ -118,10 +118,10 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
     }
 
     /** Returns whether a known bug has a row among the news, because it counts against the same software elsewhere. */
-    private static boolean hasCard(SurveyedCause cause, CampaignReport campaign) {
+    private static boolean hasCard(CauseView cause, CampaignReport campaign) {
         return cause.explained()
                 && campaign.rejected().stream()
-                        .map(FailureKind::finding)
+                        .map(FindingCard::finding)
                         .anyMatch(found -> found.bug().equals(cause.id())
                                 && found.target().software().equals(cause.software()));
     }
@@ -161,8 +161,8 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
     }
 
     /** Puts the unexplained causes of each build into one group, at the position of the most urgent. */
-    private static List<List<SurveyedCause>> collapseUnexplained(List<SurveyedCause> causes) {
-        Map<String, List<SurveyedCause>> groups = causes.stream()
+    private static List<List<CauseView>> collapseUnexplained(List<CauseView> causes) {
+        Map<String, List<CauseView>> groups = causes.stream()
                 .collect(Collectors.groupingBy(
                         cause -> cause.explained() || cause.accepted()
                                 ? cause.id() + " in " + cause.software()
@@ -172,15 +172,15 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
         return List.copyOf(groups.values());
     }
 
-    private static List<Row> rowsWith(Exposure exposure, List<List<SurveyedCause>> groups) {
+    private static List<Row> rowsWith(Exposure exposure, List<List<CauseView>> groups) {
         return groups.stream()
                 .filter(group -> group.get(0).exposure() == exposure)
                 .map(group -> rowOf("", group))
                 .toList();
     }
 
-    private static Row rowOf(String tag, List<SurveyedCause> causes) {
-        SurveyedCause first = causes.get(0);
+    private static Row rowOf(String tag, List<CauseView> causes) {
+        CauseView first = causes.get(0);
         String title = first.title();
         if (!first.explained() && first.accepted()) {
             title = "Accepted in the baseline: " + title;
@@ -190,7 +190,7 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
                             : Formats.count(causes.size(), "possible new bug") + "; the worst: ")
                     + title;
         }
-        SurveyedCause.Symptom lead = first.lead();
+        CauseView.Symptom lead = first.lead();
         return new Row(
                 tag,
                 first.harm().label(),
@@ -219,7 +219,7 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
                 + (shown == ClientHarm.NONE ? "a broken Raft rule" : seen.id()) + " (" + needs + ")");
     }
 
-    private static String actionOn(SurveyedCause cause) {
+    private static String actionOn(CauseView cause) {
         if (cause.exposure() == Exposure.OTHER_SETTINGS) {
             return "Shrinking could not remove " + cause.lead().needs().describeSettings() + ".";
         }
@@ -232,16 +232,16 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
     }
 
     /** Returns one row for each id, although a known bug has a card for each target. */
-    private static Stream<Row> rowsOf(List<FailureKind> kinds, CampaignReport campaign) {
+    private static Stream<Row> rowsOf(List<FindingCard> kinds, CampaignReport campaign) {
         return kinds.stream()
-                .collect(Collectors.groupingBy(FailureKind::id, LinkedHashMap::new, Collectors.toList()))
+                .collect(Collectors.groupingBy(FindingCard::id, LinkedHashMap::new, Collectors.toList()))
                 .values()
                 .stream()
                 .map(alike -> rowOf(alike, campaign));
     }
 
-    private static Row rowOf(List<FailureKind> alike, CampaignReport campaign) {
-        FailureKind kind = alike.get(0);
+    private static Row rowOf(List<FindingCard> alike, CampaignReport campaign) {
+        FindingCard kind = alike.get(0);
         Sighting sighting = new Sighting(campaign.directory(), kind.representative(), kind.finding());
         Diagnosis diagnosis = sighting.finding().diagnosis();
         boolean limit = kind.failure().exceedsLimit();

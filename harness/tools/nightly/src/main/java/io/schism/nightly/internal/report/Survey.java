@@ -21,19 +21,27 @@ import java.util.stream.Stream;
  * @param causes the causes, the most urgent first. They include those that only earlier campaigns saw in the same
  *     builds, because one night meets only some of a build's bugs.
  * @param knownBugs the number of known bugs among the old failures of this campaign
+ * @param documented how many of those are documented behavior
  * @param unexplained the number of other causes among them
  * @param firstOn the systems that no earlier campaign has tested, so that nothing about them is new
  * @param compared whether an earlier campaign has tested any of the systems
  */
-record Survey(List<SurveyedCause> causes, long knownBugs, long unexplained, List<String> firstOn, boolean compared) {
+record Survey(
+        List<CauseView> causes,
+        long knownBugs,
+        long documented,
+        long unexplained,
+        List<String> firstOn,
+        boolean compared) {
 
     static Survey of(Path directory, List<CampaignRun> runs, EarlierCampaigns earlier, Gate gate) {
         Collection<Sighting> before = earlier.campaigns().stream()
                 .flatMap(campaign -> campaign.runs().stream()
                         .flatMap(run -> Sighting.in(directory.resolveSibling(campaign.name()), run, gate)))
-                .filter(Sighting::passes)
+                .filter(old -> !old.finding().lead().exceedsLimit()
+                        && (old.passes() || !old.run().canary()))
                 .collect(Collectors.toMap(
-                        old -> List.of(old.gist(), old.run().build()),
+                        old -> List.of(old.gist(), old.run().build(), old.passes()),
                         old -> old,
                         BinaryOperator.maxBy(
                                 Comparator.comparing(old -> old.run().started())),
@@ -62,7 +70,7 @@ record Survey(List<SurveyedCause> causes, long knownBugs, long unexplained, List
         List<Sighting> counting = passing.getOrDefault(false, List.of());
         // An unshrunk failure that nothing explains would linger after a later campaign has found its cause.
         Stream<Sighting> remembered = before.stream()
-                .filter(old -> builds.contains(buildOf(old.run())))
+                .filter(old -> old.passes() && builds.contains(buildOf(old.run())))
                 .filter(old -> old.explained() || old.needs().shrunk() || old.realTime())
                 .filter(old -> counting.stream().noneMatch(old::sharesCauseWith));
         List<List<Sighting>> groups = Finding.group(
@@ -70,8 +78,8 @@ record Survey(List<SurveyedCause> causes, long knownBugs, long unexplained, List
                         .toList(),
                 Sighting::finding);
 
-        List<SurveyedCause> causes = groups.stream()
-                .map(group -> SurveyedCause.of(
+        List<CauseView> causes = groups.stream()
+                .map(group -> CauseView.of(
                         group,
                         old(group, directory)
                                 .flatMap(Sighting::perAnomaly)
@@ -81,7 +89,7 @@ record Survey(List<SurveyedCause> causes, long knownBugs, long unexplained, List
                                 .min(Comparator.comparing(Sighting::harm).thenComparing(Sighting.BEST_EXAMPLE)),
                         directory,
                         runs))
-                .sorted(SurveyedCause.ROW_ORDER)
+                .sorted(CauseView.ROW_ORDER)
                 .toList();
         List<Sighting> oneOfEach =
                 groups.stream().flatMap(group -> old(group, directory).limit(1)).toList();
@@ -89,6 +97,9 @@ record Survey(List<SurveyedCause> causes, long knownBugs, long unexplained, List
         return new Survey(
                 causes,
                 known,
+                oneOfEach.stream()
+                        .filter(old -> old.finding().diagnosis().documented())
+                        .count(),
                 oneOfEach.size() - known,
                 systems.stream()
                         .filter(system -> allRead && !surveyed.contains(system))
@@ -97,14 +108,14 @@ record Survey(List<SurveyedCause> causes, long knownBugs, long unexplained, List
     }
 
     /** Returns the failures that searches in lock-step have left undecided. */
-    static List<SurveyedCause> undecided(Path directory, List<CampaignRun> runs) {
+    static List<CauseView> undecided(Path directory, List<CampaignRun> runs) {
         List<Sighting> sightings = runs.stream()
                 .flatMap(run -> run.undecidedFindings().stream()
                         .map(listed -> new Sighting(directory, run, run.findingOf(listed, Status.UNDECIDED))))
                 .toList();
         return Finding.group(sightings, Sighting::finding).stream()
-                .map(group -> SurveyedCause.of(group, Optional.empty(), directory, runs))
-                .sorted(SurveyedCause.ROW_ORDER)
+                .map(group -> CauseView.of(group, Optional.empty(), directory, runs))
+                .sorted(CauseView.ROW_ORDER)
                 .toList();
     }
 
@@ -124,10 +135,10 @@ record Survey(List<SurveyedCause> causes, long knownBugs, long unexplained, List
     }
 
     /** Returns the causes that have harmed a client as no earlier campaign saw, the most harmful first. */
-    List<SurveyedCause> newHarm() {
+    List<CauseView> newHarm() {
         return causes.stream()
-                .filter(SurveyedCause::newHarm)
-                .sorted(Comparator.comparing(SurveyedCause::harm))
+                .filter(CauseView::newHarm)
+                .sorted(Comparator.comparing(CauseView::harm))
                 .toList();
     }
 }

@@ -7,8 +7,8 @@ import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignMetrics;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.Gate;
+import io.schism.results.spi.comparison.ListedFailure;
 import io.schism.results.spi.comparison.ReferenceComparison;
-import io.schism.results.spi.comparison.ReferenceComparison.Finding;
 import io.schism.results.spi.store.StoredJson;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.ReferenceEvidence.Sampled;
@@ -86,7 +86,7 @@ public final class CampaignFindings {
                     decision.failure().comparison(),
                     run.started()));
         }
-        for (Finding finding : Stream.concat(run.oldFindings().stream(), run.undecidedFindings().stream())
+        for (ListedFailure finding : Stream.concat(run.oldFindings().stream(), run.undecidedFindings().stream())
                 .toList()) {
             found.add(FailureTally.of(
                     run.target(),
@@ -100,7 +100,7 @@ public final class CampaignFindings {
     }
 
     /** A search tells failures apart in the same way. */
-    private static String idOf(Finding finding, Anomaly anomaly) {
+    private static String idOf(ListedFailure finding, Anomaly anomaly) {
         return anomaly.id() + " of " + finding.bug();
     }
 
@@ -206,9 +206,9 @@ public final class CampaignFindings {
         if (comparison == null) {
             return search.validBecause(reason);
         }
-        List<Finding> old = new ArrayList<>(comparison.old());
-        for (Finding finding : comparison.undecided()) {
-            Optional<Finding> decided = asOld(search, finding);
+        List<ListedFailure> old = new ArrayList<>(comparison.old());
+        for (ListedFailure finding : comparison.undecided()) {
+            Optional<ListedFailure> decided = asOld(search, finding);
             if (decided.isEmpty()) {
                 return search;
             }
@@ -225,7 +225,7 @@ public final class CampaignFindings {
                 .validBecause(reason);
     }
 
-    private Optional<Finding> asOld(CampaignRun search, Finding finding) {
+    private Optional<ListedFailure> asOld(CampaignRun search, ListedFailure finding) {
         boolean allOnReference = finding.anomalies().stream()
                 .allMatch(anomaly -> find(search, idOf(finding, anomaly))
                         .filter(FailureTally::onReference)

@@ -76,20 +76,20 @@ class CampaignReportTest {
         add("store", Verdict.INVALID, STALE, "kill@one");
 
         assertThat(report().verdict()).as("it stays red").isEqualTo(Verdict.INVALID);
-        assertThat(report().kinds()).extracting(FailureKind::status).containsExactly("ongoing");
+        assertThat(report().kinds()).extracting(FindingCard::status).containsExactly("ongoing");
         assertThat(report().html()).contains("first seen in campaign 2026-12-14");
     }
 
     @Test
     void followsOneIdFromNewToFixedWithTheSameCardEverywhere() {
         assertThat(night(18, "A", false).kinds()).isEmpty();
-        FailureKind first = night(19, "B", true).kinds().get(0);
+        FindingCard first = night(19, "B", true).kinds().get(0);
         assertThat(first.status()).isEqualTo("new");
         assertThat(first.card().build()).isEqualTo("B; the first bad one; last good A");
 
         CampaignReport ongoing = night(20, "C", true);
         assertThat(ongoing.kinds())
-                .extracting(FailureKind::title)
+                .extracting(FindingCard::title)
                 .singleElement()
                 .asString()
                 .startsWith("ONGOING  " + first.id());

@@ -7,6 +7,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.results.spi.comparison.ListedFailure;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestSpec;
@@ -109,7 +110,7 @@ class GateTest {
         add(1, NO_MEMORY, SLOW, LOST);
 
         assertResults(1, "invalid", "invalid", "unknown");
-        assertThat(report().kinds()).extracting(FailureKind::failure).containsExactly(LOST, SLOW);
+        assertThat(report().kinds()).extracting(FindingCard::failure).containsExactly(LOST, SLOW);
         assertThat(List.of(report().html(), CampaignJunit.of(report())))
                 .allSatisfy(text -> assertThat(text).contains("Lost write.", "p99 latency was 3 s", NO_MEMORY));
     }
@@ -310,8 +311,8 @@ class GateTest {
         return run;
     }
 
-    private static ReferenceComparison.Finding finding(long episodes, int steps) {
-        return new ReferenceComparison.Finding(
+    private static ListedFailure finding(long episodes, int steps) {
+        return new ListedFailure(
                 Anomaly.of("read-index"),
                 episodes,
                 "Early read.",
@@ -324,8 +325,7 @@ class GateTest {
                 SampleRuns.DIAGNOSIS);
     }
 
-    private void search(
-            int number, List<ReferenceComparison.Finding> old, List<ReferenceComparison.Finding> undecided) {
+    private void search(int number, List<ListedFailure> old, List<ListedFailure> undecided) {
         ReferenceComparison comparison = new ReferenceComparison(
                 new ReferenceComparison.Build("etcd", "", true, ""), 50, 0, 0, 0, old, undecided);
         campaign.add(new CampaignRun(

@@ -7,8 +7,8 @@ import io.schism.checkers.SystemFailure;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.report.Overview.Row;
+import io.schism.results.spi.comparison.ListedFailure;
 import io.schism.results.spi.comparison.ReferenceComparison;
-import io.schism.results.spi.comparison.ReferenceComparison.Finding;
 import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.Need;
@@ -85,7 +85,7 @@ class SurveyTest {
         Diagnosis diagnosis = Diagnosis.of(BROKEN_RULE, Optional.of(bug), "", needs());
         search(
                 found("reads", Anomaly.STALE_READ, needs()),
-                new Finding(BROKEN_RULE, 1, "", "", 1, List.of(), bug.id(), "", OLD, diagnosis));
+                new ListedFailure(BROKEN_RULE, 1, "", "", 1, List.of(), bug.id(), "", OLD, diagnosis));
 
         Row first = report().overview().risks().rows().get(0);
 
@@ -150,7 +150,7 @@ class SurveyTest {
     void newLostWriteComesFirstAndIsRedBesideAKnownOne() {
         search(IntStream.range(0, 20)
                 .mapToObj(bug -> found("bug-" + bug, Anomaly.LOST_WRITE, needs()))
-                .toArray(Finding[]::new));
+                .toArray(ListedFailure[]::new));
         campaign.add(SampleRuns.run(++number, "", SampleRuns.CRASH.causedBy("")));
         campaign.add(SampleRuns.run(++number, "", SampleRuns.LOST));
 
@@ -244,7 +244,7 @@ class SurveyTest {
         startNight();
         search(found("", Anomaly.LOST_WRITE, needs()));
 
-        assertThat(report().survey().newHarm()).extracting(SurveyedCause::id).containsExactly("lost-write");
+        assertThat(report().survey().newHarm()).extracting(CauseView::id).containsExactly("lost-write");
     }
 
     @Test
@@ -253,15 +253,15 @@ class SurveyTest {
         startNight();
         search(found("", Anomaly.LOST_WRITE, needs()));
 
-        assertThat(report().survey().newHarm()).extracting(SurveyedCause::id).containsExactly("lost-write");
+        assertThat(report().survey().newHarm()).extracting(CauseView::id).containsExactly("lost-write");
     }
 
     @Test
     void newHarmLeadsItsRowEvenIfItComesWithWorseHarmThatIsFamiliar() {
-        Finding loss = found("acks", Anomaly.LOST_WRITE, needs());
+        ListedFailure loss = found("acks", Anomaly.LOST_WRITE, needs());
         search(loss);
         startNight();
-        search(new Finding(
+        search(new ListedFailure(
                 loss.anomaly(), 2, "", "", 4, List.of(Anomaly.STALE_READ), loss.bug(), "", OLD, loss.diagnosis()));
 
         assertThat(report().overview().news().rows()).extracting(Row::harm).containsExactly("Stale read");
@@ -273,7 +273,7 @@ class SurveyTest {
         startNight();
         search();
 
-        SurveyedCause.Symptom remembered = report().survey().causes().get(0).lead();
+        CauseView.Symptom remembered = report().survey().causes().get(0).lead();
         assertThat(remembered.rate()).isEqualTo("not in this campaign; last seen in 2027-01-05");
         assertThat(remembered.command()).contains("2027-01-05/runs/explore/1/old.schedule");
         assertThat(report().html()).doesNotContain("href=\"./../", "href=\"../");
@@ -325,6 +325,15 @@ class SurveyTest {
     }
 
     @Test
+    void harmThatFailedAnEarlierCampaignIsNotNew() {
+        staleRead("local", new ReferenceEvidence.NoReference());
+        startNight();
+        staleRead("local", OLD);
+
+        assertThat(report().survey().newHarm()).isEmpty();
+    }
+
+    @Test
     void knownBugHasOneRowForAllEnvironments() {
         staleRead("local", new ReferenceEvidence.NoReference());
         staleRead("docker", new ReferenceEvidence.NoReference());
@@ -344,6 +353,17 @@ class SurveyTest {
         assertThat(report().html())
                 .contains("Open a row", "schism replay --list reads")
                 .doesNotContain("docs/reference");
+    }
+
+    @Test
+    void documentedBehaviorIsNoBug() {
+        KnownBug local = KnownBug.of("local-reads", "Reads are local").with("documented", true);
+        Diagnosis diagnosis = Diagnosis.of(Anomaly.STALE_READ, Optional.of(local), "", needs());
+        search(new ListedFailure(Anomaly.STALE_READ, 1, "", "", 1, List.of(), local.id(), "", OLD, diagnosis));
+
+        assertThat(report().html())
+                .contains("Documented behavior <code>local-reads", "1 documented behavior of the reference")
+                .doesNotContainIgnoringCase("known bug");
     }
 
     @Test
@@ -381,13 +401,13 @@ class SurveyTest {
         return new Needs(List.of(faults), Map.of(), true);
     }
 
-    private static Finding found(String bug, Anomaly anomaly, Needs needs) {
+    private static ListedFailure found(String bug, Anomaly anomaly, Needs needs) {
         Optional<KnownBug> known = Optional.of(bug)
                 .filter(id -> !id.isEmpty())
                 .map(id -> KnownBug.of(id.replaceAll("[<>/]", ""), id)
                         .with("fixed", List.of("3.6.9", "3.7.9"))
                         .with("settings", Map.of("segment", "*")));
-        return new Finding(
+        return new ListedFailure(
                 anomaly,
                 2,
                 "The message.",
@@ -400,7 +420,7 @@ class SurveyTest {
                 Diagnosis.of(anomaly, known, "3.7.5", needs));
     }
 
-    private void search(Finding... old) {
+    private void search(ListedFailure... old) {
         number++;
         campaign.add(new CampaignRun(
                         Purposes.of(number),

@@ -12,6 +12,7 @@ import io.schism.results.spi.comparison.ChangeCoverage;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.ChangeReport.Difference;
 import io.schism.results.spi.comparison.ChangeReport.Fix;
+import io.schism.results.spi.comparison.ListedFailure;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.comparison.SideBySide;
 import io.schism.results.spi.spec.TestSpec;
@@ -77,7 +78,7 @@ class TargetChangeTest {
         campaign().add(search(Verdict.VALID, Map.of("accepted." + CRASH.bug(), 1.0)));
         assertThat(merged().fixed()).extracting(Fix::bug).containsExactly(LEASE.bug());
 
-        ReferenceComparison.Finding old = new ReferenceComparison.Finding(
+        ListedFailure old = new ListedFailure(
                 LEASE.anomaly(),
                 1,
                 "",

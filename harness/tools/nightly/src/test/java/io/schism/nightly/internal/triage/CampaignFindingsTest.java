@@ -18,8 +18,8 @@ import io.schism.nightly.internal.report.RunFindings;
 import io.schism.nightly.internal.report.RunRequest;
 import io.schism.nightly.internal.report.SampleRuns;
 import io.schism.nightly.internal.shard.MergedCampaign;
+import io.schism.results.spi.comparison.ListedFailure;
 import io.schism.results.spi.comparison.ReferenceComparison;
-import io.schism.results.spi.comparison.ReferenceComparison.Finding;
 import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.verdict.Diagnosis;
@@ -228,12 +228,12 @@ class CampaignFindingsTest {
                         new Trials(failed, played), new Trials(referenceFailed, referencePlayed), false, number)));
     }
 
-    private static Finding found(Anomaly anomaly, ReferenceEvidence evidence) {
+    private static ListedFailure found(Anomaly anomaly, ReferenceEvidence evidence) {
         Diagnosis diagnosis = Diagnosis.of(anomaly, Optional.empty(), "", new Needs(List.of(), Map.of(), false));
-        return new Finding(anomaly, 1, "", "", 1, List.of(), "", "", evidence, diagnosis);
+        return new ListedFailure(anomaly, 1, "", "", 1, List.of(), "", "", evidence, diagnosis);
     }
 
-    private static CampaignRun search(int number, double sufficiency, String obstacle, Finding... findings) {
+    private static CampaignRun search(int number, double sufficiency, String obstacle, ListedFailure... findings) {
         boolean complete = obstacle.isEmpty();
         return new CampaignRun(
                         new Purpose.Planned(number),

@@ -8,6 +8,7 @@ import io.schism.nightly.internal.baseline.BugCatalog;
 import io.schism.nightly.internal.plan.CampaignTarget;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.SampleRuns;
+import io.schism.results.spi.comparison.ListedFailure;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.verdict.Failure;
@@ -32,7 +33,7 @@ class ReferenceBuildTest {
         CampaignTarget target =
                 new CampaignTarget("ratis, local", TestSpec.EMPTY, List.of(), List.of(), 1, Map.of(), LOCK_STEP);
         Failure failure = new Failure("any", Anomaly.of(inRealTime), "", 1, "");
-        ReferenceComparison.Finding old = new ReferenceComparison.Finding(
+        ListedFailure old = new ListedFailure(
                 Anomaly.of(inLockStep),
                 1,
                 "",

@@ -27,7 +27,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The failures of a campaign that have the same fingerprint, the same target and the same status. Trials that
+ * What the outputs of a campaign show of the findings with one id, target and status. Trials that
  * show a failure to be new do so for all environments of its build.
  *
  * @param finding that of the representative run, with a reproducer that is relative to the campaign's directory
@@ -38,10 +38,10 @@ import org.jspecify.annotations.Nullable;
  * @param picture the diagram of the violation as a data URI, or empty
  * @param builds both builds in the steps of a failure in lock-step; null if they were not compared
  * @param entry the entry in the baseline; null if there is none
- * @param decision the decision on the representative run
+ * @param basis what its status rests on: the reason of a baseline entry, or the comparison with the reference
  * @param expired whether the entry has expired
  */
-record FailureKind(
+record FindingCard(
         Finding finding,
         CampaignRun representative,
         Occurrences occurrences,
@@ -49,18 +49,18 @@ record FailureKind(
         String picture,
         @Nullable SideBySide builds,
         @Nullable KnownBug entry,
-        Decision decision,
+        String basis,
         boolean expired) {
 
     private static final String PICTURE = "picture.svg";
 
     /** Among findings of equal rank: by their label, new before ongoing, earlier in a run before later, frequent first. */
-    private static final Comparator<FailureKind> CARD_ORDER = Comparator.comparing(
-                    FailureKind::finding, Finding.WORST_FIRST)
-            .thenComparing(FailureKind::harm)
+    private static final Comparator<FindingCard> CARD_ORDER = Comparator.comparing(
+                    FindingCard::finding, Finding.WORST_FIRST)
+            .thenComparing(FindingCard::harm)
             .thenComparing(kind -> !kind.isNew())
-            .thenComparing(FailureKind::precedingFailures)
-            .thenComparing(Comparator.comparingLong((FailureKind kind) -> kind.occurrences.times())
+            .thenComparing(FindingCard::precedingFailures)
+            .thenComparing(Comparator.comparingLong((FindingCard kind) -> kind.occurrences.times())
                     .reversed());
 
     /**
@@ -89,7 +89,7 @@ record FailureKind(
     }
 
     /** Groups the failures of the runs, most urgent first. */
-    static List<FailureKind> of(Path directory, List<CampaignRun> runs, EarlierCampaigns earlier, Gate gate) {
+    static List<FindingCard> of(Path directory, List<CampaignRun> runs, EarlierCampaigns earlier, Gate gate) {
         Map<String, List<String>> sightings = earlier.sightings();
         record Occurrence(CampaignRun run, Decision decision) {}
         Map<List<Object>, List<Occurrence>> groups = new LinkedHashMap<>();
@@ -99,7 +99,7 @@ record FailureKind(
                         .add(new Occurrence(run, decision));
             }
         }
-        List<FailureKind> kinds = new ArrayList<>();
+        List<FindingCard> kinds = new ArrayList<>();
         for (List<Occurrence> all : groups.values()) {
             Occurrence best = Collections.min(
                     all,
@@ -135,7 +135,7 @@ record FailureKind(
                     .count();
             KnownBug entry = gate.baseline().find(id).orElse(null);
             Optional<Path> reproducer = reproducer(directory, representative, id);
-            kinds.add(new FailureKind(
+            kinds.add(new FindingCard(
                     representative.findingOf(decision).withReproducer(reproducer),
                     representative,
                     new Occurrences(
@@ -158,7 +158,7 @@ record FailureKind(
                             .map(ChangeReport::failure)
                             .orElse(null),
                     entry,
-                    decision,
+                    decision.reason(),
                     entry != null && entry.expired(gate.today())));
         }
         kinds.sort(CARD_ORDER);
@@ -210,7 +210,7 @@ record FailureKind(
 
     /** Returns the {@link Fingerprint}. */
     String id() {
-        return decision.id();
+        return finding.id();
     }
 
     /** Returns the id of its card on the page. */
@@ -229,17 +229,17 @@ record FailureKind(
 
     /** Returns the failure in the representative run. */
     Failure failure() {
-        return decision.failure();
+        return finding.failures().stream().reduce(Failure::plus).orElseThrow();
     }
 
     /** Returns whether the reference build has it too. */
     boolean old() {
-        return decision.status() == Status.OLD;
+        return finding.status() == Status.OLD;
     }
 
     /** Returns whether it may be either old or new, so that it makes the campaign unknown. */
     boolean undecided() {
-        return decision.status() == Status.UNDECIDED;
+        return finding.status() == Status.UNDECIDED;
     }
 
     /** Describes the comparison with the reference build; empty if there was none. */
@@ -259,7 +259,7 @@ record FailureKind(
     }
 
     boolean accepted() {
-        return decision.passes();
+        return finding.status().passes();
     }
 
     /** Returns whether this is the run's first failure, which its diagram and cause are about. */
@@ -326,7 +326,7 @@ record FailureKind(
         String until = entry.until().isEmpty() ? "" : " until " + entry.until();
         return accepted()
                 ? "Accepted" + until + ": " + withCaveat(entry.reason())
-                : "Not accepted: " + decision.reason() + " (" + entry.reason() + ")";
+                : "Not accepted: " + basis + " (" + entry.reason() + ")";
     }
 
     String issue() {

@@ -33,7 +33,7 @@ import shaded.schism.com.fasterxml.jackson.annotation.JsonIgnore;
  * @param symptoms its anomalies, the most urgent first
  * @param finding the finding that stands for all
  */
-record SurveyedCause(
+record CauseView(
         String id,
         String title,
         String report,
@@ -49,13 +49,13 @@ record SurveyedCause(
      * The order of the rows: by section and label, then by harm, and then by how ordinary the needs are. Those of an
      * unshrunk schedule are not known.
      */
-    static final Comparator<SurveyedCause> ROW_ORDER = Comparator.comparing(SurveyedCause::exposure)
-            .thenComparing(SurveyedCause::harm)
-            .thenComparing(SurveyedCause::finding, Finding.MOST_HARMFUL)
+    static final Comparator<CauseView> ROW_ORDER = Comparator.comparing(CauseView::exposure)
+            .thenComparing(CauseView::harm)
+            .thenComparing(CauseView::finding, Finding.MOST_HARMFUL)
             .thenComparing(cause -> !cause.lead().needs.shrunk() && !cause.lead().realTime)
             .thenComparing(cause -> cause.lead().needs, Needs.ORDINARY_FIRST)
             .thenComparing(cause -> !cause.lead().realTime)
-            .thenComparing(SurveyedCause::id);
+            .thenComparing(CauseView::id);
 
     /**
      * One anomaly of a cause, with its most ordinary reproducer.
@@ -102,7 +102,7 @@ record SurveyedCause(
      * @param directory the directory of this campaign
      * @param runs the runs of this campaign
      */
-    static SurveyedCause of(List<Sighting> group, Optional<Sighting> newHarm, Path directory, List<CampaignRun> runs) {
+    static CauseView of(List<Sighting> group, Optional<Sighting> newHarm, Path directory, List<CampaignRun> runs) {
         List<Sighting> shrunk = by(Sighting::gist, group).values().stream()
                 .map(alike -> alike.get(0))
                 .filter(each -> each.needs().shrunk())
@@ -117,7 +117,7 @@ record SurveyedCause(
                 .forEach(urgent::add);
         Sighting lead = urgent.get(0);
         Diagnosis diagnosis = lead.finding().diagnosis();
-        return new SurveyedCause(
+        return new CauseView(
                 lead.explained() ? lead.finding().bug() : lead.anomaly().id(),
                 diagnosis.title(),
                 lead.explained() ? "docs/reference/bugs.md#" + lead.finding().bug() : "",
@@ -202,6 +202,11 @@ record SurveyedCause(
     /** Returns whether a known bug explains it. Otherwise, it could also be an artifact of Schism. */
     boolean explained() {
         return finding.explained();
+    }
+
+    /** Says what its {@link #id} names. Early campaigns have not stored whether that is a bug. */
+    String recognizedAs() {
+        return finding.diagnosis().documented() ? "Documented behavior" : "Recognized as";
     }
 
     /** Returns the command that describes its known bug. */
