@@ -200,7 +200,7 @@ public final class ConsoleSummary {
             checker.details(CheckResult.Summary.class)
                     .ifPresent(metrics -> paragraph(Priority.NOTE, "metrics", metrics.summary()));
         }
-        line("faults", RunDescription.faultCounts(run.faults()));
+        line("faults", RunDescription.allFaultCounts(run));
         layout.add(Priority.DETAIL, style.list(RunDescription.faultFamilies(run.faults())));
 
         CheckerSection.checkers(run.result()).stream()

@@ -180,6 +180,16 @@ final class RunDescription {
                         begun.stream().filter(fault -> fault.healed() != null).count()) + " healed";
     }
 
+    /** Like {@link #faultCounts}, and counts the faults on the instances of the user's application too. */
+    static String allFaultCounts(RunRecord run) {
+        int onInstances = ApplicationEvents.of(run).faults().size();
+        if (onInstances == 0) {
+            return faultCounts(run.faults());
+        }
+        return Formats.count(onInstances) + " verified in the application"
+                + (run.faults().isEmpty() ? "" : "; in the cluster, " + faultCounts(run.faults()));
+    }
+
     /**
      * Formats the number of faults per family, in order of first injection: {@code partition × 2}, {@code kill × 1}.
      */
