@@ -149,12 +149,10 @@ final class ExploreOutput {
                 + Formats.count(finding.episodes(), "episode") + ", " + finding.reproducer() + ")";
     }
 
-    /** Prints what was checked of an application, and returns what was not. */
-    private List<String> printApplicationChecks(SearchTotals totals) {
+    private void printApplicationChecks(SearchTotals totals) {
         output.row("ok", describeCounts(totals.successes()));
         output.row("checked", describeCounts(totals.workloadCases()));
         output.row("", "crashes and progress, with " + Formats.count(totals.installs(), "installed snapshot"));
-        return List.of("membership changes");
     }
 
     private static String describeCounts(Map<String, Long> counts) {
@@ -163,35 +161,21 @@ final class ExploreOutput {
                 .collect(Collectors.joining(", "));
     }
 
-    /** Prints what was checked of a system, and returns what was not. */
-    private List<String> printSystemChecks(Exploration.Result result) {
+    private void printSystemChecks(Exploration.Result result) {
         SearchTotals totals = result.totals();
-        List<String> unused = totals.cases().entrySet().stream()
-                .filter(rule -> rule.getValue() == 0)
-                .map(Map.Entry::getKey)
-                .toList();
+        long applied =
+                totals.cases().values().stream().filter(cases -> cases > 0).count();
         output.row(
                 "checked",
                 "linearizability, replicas, crashes, progress, and "
-                        + (totals.cases().size() - unused.size()) + " of "
+                        + applied + " of "
                         + totals.cases().size() + " Raft rules");
-        List<String> missed = new ArrayList<>();
-        if (totals.storeEpisodes() == 0) {
-            missed.add("the store workload");
-        } else {
+        if (totals.storeEpisodes() > 0) {
             output.row(
                     "store",
                     Formats.count(totals.storeEpisodes(), "episode") + " checked "
                             + describeCounts(totals.workloadCases()));
-            missed.add(String.join(", ", result.missingFeatures()) + ", which this system lacks in lock-step");
         }
-        if (totals.sharedClockEpisodes() == 0) {
-            missed.add("TTLs and leader leases, since no episode had one clock");
-        }
-        if (!unused.isEmpty()) {
-            missed.add("no case of " + String.join(", ", unused));
-        }
-        return missed;
     }
 
     private void printFirstRequests(SearchTotals totals) {
@@ -212,14 +196,16 @@ final class ExploreOutput {
 
     private void printThoroughness(Exploration.Result result, boolean isApplication) {
         SearchTotals totals = result.totals();
-        List<String> missed =
-                new ArrayList<>(isApplication ? printApplicationChecks(totals) : printSystemChecks(result));
+        if (isApplication) {
+            printApplicationChecks(totals);
+        } else {
+            printSystemChecks(result);
+        }
         printFirstRequests(totals);
         if (result.change().isPresent()) {
             output.row("races", Formats.count(totals.parked(), "parked thread"));
         }
-        result.disksUnsupportedReason().ifPresent(reason -> missed.add("syncs and power failures: " + reason));
-        missed.addAll(result.skipped());
+        List<String> missed = new ArrayList<>();
         totals.firstGap()
                 .ifPresent(gap -> missed.add("the rules in " + Formats.count(totals.partlyChecked(), "episode") + " ("
                         + gap.replaceFirst("^after [^,]*, ", "") + ")"));

@@ -22,7 +22,6 @@ import io.schism.explore.internal.search.SearchFocus;
 import io.schism.explore.internal.search.SearchTotals;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
-import io.schism.lockstep.spi.engine.StoreLimits;
 import io.schism.lockstep.spi.engine.Tolerance;
 import io.schism.lockstep.spi.schedule.ExtraSteps;
 import io.schism.lockstep.spi.schedule.Occurrence;
@@ -119,7 +118,6 @@ public final class Exploration {
             Map<String, Long> accepted,
             int unconfirmed,
             InconclusiveEpisodes.Summary inconclusive,
-            List<String> missingFeatures,
             Optional<String> disksUnsupportedReason,
             List<String> skipped) {}
 
@@ -245,7 +243,6 @@ public final class Exploration {
                 failures.accepted(),
                 failures.unconfirmed().size(),
                 inconclusive.summary(),
-                StoreLimits.missing(pool.servers(variants.usual())),
                 pool.disksUnsupportedReason(),
                 scope.skipped());
     }
