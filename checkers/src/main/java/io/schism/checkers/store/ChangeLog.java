@@ -237,7 +237,7 @@ final class ChangeLog {
     }
 
     /** Describes a gap in a watch as one violation, however many revisions it spans. */
-    private static PendingViolation missedEvents(StoreCall poll, List<Revision> omitted) {
+    private PendingViolation missedEvents(StoreCall poll, List<Revision> omitted) {
         Operation completion = poll.completion();
         Revision first = omitted.get(0);
         long last = omitted.get(omitted.size() - 1).number();
@@ -247,8 +247,8 @@ final class ChangeLog {
                         Anomaly.MISSED_EVENTS,
                         "Missed events: a watch " + completion.origin() + " skipped "
                                 + Formats.count(omitted.size(), "revision") + " from " + first.number() + " to " + last
-                                + " without an error" + Witnesses.time(completion) + "; for the first, "
-                                + first.describeDelivery(first.changes()))
+                                + " without an error" + violations.at(completion) + "; for the first, "
+                                + first.describeDelivery(violations, first.changes()))
                 .withDetail("revision", first.number())
                 .withDetail("failing", completion.index())
                 .withResponse(first.delivery(), first.number())
@@ -281,7 +281,7 @@ final class ChangeLog {
                                 "Missing event before revision " + end + ": "
                                         + Witnesses.watcher(revision.delivery().completion()) + " delivered "
                                         + describe(change)
-                                        + Witnesses.time(revision.delivery().completion())
+                                        + violations.at(revision.delivery().completion())
                                         + (current == null
                                                 ? ", but the key did not exist"
                                                 : ", which cannot follow " + describe(current)))

@@ -215,14 +215,14 @@ final class ChangeSources {
         }
     }
 
-    private static PendingViolation unexpected(Revision revision, Entry change, String clause) {
+    private PendingViolation unexpected(Revision revision, Entry change, String clause) {
         String message = "Unexpected write at revision " + revision.number() + ": "
-                + revision.describeDelivery(List.of(change)) + ", " + clause;
+                + revision.describeDelivery(violations, List.of(change)) + ", " + clause;
         return PendingViolation.ofChange(Anomaly.UNEXPECTED_WRITE, revision, message, change);
     }
 
     /** Describes a put that its writer, if there is one, cannot have made at this revision. */
-    private static PendingViolation misplaced(Revision revision, Entry change, @Nullable StoreCall writer) {
+    private PendingViolation misplaced(Revision revision, Entry change, @Nullable StoreCall writer) {
         long number = revision.number();
         if (writer == null) {
             return unexpected(revision, change, "which no client wrote");
@@ -231,7 +231,7 @@ final class ChangeSources {
         String message;
         if (writer.completed() && writer.completion().type() == Operation.Type.FAIL) {
             anomaly = Anomaly.FAILED_WRITE_APPLIED;
-            message = "Failed write applied: " + writer + " failed" + Witnesses.time(writer.completion()) + ", but "
+            message = "Failed write applied: " + writer + " failed" + violations.at(writer.completion()) + ", but "
                     + itsEvent(writer, change) + "appears at revision " + number;
         } else if (writer.completed() && !writer.indeterminate()) {
             message = "Write applied twice: " + writer + " was acknowledged"
@@ -241,7 +241,7 @@ final class ChangeSources {
                 > revision.delivery().completion().index()) {
             anomaly = Anomaly.WRITE_OUT_OF_ORDER;
             message = "Write out of order: " + writer + " was applied at revision " + number + ", but "
-                    + Witnesses.alreadyReturned(revision.delivery().completion(), number);
+                    + violations.alreadyReturned(revision.delivery().completion(), number);
         } else {
             message = "Write applied twice: " + writer + " was applied at an earlier revision and "
                     + itsEvent(writer, change) + "also appears at revision " + number;
@@ -277,7 +277,7 @@ final class ChangeSources {
                                     : List.of());
         } else if (writer.known() >= number) {
             String message = "Write out of order: " + writer + " was applied at revision " + number + ", but "
-                    + Witnesses.alreadyReturned(writer.knownFrom().completion(), writer.known());
+                    + violations.alreadyReturned(writer.knownFrom().completion(), writer.known());
             violation = PendingViolation.ofChange(Anomaly.WRITE_OUT_OF_ORDER, revision, message, change)
                     .withResponse(writer.knownFrom(), writer.known());
         }
@@ -376,7 +376,7 @@ final class ChangeSources {
                 Anomaly.UNEXPECTED_WRITE,
                 revision,
                 "Unexpected change at revision " + revision.number() + ": "
-                        + revision.describeDelivery(revision.changes())
+                        + revision.describeDelivery(violations, revision.changes())
                         + (candidates.isEmpty()
                                 ? ", which no client requested"
                                 : ", but every request that could have made it is needed to explain another change"),

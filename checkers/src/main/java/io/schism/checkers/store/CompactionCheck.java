@@ -71,7 +71,7 @@ final class CompactionCheck {
     void completed(StoreCall call, Operation completion) {
         boolean ok = completion.type() == Operation.Type.OK;
         if (completion.errorKind() == ErrorKind.COMPACTED && readsLatestByNegativeRevision(call.request())) {
-            String message = "Latest revision rejected: " + call + " failed as compacted" + Witnesses.time(completion)
+            String message = "Latest revision rejected: " + call + " failed as compacted" + violations.at(completion)
                     + ", although a negative revision means the latest";
             violations.add(
                     PendingViolation.of(Anomaly.of("latest-revision-rejected"), call, message, null, call.known()));
@@ -124,15 +124,15 @@ final class CompactionCheck {
         rejected(poll, compactRevision - 1);
         if (watch.newWatch() && compactRevision <= watch.from()) {
             String message = "Watch cancelled wrongly: " + poll + " was cancelled with compact_revision="
-                    + compactRevision + Witnesses.time(poll.completion()) + ", which leaves its revisions intact";
+                    + compactRevision + violations.at(poll.completion()) + ", which leaves its revisions intact";
             violations.add(
                     PendingViolation.of(Anomaly.of("watch-cancelled-wrongly"), poll, message, null, watch.from()));
         }
     }
 
     private void reportServed(StoreCall read, StoreCall compaction) {
-        String message = "Compacted revision served: " + read + " succeeded" + Witnesses.time(read.completion())
-                + ", but " + compaction + " had succeeded" + Witnesses.time(compaction.completion())
+        String message = "Compacted revision served: " + read + " succeeded" + violations.at(read.completion())
+                + ", but " + compaction + " had succeeded" + violations.at(compaction.completion())
                 + ", before the request was sent";
         violations.add(PendingViolation.of(Anomaly.COMPACTED_REVISION_SERVED, read, message, null, read.revision())
                 .withCall(compaction));
@@ -141,8 +141,8 @@ final class CompactionCheck {
     private void report(StoreCall compaction, Rejection rejection) {
         Operation failure = rejection.call.completion();
         String message = "Wrong compaction revision: " + failure.source() + " rejected revision " + rejection.revision
-                + " as compacted" + Witnesses.time(failure) + ", but " + compaction + " succeeded afterwards"
-                + Witnesses.time(compaction.completion());
+                + " as compacted" + violations.at(failure) + ", but " + compaction + " succeeded afterwards"
+                + violations.at(compaction.completion());
         violations.add(PendingViolation.of(Anomaly.WRONG_RESPONSE, compaction, message, null, compaction.revision())
                 .withCall(rejection.call));
     }

@@ -27,6 +27,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,7 @@ final class GapCheck {
     private final History history;
     private final long end;
     private final ViolationCollector findings;
+    private final LongFunction<String> times;
     private final BudgetMeter meter;
 
     /** The changes made by acknowledged writes, by key and then by revision. */
@@ -111,7 +113,8 @@ final class GapCheck {
     }
 
     /** Prepares a check of the revisions after {@code end}. */
-    GapCheck(History history, long end, ViolationCollector findings, BudgetMeter meter) {
+    GapCheck(History history, long end, ViolationCollector findings, LongFunction<String> times, BudgetMeter meter) {
+        this.times = times;
         this.history = history;
         this.end = end;
         this.findings = findings;
@@ -413,10 +416,11 @@ final class GapCheck {
         });
         findings.add(
                 anomaly,
-                heading + ": " + describe(response) + " returned " + observation + Witnesses.time(response) + ", but "
+                heading + ": " + describe(response) + " returned " + observation + times.apply(response.time())
+                        + ", but "
                         + describe(source) + evidenceClause
                         + (source.type() == Operation.Type.OK && change.entry() == null ? ", acknowledged" : "")
-                        + Witnesses.time(source),
+                        + times.apply(source.time()),
                 witnesses,
                 details);
     }

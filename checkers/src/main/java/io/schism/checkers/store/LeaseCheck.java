@@ -200,8 +200,8 @@ final class LeaseCheck {
                 && terms.hadQuorumAfter(granted.leader(), miss.completion().time())) {
             lease.miss = null;
             String message = "Live lease not found: " + miss + " failed as not found"
-                    + Witnesses.time(miss.completion())
-                    + ", after its grant had returned and before a keep-alive succeeded" + Witnesses.time(completion);
+                    + violations.at(miss.completion())
+                    + ", after its grant had returned and before a keep-alive succeeded" + violations.at(completion);
             violations.add(
                     PendingViolation.of(Anomaly.of("live-lease-not-found"), miss, message, null, keepAlive.known())
                             .withLease(granted.lease(), List.of(lease.grant.call, keepAlive)));
@@ -398,13 +398,14 @@ final class LeaseCheck {
                 .findFirst();
     }
 
-    private static PendingViolation describe(Expiry expiry, Extension binding) {
+    private PendingViolation describe(Expiry expiry, Extension binding) {
         Revision revision = expiry.revision;
         return PendingViolation.ofChange(
                         Anomaly.LEASE_EXPIRED_EARLY,
                         revision,
                         "Lease expired early at revision " + revision.number() + ": "
-                                + revision.describeDelivery(revision.changes()) + ", when lease " + expiry.lease
+                                + revision.describeDelivery(violations, revision.changes()) + ", when lease "
+                                + expiry.lease
                                 + " had at least " + Formats.duration(binding.until - expiry.observedAt())
                                 + " of its TTL left",
                         revision.changes().get(0))
@@ -432,13 +433,13 @@ final class LeaseCheck {
         repeatedGrants.forEach((call, id) -> violations.add(grantedTwice(call, id, first.getOrDefault(id, List.of()))));
     }
 
-    private static PendingViolation grantedTwice(StoreCall call, long id, List<StoreCall> witnesses) {
+    private PendingViolation grantedTwice(StoreCall call, long id, List<StoreCall> witnesses) {
         return PendingViolation.of(
                         Anomaly.LEASE_GRANTED_TWICE,
                         call,
                         "Lease granted twice: " + call.request() + " "
                                 + call.completion().origin() + " returned lease " + id
-                                + Witnesses.time(call.completion()) + ", which an earlier grant had returned",
+                                + violations.at(call.completion()) + ", which an earlier grant had returned",
                         null,
                         call.revision())
                 .withLease(id, witnesses);

@@ -109,7 +109,7 @@ final class OverdueLeases {
         reported.add(key.lease());
         String message = "Lease never expired: lease " + key.lease() + " had no keep-alive for "
                 + Formats.duration(suspect.observed() - suspect.lease.since()) + ", but its key " + key.key()
-                + " still existed at revision " + grant.revision() + Witnesses.time(grant.completion())
+                + " still existed at revision " + grant.revision() + violations.at(grant.completion())
                 + "; no fault or leader change explains the delay";
         violations.add(
                 PendingViolation.of(Anomaly.of("lease-never-expired"), grant, message, key.key(), grant.revision())

@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +55,7 @@ final class Pass {
     private final Retention window;
     private final BudgetMeter meter;
     private final HistoryArchive archive;
+    private final LongFunction<String> times;
     private final Violations violations;
     private final ChangeLog log;
     private final Writes writes;
@@ -112,11 +114,18 @@ final class Pass {
      */
     private record Waiting(long revision, long index, boolean watch, Runnable check) {}
 
-    Pass(Retention window, Duration leaseSlack, Budget budget, BudgetMeter meter, HistoryArchive archive) {
+    Pass(
+            Retention window,
+            Duration leaseSlack,
+            LongFunction<String> times,
+            Budget budget,
+            BudgetMeter meter,
+            HistoryArchive archive) {
         this.window = window;
         this.meter = meter;
         this.archive = archive;
-        this.violations = new Violations(StoreChecker.NAME, budget);
+        this.times = times;
+        this.violations = new Violations(StoreChecker.NAME, budget, times);
         this.log = new ChangeLog(violations);
         this.writes = new Writes(window);
         LeaseTiming timing = new LeaseTiming(faults, leaders);
@@ -296,7 +305,11 @@ final class Pass {
                                     index,
                                     Anomaly.REVISION_REUSED,
                                     PowerFailures.describe(
-                                            call.request().toString(), call.completion(), call.revision(), before))
+                                            call.request().toString(),
+                                            call.completion(),
+                                            call.revision(),
+                                            before,
+                                            times))
                             .withDetail("revision", call.revision())
                             .withDetail("failing", index)
                             .withCall(call)
@@ -445,7 +458,7 @@ final class Pass {
             List<Operation> all = new ArrayList<>();
             archive.read(0, endIndex(), all::add);
             if (all.size() == operations) {
-                new GapCheck(History.of(all), log.end(), collector, meter).run();
+                new GapCheck(History.of(all), log.end(), collector, times, meter).run();
             }
         } catch (BudgetExceededException e) {
             budgetError = "no watch delivered revision " + (log.end() + 1) + ", and " + e.getMessage();

@@ -1,10 +1,10 @@
 package io.schism.checkers.store;
 
-import io.schism.base.spi.text.Formats;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.history.FaultTimeline;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,10 +54,11 @@ final class PowerFailures {
     }
 
     /** Returns the message of the violation, given the write in words and its completion. */
-    static String describe(String write, Operation completion, long revision, Observed before) {
+    static String describe(
+            String write, Operation completion, long revision, Observed before, LongFunction<String> times) {
         return "Revision reused after a power failure: " + write + " " + completion.origin()
-                + " was acknowledged at revision " + revision + Formats.at(completion.time()) + ", but "
+                + " was acknowledged at revision " + revision + times.apply(completion.time()) + ", but "
                 + before.completion.source() + " had returned revision " + before.revision
-                + Formats.at(before.completion.time()) + ", before the failure";
+                + times.apply(before.completion.time()) + ", before the failure";
     }
 }

@@ -139,7 +139,7 @@ final class ResponseCheck {
 
     private void impossible(StoreCall call, String problem) {
         SystemFailure kind = SystemFailure.IMPOSSIBLE_RESPONSE;
-        String message = kind.label() + " to " + call + Witnesses.time(call.completion()) + ": " + problem;
+        String message = kind.label() + " to " + call + violations.at(call.completion()) + ": " + problem;
         violations.add(PendingViolation.of(kind.anomaly(), call, message, null, call.known()));
     }
 
@@ -148,7 +148,7 @@ final class ResponseCheck {
         if (completion.type() == Operation.Type.INFO
                 && completion.value() instanceof Map<?, ?> value
                 && value.get(StoreChecker.MALFORMED) instanceof String problem) {
-            String message = "Wrong response: " + call + " " + problem + Witnesses.time(completion);
+            String message = "Wrong response: " + call + " " + problem + violations.at(completion);
             PendingViolation violation = PendingViolation.of(Anomaly.WRONG_RESPONSE, call, message, null, call.known());
             violations.add(
                     value.get(StoreChecker.DEFECT) instanceof String defect
@@ -180,7 +180,7 @@ final class ResponseCheck {
                         changed ? Anomaly.WRITE_OUT_OF_ORDER : Anomaly.STALE_READ,
                         call,
                         (changed ? "Write out of order: " : "Stale read: ") + returned(call) + ", but "
-                                + Witnesses.alreadyReturned(call.knownFrom().completion(), before),
+                                + violations.alreadyReturned(call.knownFrom().completion(), before),
                         request instanceof Get get && get.keys().end() == null
                                 ? get.keys().first()
                                 : null,
@@ -455,16 +455,16 @@ final class ResponseCheck {
                 .withRevision(log.lastChange(own.key(), own.createRevision()));
     }
 
-    private static String wrongResponse(StoreCall call, String observed, String expected) {
+    private String wrongResponse(StoreCall call, String observed, String expected) {
         Operation completion = call.completion();
         return "Wrong response at revision " + call.revision() + ": " + call.request() + " " + completion.origin()
-                + " returned " + observed + Witnesses.time(completion) + "; " + expected;
+                + " returned " + observed + violations.at(completion) + "; " + expected;
     }
 
     /** Returns a clause such as {@code get k on n1 returned revision 330 at 4.124 s}. */
-    private static String returned(StoreCall call) {
+    private String returned(StoreCall call) {
         Operation completion = call.completion();
         return call.request() + " " + completion.origin() + " returned revision " + call.revision()
-                + Witnesses.time(completion);
+                + violations.at(completion);
     }
 }

@@ -133,8 +133,8 @@ final class Revision {
     }
 
     /** Returns a clause such as {@code n1 delivered PUT k=v at 4.124 s}. */
-    String describeDelivery(List<Entry> events) {
+    String describeDelivery(Violations violations, List<Entry> events) {
         return Witnesses.watcher(delivery().completion()) + " delivered " + Entry.events(events)
-                + Witnesses.time(delivery().completion());
+                + violations.at(delivery().completion());
     }
 }

@@ -70,7 +70,7 @@ final class RevokedLeases {
     private void report(Suspect suspect) {
         StoreCall call = suspect.keepAlive;
         tally.checked();
-        String message = "Keep-alive after revocation: " + call + " succeeded" + Witnesses.time(call.completion())
+        String message = "Keep-alive after revocation: " + call + " succeeded" + violations.at(call.completion())
                 + ", but was sent " + Formats.duration(call.invocation().time() - suspect.revoked.time())
                 + " after the revoke " + suspect.revoked.origin() + " had been acknowledged; the leader of term "
                 + suspect.response.leader() + " still had a quorum";

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,19 +23,22 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoreCheck implements IncrementalCheck {
     private final Duration leaseSlack;
+    private final LongFunction<String> times;
     private final Budget budget;
     private final HistoryArchive archive;
     private final BudgetMeter meter;
     private Retention window;
     private Pass pass;
 
-    StoreCheck(Retention window, Duration leaseSlack, Budget budget, HistoryArchive archive) {
+    StoreCheck(
+            Retention window, Duration leaseSlack, LongFunction<String> times, Budget budget, HistoryArchive archive) {
         this.window = window;
         this.leaseSlack = leaseSlack;
+        this.times = times;
         this.budget = budget;
         this.archive = archive;
         this.meter = BudgetMeter.start(budget);
-        this.pass = new Pass(window, leaseSlack, budget, meter, archive);
+        this.pass = new Pass(window, leaseSlack, times, budget, meter, archive);
         meter.pause();
     }
 
@@ -64,7 +68,7 @@ final class StoreCheck implements IncrementalCheck {
         while (pass.needsLargerWindow()) {
             window = window.widened();
             pass.release();
-            pass = new Pass(window, leaseSlack, budget, meter, archive);
+            pass = new Pass(window, leaseSlack, times, budget, meter, archive);
             try {
                 archive.read(0, end, this::reread);
                 if (pass.operations() != operations) {

@@ -1,10 +1,12 @@
 package io.schism.checkers.store;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Budget;
 import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.IncrementalChecker;
 import io.schism.checkers.history.HistoryArchive;
 import java.time.Duration;
+import java.util.function.LongFunction;
 
 /**
  * Checks a key-value store whose responses carry a revision, such as etcd's revision or a Raft log index. The checker
@@ -107,6 +109,7 @@ public final class StoreChecker implements IncrementalChecker {
 
     private final Retention window;
     private final Duration leaseSlack;
+    private final LongFunction<String> times;
 
     public StoreChecker() {
         this(Retention.DEFAULT);
@@ -118,16 +121,30 @@ public final class StoreChecker implements IncrementalChecker {
      * @throws IllegalArgumentException if the duration is negative
      */
     public StoreChecker(Duration leaseSlack) {
-        if (leaseSlack.isNegative()) {
-            throw new IllegalArgumentException("leaseSlack (" + leaseSlack + ") must not be negative");
-        }
-        this.window = Retention.DEFAULT;
-        this.leaseSlack = leaseSlack;
+        this(Retention.DEFAULT, leaseSlack, Formats::at);
     }
 
     StoreChecker(Retention window) {
+        this(window, LEASE_SLACK, Formats::at);
+    }
+
+    private StoreChecker(Retention window, Duration leaseSlack, LongFunction<String> times) {
+        if (leaseSlack.isNegative()) {
+            throw new IllegalArgumentException("leaseSlack (" + leaseSlack + ") must not be negative");
+        }
         this.window = window;
-        this.leaseSlack = LEASE_SLACK;
+        this.leaseSlack = leaseSlack;
+        this.times = times;
+    }
+
+    /**
+     * Returns a copy for a history whose clock is not real time.
+     *
+     * @param phrase turns the time of an operation into the words that date it in a message, with a leading space; by
+     *     default {@code " at 4.124 s"}
+     */
+    public StoreChecker withTimes(LongFunction<String> phrase) {
+        return new StoreChecker(window, leaseSlack, phrase);
     }
 
     @Override
@@ -137,6 +154,6 @@ public final class StoreChecker implements IncrementalChecker {
 
     @Override
     public IncrementalCheck start(Budget budget, HistoryArchive archive) {
-        return new StoreCheck(window, leaseSlack, budget, archive);
+        return new StoreCheck(window, leaseSlack, times, budget, archive);
     }
 }

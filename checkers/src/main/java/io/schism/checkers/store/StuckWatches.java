@@ -123,7 +123,7 @@ final class StuckWatches {
         String period = " for "
                 + Formats.duration(completion.time() - wait.first.completion().time())
                 + " without a fault on its node, although " + read + " had returned revision " + read.revision()
-                + Witnesses.time(read.completion());
+                + violations.at(read.completion());
         KeyRange keys =
                 wait.watch.watched() == null ? null : wait.watch.watched().keys();
         if (notified > 0
@@ -184,10 +184,10 @@ final class StuckWatches {
     }
 
     /** Compaction is permanent, so a revision that a watch delivers was not compacted when an earlier watch ended. */
-    private static PendingViolation notCompacted(StoreCall cancelled, StoreCall resumed, long from) {
+    private PendingViolation notCompacted(StoreCall cancelled, StoreCall resumed, long from) {
         String message = "Watch cancelled wrongly: a watch from revision " + from + " "
                 + cancelled.completion().origin() + " was cancelled as compacted"
-                + Witnesses.time(cancelled.completion()) + ", but the next watch delivered that revision";
+                + violations.at(cancelled.completion()) + ", but the next watch delivered that revision";
         return violation(Anomaly.of("watch-cancelled-wrongly"), message, cancelled, from)
                 .withResponse(resumed, from);
     }

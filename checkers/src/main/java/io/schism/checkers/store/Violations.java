@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,14 +23,30 @@ import org.jspecify.annotations.Nullable;
 final class Violations {
     private final ViolationCollector collector;
     private final int evidencePerAnomaly;
+    private final LongFunction<String> times;
     private final Map<Anomaly, List<PendingViolation>> kept = new LinkedHashMap<>();
     private final Map<Anomaly, Long> omitted = new HashMap<>();
     private boolean violated;
     private @Nullable String missed;
 
-    Violations(String checker, Budget budget) {
+    Violations(String checker, Budget budget, LongFunction<String> times) {
+        this.times = times;
         this.collector = new ViolationCollector(checker, budget);
         this.evidencePerAnomaly = budget.evidence();
+    }
+
+    /** Returns the time of an operation for a message, such as {@code " at 4.124 s"}. */
+    String at(Operation operation) {
+        return times.apply(operation.time());
+    }
+
+    /**
+     * Returns the part of a real-time violation's message that says which node or client had already seen a revision
+     * before the offending request was sent.
+     */
+    String alreadyReturned(Operation response, long revision) {
+        return response.source() + " had already " + (response.node() == null ? "received" : "returned") + " revision "
+                + revision + at(response) + ", before the request was sent";
     }
 
     /** Records a violation that no later operation can explain. */

@@ -70,7 +70,7 @@ final class WatchCheck {
                                 "Events out of order: a watch from revision " + from + " " + completion.origin()
                                         + " delivered revision " + change.modRevision() + " (" + change.event() + ")"
                                         + (before == from ? "" : " after revision " + before)
-                                        + Witnesses.time(completion))
+                                        + violations.at(completion))
                         .withDetail("revision", change.modRevision())
                         .withWholeResponse(poll));
                 return false;
@@ -108,7 +108,7 @@ final class WatchCheck {
                 String title = missed ? "Missed event" : expected.isEmpty() ? "Unexpected event" : "Wrong event";
                 String message = title + " at revision " + revision + ": a watch of " + watched + " "
                         + completion.origin() + " delivered " + Entry.events(actual, expected)
-                        + Witnesses.time(completion) + "; expected " + Entry.events(expected, actual);
+                        + violations.at(completion) + "; expected " + Entry.events(expected, actual);
                 boolean unfiltered = actual.equals(log.at(revision).changes().stream()
                         .filter(change -> watched.contains(change.key()))
                         .toList());
@@ -135,7 +135,7 @@ final class WatchCheck {
         if (revision <= log.end() && !log.at(revision).changes().contains(event)) {
             Operation completion = poll.completion();
             String message = "Unexpected event at revision " + revision + ": a watch " + completion.origin()
-                    + " delivered " + event.event() + Witnesses.time(completion) + ", after that revision was complete";
+                    + " delivered " + event.event() + violations.at(completion) + ", after that revision was complete";
             violations.add(wrongEvent(poll, message, revision)
                     .withDetail("failing", completion.index())
                     .withWholeResponse(poll));
@@ -177,7 +177,7 @@ final class WatchCheck {
         String watch = "a watch of " + watched + " " + completion.origin() + " delivered ";
         if (event != null && expected != null) {
             String message = "Missing prev_kv at revision " + event.modRevision() + ": " + watch + event.event()
-                    + " without prev_kv" + Witnesses.time(completion) + "; expected " + expected;
+                    + " without prev_kv" + violations.at(completion) + "; expected " + expected;
             PendingViolation violation = wrongEvent(poll, message, event.modRevision())
                     .withDetail(StoreChecker.LEADING_EVENTS_LACK_PREVIOUS, onlyLeading && delivered.isEmpty())
                     .withResponse(poll, event.modRevision());
@@ -191,7 +191,7 @@ final class WatchCheck {
                     completion.time()));
         } else if (!delivered.isEmpty()) {
             String message = "Unexpected prev_kv: " + watch + "prev_kv " + delivered.element()
-                    + Witnesses.time(completion) + ", but none of its events replaced that value";
+                    + violations.at(completion) + ", but none of its events replaced that value";
             violations.add(wrongEvent(poll, message, lastRevision(response))
                     .withWholeResponse(poll)
                     .withDetail("failing", completion.index()));

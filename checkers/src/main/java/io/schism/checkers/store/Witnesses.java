@@ -1,7 +1,6 @@
 package io.schism.checkers.store;
 
 import io.schism.base.spi.json.Fields;
-import io.schism.base.spi.text.Formats;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.store.StoreResponse.WatchResponse;
 import java.util.ArrayList;
@@ -91,22 +90,8 @@ final class Witnesses {
         return operation.withKeyAndValue(operation.key(), value.build());
     }
 
-    /** Returns {@code " at 4.124 s"}, or nothing if the operation has no timestamp. */
-    static String time(Operation operation) {
-        return Formats.at(operation.time());
-    }
-
     /** Returns the sender of a watch response: {@code n1}, or {@code the watch of process 3} if the node is unknown. */
     static String watcher(Operation response) {
         return (response.node() == null ? "the watch of " : "") + response.source();
-    }
-
-    /**
-     * Returns the part of a real-time violation's message that says which node or client had already seen a revision
-     * before the offending request was sent.
-     */
-    static String alreadyReturned(Operation response, long revision) {
-        return response.source() + " had already " + (response.node() == null ? "received" : "returned") + " revision "
-                + revision + time(response) + ", before the request was sent";
     }
 }

@@ -2,6 +2,7 @@ package io.schism.checkers.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.BaselineVerdicts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
@@ -100,7 +101,11 @@ class StoreWindowTest {
     @Test
     void checksLongHistoryWithLittleMemoryAndNoArchive() {
         StoreCheck check = new StoreCheck(
-                SMALL, StoreChecker.LEASE_SLACK, Budget.ofDefaults().withBytes(300_000), DELETED);
+                SMALL,
+                StoreChecker.LEASE_SLACK,
+                Formats::at,
+                Budget.ofDefaults().withBytes(300_000),
+                DELETED);
         new EndlessStore(1, check::accept).run(40_000);
 
         assertThat(check.violated()).isFalse();
@@ -189,7 +194,11 @@ class StoreWindowTest {
     @Test
     void saysThatItHasStoppedWhenTheBudgetIsExhausted() {
         StoreCheck check = new StoreCheck(
-                SMALL, StoreChecker.LEASE_SLACK, Budget.ofDefaults().withBytes(1_000), DELETED);
+                SMALL,
+                StoreChecker.LEASE_SLACK,
+                Formats::at,
+                Budget.ofDefaults().withBytes(1_000),
+                DELETED);
         assertThat(check.unchecked()).isEqualTo(Unchecked.NOTHING);
         new EndlessStore(1, check::accept).run(500);
 
@@ -207,8 +216,8 @@ class StoreWindowTest {
                 9 invoke changes {"from":1}
                 9 ok changes {"at":1,"changes":[]}
                 """);
-        StoreCheck check =
-                new StoreCheck(SMALL, StoreChecker.LEASE_SLACK, Budget.ofDefaults(), HistoryArchive.of(history));
+        StoreCheck check = new StoreCheck(
+                SMALL, StoreChecker.LEASE_SLACK, Formats::at, Budget.ofDefaults(), HistoryArchive.of(history));
         history.operations().forEach(check::accept);
 
         assertThat(check.unchecked()).isEqualTo(new Unchecked(false, List.of(new Unchecked.Range(0, Long.MAX_VALUE))));

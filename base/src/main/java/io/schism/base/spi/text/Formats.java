@@ -83,7 +83,7 @@ public final class Formats {
 
     /** Returns {@code " at 4.124 s"} for use in a message, or an empty string if the history has no timestamps. */
     public static String at(long nanos) {
-        return nanos < MILLI ? "" : " at " + timestamp(nanos);
+        return TimeFormat.SECONDS.at(nanos);
     }
 
     /** Formats a size with three significant digits and a decimal unit: {@code 512 B}, {@code 1.50 GB}. */

@@ -1,6 +1,7 @@
 package io.schism.checkers.spi.raft;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.TimeFormat;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
@@ -105,8 +106,8 @@ public record ProtocolReport(
         }
 
         /** Returns the first violation as one sentence. */
-        public String describe() {
-            return label() + ": " + message + (time() > 0 ? ", at " + Formats.timestamp(time()) : "") + ".";
+        public String describe(TimeFormat times) {
+            return label() + ": " + message + (time() > 0 ? ", " + times.when(time()) : "") + ".";
         }
 
         /** Returns whether the finding makes a run invalid. */
@@ -115,23 +116,29 @@ public record ProtocolReport(
         }
 
         /** Returns the steps as a standalone SVG image. */
-        public String svg() {
-            return SequenceDiagram.svg(steps);
+        public String svg(TimeFormat times) {
+            return SequenceDiagram.svg(steps, times);
         }
 
         private String label() {
             return "Raft rule " + rule + " broken";
         }
 
-        private Evidence evidence() {
-            String events = steps.stream().map(SequenceDiagram.Step::describe).collect(Collectors.joining("\n"));
+        private Evidence evidence(TimeFormat times) {
+            String events = steps.stream().map(step -> step.describe(times)).collect(Collectors.joining("\n"));
             List<String> members = steps.stream()
                     .sorted(Comparator.comparingLong(SequenceDiagram.Step::time).reversed())
                     .flatMap(step -> Stream.of(step.from(), step.to()))
                     .toList();
             Map<String, @Nullable Object> details = new LinkedHashMap<>(details());
             details.putAll(Records.toJson(new Evidence.Label(label())));
-            return new Evidence(Anomaly.of(rule), describe(), statement + "\n" + events, List.of(), details, svg())
+            return new Evidence(
+                            Anomaly.of(rule),
+                            describe(times),
+                            statement + "\n" + events,
+                            List.of(),
+                            details,
+                            svg(times))
                     .withNodes(members)
                     .withTime(time());
         }
@@ -208,17 +215,24 @@ public record ProtocolReport(
                 .orElse(ProtocolMode.ADVISORY);
     }
 
-    /** Returns the result, whose verdict is its effect on the run: always valid in the advisory mode. */
+    /** Returns the {@linkplain #result(ProtocolMode, TimeFormat) result} of a run in real time. */
     public CheckResult result(ProtocolMode mode) {
-        CheckResult result = CheckResult.of(NAME, Verdict.VALID, describe(mode), new Setting(mode.id()))
+        return result(mode, TimeFormat.SECONDS);
+    }
+
+    /** Returns the result, whose verdict is its effect on the run: always valid in the advisory mode. */
+    public CheckResult result(ProtocolMode mode, TimeFormat times) {
+        CheckResult result = CheckResult.of(NAME, Verdict.VALID, describe(mode, times), new Setting(mode.id()))
                 .withDetails(this);
         List<Finding> failures =
                 findings.stream().filter(finding -> finding.fails(mode)).toList();
         if (!failures.isEmpty()) {
             Map<String, Long> counts = new LinkedHashMap<>();
             failures.forEach(failure -> counts.merge(failure.rule(), failure.count(), Long::sum));
-            result = result.withVerdict(Verdict.INVALID, failures.get(0).describe())
-                    .withEvidence(failures.stream().map(Finding::evidence).toList())
+            result = result.withVerdict(Verdict.INVALID, failures.get(0).describe(times))
+                    .withEvidence(failures.stream()
+                            .map(failure -> failure.evidence(times))
+                            .toList())
                     .withDetails(new CheckResult.Counts(counts))
                     .withDetails(new CheckResult.FirstViolation(failures.get(0).time()));
         }
@@ -243,7 +257,7 @@ public record ProtocolReport(
     }
 
     /** Describes a result that does not fail the run. */
-    private String describe(ProtocolMode mode) {
+    private String describe(ProtocolMode mode, TimeFormat times) {
         List<String> parts = new ArrayList<>();
         Optional<Finding> alarm =
                 findings.stream().filter(finding -> !finding.excused()).findFirst();
@@ -255,7 +269,7 @@ public record ProtocolReport(
                 + (syncs == 0 ? " (syncs not seen)" : ", " + Formats.count(syncs, "sync"))
                 + (excused == 0 ? "" : ", " + Formats.count(excused, "case") + " excused");
         if (alarm.isPresent()) {
-            parts.add(alarm.get().describe() + " With --protocol advisory, this leaves the verdict alone");
+            parts.add(alarm.get().describe(times) + " With --protocol advisory, this leaves the verdict alone");
             if (!known.isEmpty()) {
                 parts.add("known issues: " + known);
             }

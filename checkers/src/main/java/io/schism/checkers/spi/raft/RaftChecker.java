@@ -1,5 +1,6 @@
 package io.schism.checkers.spi.raft;
 
+import io.schism.base.spi.text.TimeFormat;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftEvent.Bootstrapped;
 import io.schism.checkers.raft.RaftEvent.Gap;
@@ -17,12 +18,22 @@ import org.jspecify.annotations.Nullable;
  * about older ones are not checked. Not thread-safe.
  */
 public final class RaftChecker implements Consumer<RaftEvent> {
-    private final RuleTally tally = new RuleTally();
+    private final RuleTally tally;
     private @Nullable RaftEpoch epoch;
     private long position;
     private long messages;
     private long syncs;
     private long restarts;
+
+    /** Creates the checker of a trace in real time. */
+    public RaftChecker() {
+        this(TimeFormat.SECONDS);
+    }
+
+    /** Creates a checker that dates what it could not check in the given format. */
+    public RaftChecker(TimeFormat times) {
+        tally = new RuleTally(times);
+    }
 
     @Override
     public void accept(RaftEvent event) {

@@ -1,6 +1,6 @@
 package io.schism.checkers.spi.raft;
 
-import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.TimeFormat;
 import io.schism.checkers.spi.raft.ProtocolReport.Finding;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,6 +24,8 @@ final class RuleTally {
     private final List<String> gaps = new ArrayList<>();
     private final Set<String> syncsNotSeen = new TreeSet<>();
     private final Set<RaftRule> optional = EnumSet.noneOf(RaftRule.class);
+
+    private final TimeFormat times;
 
     private boolean suspended;
     private long excused;
@@ -74,6 +76,10 @@ final class RuleTally {
         }
     }
 
+    RuleTally(TimeFormat times) {
+        this.times = times;
+    }
+
     static Proof cite(@Nullable Traced event) {
         return new Proof().cite(event);
     }
@@ -90,7 +96,7 @@ final class RuleTally {
     /** Stops checking until {@link #resume}. */
     void suspend(long time, String reason) {
         if (!suspended && gaps.size() < MAX_GAPS) {
-            gaps.add(time > 0 ? "after " + Formats.timestamp(time) + ", " + reason : reason);
+            gaps.add(time > 0 ? "after " + times.moment(time) + ", " + reason : reason);
         }
         suspended = true;
     }

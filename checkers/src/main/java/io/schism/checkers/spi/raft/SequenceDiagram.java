@@ -1,6 +1,7 @@
 package io.schism.checkers.spi.raft;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.TimeFormat;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftEvent.Configured;
 import io.schism.checkers.raft.RaftEvent.Delivered;
@@ -94,13 +95,13 @@ public final class SequenceDiagram {
         }
 
         /** Events before the history, and those of a trace without a clock, have the time 0. */
-        private String timestamp() {
-            return time > 0 ? Formats.timestamp(time) : "";
+        private String timestamp(TimeFormat times) {
+            return time > 0 ? times.moment(time) : "";
         }
 
         /** Returns the step as one line of text. */
-        public String describe() {
-            return timestamp() + "  " + (from.equals(to) ? from : from + " -> " + to) + "  " + label
+        public String describe(TimeFormat times) {
+            return timestamp(times) + "  " + (from.equals(to) ? from : from + " -> " + to) + "  " + label
                     + original.map(text -> "  " + text).orElse("");
         }
     }
@@ -118,7 +119,7 @@ public final class SequenceDiagram {
     }
 
     /** Returns a standalone SVG image that highlights the last step. */
-    public static String svg(List<Step> steps) {
+    public static String svg(List<Step> steps, TimeFormat times) {
         List<String> members = steps.stream()
                 .flatMap(step -> Stream.of(step.from(), step.to()))
                 .distinct()
@@ -156,7 +157,7 @@ public final class SequenceDiagram {
                     """.formatted(
                             (row + 2) * ROW_HEIGHT - 6,
                             row == steps.size() - 1 ? "#b3261e" : "#222",
-                            step.timestamp(),
+                            step.timestamp(times),
                             shape,
                             labelX,
                             Formats.xml(step.label())));

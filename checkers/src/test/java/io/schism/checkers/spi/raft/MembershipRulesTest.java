@@ -11,6 +11,7 @@ import static io.schism.checkers.spi.raft.RaftScript.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.schism.base.spi.text.TimeFormat;
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.Quorums.Changes;
 import io.schism.checkers.raft.RaftEvent.Configured;
@@ -150,7 +151,7 @@ final class MembershipRulesTest {
         groupOfFour(Quorums.majorities(Changes.ON_APPEND)).send(removal).assertClean();
         assertThat(groupOfFour(TWO_OF_FOUR).send(removal).report().findings())
                 .singleElement()
-                .satisfies(finding -> assertThat(finding.describe())
+                .satisfies(finding -> assertThat(finding.describe(TimeFormat.SECONDS))
                         .contains("quorums-intersect", "{a, d} can commit while {b, c} elect a leader"));
     }
 

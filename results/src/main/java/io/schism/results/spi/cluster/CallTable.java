@@ -2,6 +2,7 @@ package io.schism.results.spi.cluster;
 
 import io.schism.base.spi.text.Formats;
 import io.schism.base.spi.text.Texts;
+import io.schism.base.spi.text.TimeFormat;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.spi.run.RecordedCall;
@@ -140,7 +141,9 @@ final class CallTable {
     }
 
     private String formatTime(long nanos) {
-        return String.format(Locale.ROOT, timeFormat, nanos / 1e9);
+        return run.info().inLockStep()
+                ? TimeFormat.STEPS.moment(nanos)
+                : String.format(Locale.ROOT, timeFormat, nanos / 1e9);
     }
 
     /** Returns a time format with enough decimals to distinguish all timestamps. */

@@ -1,5 +1,6 @@
 package io.schism.results.spi.cluster;
 
+import io.schism.base.spi.text.TimeFormat;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.FaultPeriod;
@@ -45,8 +46,16 @@ public record CauseContext(RunRecord run, Roles roles, ViolationCalls violation)
         return run.info().nodeOf(call.invocation());
     }
 
-    public static String formatTime(long nanos) {
-        return String.format(Locale.ROOT, "%.1f s", nanos / 1e9);
+    /** Returns {@code 4.1 s} or {@code step 4}. */
+    public String moment(long nanos) {
+        return run.info().inLockStep()
+                ? TimeFormat.STEPS.moment(nanos)
+                : String.format(Locale.ROOT, "%.1f s", nanos / 1e9);
+    }
+
+    /** Returns {@code at 4.1 s} or {@code in step 4}. */
+    public String when(long nanos) {
+        return run.info().inLockStep() ? TimeFormat.STEPS.when(nanos) : "at " + moment(nanos);
     }
 
     public static String joinNames(List<String> names) {

@@ -1,6 +1,6 @@
 package io.schism.results.spi.cluster;
 
-import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.TimeFormat;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.results.RoleChange;
@@ -27,10 +27,12 @@ final class Facts {
 
     private final RunRecord run;
     private final long time;
+    private final TimeFormat times;
 
     private Facts(RunRecord run, long time) {
         this.run = run;
         this.time = time;
+        this.times = run.info().timeFormat();
     }
 
     private record Fact(long time, String text) {}
@@ -85,7 +87,7 @@ final class Facts {
         for (NodeEvent.Kind kind : NodeEvent.Kind.values()) {
             kinds.add(run.events().stream()
                     .filter(event -> event.kind() == kind && event.node().equals(node))
-                    .map(event -> new Fact(event.time(), event.describe())));
+                    .map(event -> new Fact(event.time(), event.describe(times))));
         }
         String events = kinds.stream()
                 .flatMap(kind ->
@@ -96,7 +98,7 @@ final class Facts {
                 .collect(Collectors.joining("; "));
         return events.isEmpty()
                 ? Optional.empty()
-                : Optional.of("Last events on " + node + " before " + Formats.timestamp(time) + ": " + events + ".");
+                : Optional.of("Last events on " + node + " before " + times.moment(time) + ": " + events + ".");
     }
 
     private Stream<Fact> roles(String node, Predicate<RoleChange> kind) {
@@ -108,7 +110,7 @@ final class Facts {
                                         ? "elected"
                                         : "became "
                                                 + String.valueOf(change.role()).toLowerCase(Locale.ROOT))
-                                + " in term " + change.term() + Formats.at(change.time())));
+                                + " in term " + change.term() + times.at(change.time())));
     }
 
     private Stream<Fact> faults(Predicate<FaultPeriod> kind) {
@@ -116,9 +118,9 @@ final class Facts {
                 .filter(fault -> fault.verified() && fault.begun() != null && kind.test(fault))
                 .map(fault -> new Fact(
                         fault.start(),
-                        "fault \"" + fault.name() + "\"" + Formats.at(fault.start())
+                        "fault \"" + fault.name() + "\"" + times.at(fault.start())
                                 + (fault.healed() == null || fault.healed() > time
                                         ? ", still active"
-                                        : ", healed" + Formats.at(fault.healed()))));
+                                        : ", healed" + times.at(fault.healed()))));
     }
 }

@@ -1,6 +1,5 @@
 package io.schism.results.spi.cluster;
 
-import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
@@ -75,7 +74,7 @@ record MinorityReplicas(RunRecord run, List<String> nodes, List<String> majority
                 .filter(call -> sides.add(nodes.contains(nodeOf(call))))
                 .map(call -> "First write that " + nodeOf(call) + " acknowledged at revision " + revision + ": "
                         + OperationText.truncate(call.describe()) + ", sent by process "
-                        + call.invocation().process() + Formats.at(call.start()) + ".")
+                        + call.invocation().process() + run.info().timeFormat().at(call.start()) + ".")
                 .toList();
     }
 

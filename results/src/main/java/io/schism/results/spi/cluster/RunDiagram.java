@@ -191,8 +191,10 @@ public final class RunDiagram {
                 ? ""
                 : "This page shows " + Formats.count(drawn.size()) + " of " + Formats.count(traffic.all())
                         + ": all from "
-                        + Formats.timestamp(drawn.get(0).sent()) + " to "
-                        + Formats.timestamp(drawn.get(drawn.size() - 1).sent()) + "; messages.jsonl has the others. ";
+                        + run.info().timeFormat().moment(drawn.get(0).sent()) + " to "
+                        + run.info()
+                                .timeFormat()
+                                .moment(drawn.get(drawn.size() - 1).sent()) + "; messages.jsonl has the others. ";
         return "Arrows are messages between nodes, ✕ marks lost ones. " + rangeNote
                 + "Dense areas are thinned out; zoom in to see every message.";
     }

@@ -1,6 +1,5 @@
 package io.schism.results.spi.cluster;
 
-import io.schism.base.spi.text.Formats;
 import io.schism.checkers.history.Operation;
 import io.schism.results.internal.text.OperationText;
 import io.schism.results.spi.run.RecordedCall;
@@ -71,9 +70,9 @@ final class Writers {
                 + OperationText.truncate(write.describeWithoutKey()) + ", sent by process "
                 + write.invocation().process()
                 + (node.isEmpty() ? "" : " to " + node)
-                + Formats.at(write.start()) + ", "
+                + context.run().info().timeFormat().at(write.start()) + ", "
                 + (write.ending() == Ending.OK
-                        ? "acknowledged" + Formats.at(write.end())
+                        ? "acknowledged" + context.run().info().timeFormat().at(write.end())
                         : write.ending().label())
                 + ".";
     }

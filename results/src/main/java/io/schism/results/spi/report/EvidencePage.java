@@ -1,6 +1,7 @@
 package io.schism.results.spi.report;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.TimeFormat;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.History;
 import io.schism.results.internal.timeline.Timeline;
@@ -38,7 +39,7 @@ final class EvidencePage {
                         Opening.of(verdict),
                         name,
                         List.of(),
-                        VerdictMeaning.of(verdict) + " " + operations + ".",
+                        VerdictMeaning.of(verdict, TimeFormat.SECONDS) + " " + operations + ".",
                         true,
                         false),
                 ScopeTable.of(RunScope.of(result)),

@@ -2,6 +2,7 @@ package io.schism.results.spi.report;
 
 import io.schism.base.spi.text.Formats;
 import io.schism.base.spi.text.Texts;
+import io.schism.base.spi.text.TimeFormat;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
@@ -93,7 +94,11 @@ record EvidenceSection(
             History history,
             List<FaultPeriod> faults,
             @Nullable RunInfo info,
-            int maxSurroundingCalls) {}
+            int maxSurroundingCalls) {
+        TimeFormat times() {
+            return info == null ? TimeFormat.SECONDS : info.timeFormat();
+        }
+    }
 
     /** Creates the section and adds the data of its timelines to {@code drawings}, keyed by timeline id. */
     static EvidenceSection of(
@@ -149,7 +154,9 @@ record EvidenceSection(
                                 : ""),
                 new CaptionedTimeline(timeline, timelineCaption(evidence, calls.size(), drawn.size())),
                 new CallTable(
-                        drawn.stream().map(Tables.Call::of).toList(),
+                        drawn.stream()
+                                .map(call -> Tables.Call.of(call, context.times()))
+                                .toList(),
                         drawn.size() < calls.size() ? Formats.count(calls.size() - drawn.size(), "more operation") : "",
                         indices(calls)),
                 new CaptionedTimeline(surroundings, surroundingsCaption(core, key, around)),

@@ -1,6 +1,7 @@
 package io.schism.results.spi.report;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.TimeFormat;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.history.Exemption;
@@ -10,7 +11,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Describes which guarantees a check tested, and which cases it excused. Immutable. */
-record GuaranteeSummary(List<Guarantee> guarantees) {
+record GuaranteeSummary(List<Guarantee> guarantees, TimeFormat times) {
     public GuaranteeSummary {
         guarantees = List.copyOf(guarantees);
     }
@@ -22,8 +23,8 @@ record GuaranteeSummary(List<Guarantee> guarantees) {
     record Reason(String cases, String rule, String description, String scopes) {}
 
     /** Returns the summary of a result and its parts, which is empty without a result. */
-    static GuaranteeSummary of(@Nullable CheckResult result) {
-        return new GuaranteeSummary(result == null ? List.of() : result.allGuarantees());
+    static GuaranteeSummary of(@Nullable CheckResult result, TimeFormat times) {
+        return new GuaranteeSummary(result == null ? List.of() : result.allGuarantees(), times);
     }
 
     public boolean any() {
@@ -48,25 +49,23 @@ record GuaranteeSummary(List<Guarantee> guarantees) {
                         guarantee.tested(),
                         Formats.count(guarantee.checked()),
                         Formats.count(guarantee.excusedCases()),
-                        guarantee.excused().stream()
-                                .map(GuaranteeSummary::reason)
-                                .toList()))
+                        guarantee.excused().stream().map(this::reason).toList()))
                 .toList();
     }
 
-    private static Reason reason(Guarantee.Excused group) {
+    private Reason reason(Guarantee.Excused group) {
         return new Reason(
                 Formats.count(group.cases()),
                 group.rule().id(),
                 group.rule().description(),
-                group.scopes().stream().map(GuaranteeSummary::describe).collect(Collectors.joining("; ")));
+                group.scopes().stream().map(this::describe).collect(Collectors.joining("; ")));
     }
 
-    private static String describe(Guarantee.Scope scope) {
+    private String describe(Guarantee.Scope scope) {
         return (scope.nodes().isEmpty() ? "all nodes" : String.join(", ", scope.nodes()))
-                + " from " + (scope.fromNanos() <= 0 ? "the start" : Formats.timestamp(scope.fromNanos()))
+                + " from " + (scope.fromNanos() <= 0 ? "the start" : times.moment(scope.fromNanos()))
                 + (scope.toNanos() == Exemption.OPEN || scope.toNanos() < 0
                         ? ""
-                        : " to " + Formats.timestamp(scope.toNanos()));
+                        : " to " + times.moment(scope.toNanos()));
     }
 }

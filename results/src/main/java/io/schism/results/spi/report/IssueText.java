@@ -1,6 +1,5 @@
 package io.schism.results.spi.report;
 
-import io.schism.base.spi.text.Formats;
 import io.schism.results.spi.cluster.RunDiagram;
 import io.schism.results.spi.logs.MergedLog;
 import io.schism.results.spi.result.Opening;
@@ -58,7 +57,7 @@ final class IssueText {
 
     private void outcome(RunVerdict verdict, Optional<BugLabel> bug, RunDiagram diagram) {
         paragraph(OpeningText.markdown(Opening.of(verdict).map(this::portable), ""));
-        paragraph(escape(VerdictMeaning.of(verdict)));
+        paragraph(escape(VerdictMeaning.of(verdict, info.timeFormat())));
         bug.ifPresent(label -> paragraph(escape(label.summary())));
         if (!diagram.table().isEmpty()) {
             paragraph("## Evidence");
@@ -84,7 +83,7 @@ final class IssueText {
                 .sorted()
                 .toList();
         paragraph("## Node logs");
-        paragraph(escape("Selected lines around " + Formats.timestamp(time) + "."
+        paragraph(escape("Selected lines around " + info.timeFormat().moment(time) + "."
                 + (members.isEmpty() ? "" : " Member IDs: " + String.join(", ", members) + ".")));
         code("text", paths.removeFrom(String.join("\n", lines)));
     }

@@ -21,8 +21,7 @@ final class MarkdownSummary {
     static String of(RunRecord run, RunVerdict verdict, Path directory) {
         RunInfo info = run.info();
         List<String> blocks = new ArrayList<>();
-        blocks.add(OpeningText.markdown(
-                Opening.of(verdict).map(StepTimes::inSteps), info.workload() + " on " + info.software()));
+        blocks.add(OpeningText.markdown(Opening.of(verdict), info.workload() + " on " + info.software()));
         ChangeSummary.read(info, verdict, directory).ifPresent(change -> addChange(blocks, change));
         if (!info.commandLine().isEmpty()) {
             blocks.add("To repeat this run:");

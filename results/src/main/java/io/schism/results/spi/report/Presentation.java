@@ -50,11 +50,6 @@ sealed class Presentation permits StepPresentation {
         return "Times are in seconds since the cluster became ready";
     }
 
-    /** Converts the times in a part of the page, which are in seconds, to the run's unit. */
-    String convertTimes(String html) {
-        return html;
-    }
-
     /** Returns whether the run goes on after its last request and its last fault, as a test's own code does. */
     boolean outlastsRequests() {
         return !ApplicationEvents.of(run).events().isEmpty() || ApplicationEvents.onlyTestFailed(run.result());

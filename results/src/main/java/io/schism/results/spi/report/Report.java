@@ -198,7 +198,8 @@ public final class Report {
         Optional<BugLabel> bug = stored.bug().filter(unused -> invalid);
         Optional<Failure.Card> card = stored.card().filter(unused -> invalid);
         String heading = heading(run, verdict, evidence);
-        Banner banner = RunBanner.of(verdict, heading, presentation.subject() + ", " + setup(info), bug);
+        Banner banner =
+                RunBanner.of(verdict, info.timeFormat(), heading, presentation.subject() + ", " + setup(info), bug);
         LeaseIds leaseIds = LeaseIds.of(run, logs.format());
         var chartSection = new ReportModel.ChartSection(
                 !charts.empty(),
@@ -242,7 +243,6 @@ public final class Report {
                 cluster,
                 !info.nodes().isEmpty(),
                 recording.lockStep(),
-                presentation,
                 new ReportModel.LogSection(logs, leaseIds, info.origin() == null),
                 presentation.summary(metrics),
                 new ReportModel.Measurements(
@@ -250,8 +250,8 @@ public final class Report {
                 new ReportModel.CheckSections(
                         ScopeTable.of(RunScope.of(verdict.result()))
                                 .withHint(hint(run, verdict).orElse("")),
-                        GuaranteeSummary.of(run.result()),
-                        ProtocolSection.of(CheckerSection.checkers(run.result())),
+                        GuaranteeSummary.of(run.result(), info.timeFormat()),
+                        ProtocolSection.of(CheckerSection.checkers(run.result()), info.timeFormat()),
                         CheckerSection.of(CheckerSection.checkers(run.result()))),
                 repeatSection);
         Data data = new Data(

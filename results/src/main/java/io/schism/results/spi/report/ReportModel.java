@@ -9,7 +9,6 @@ import io.schism.results.spi.verdict.Status;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import shaded.schism.com.samskivert.mustache.Mustache;
 
 /** The model for {@code report.mustache}, by the parts of the page. */
 record ReportModel(
@@ -19,18 +18,12 @@ record ReportModel(
         RunDiagram cluster,
         boolean viewer,
         boolean lockStep,
-        Presentation presentation,
         LogSection logSection,
         List<String> summary,
         Measurements measurements,
         CheckSections checks,
         RepeatSection repeatSection) {
     private static final int MAX_OPEN_STEPS = 30;
-
-    /** Renders a part of the page, with its times in the run's unit. */
-    Mustache.Lambda timed() {
-        return (part, out) -> out.write(presentation.convertTimes(part.execute()));
-    }
 
     record FailureOverview(
             List<Decision> decisions,

@@ -1,6 +1,7 @@
 package io.schism.results.spi.report;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.TimeFormat;
 import io.schism.checkers.Verdict;
 import io.schism.results.spi.report.Banner.Remark;
 import io.schism.results.spi.result.Opening;
@@ -21,7 +22,7 @@ final class RunBanner {
      *
      * @param setup describes the run, without a final period
      */
-    static Banner of(RunVerdict run, String heading, String setup, Optional<BugLabel> bug) {
+    static Banner of(RunVerdict run, TimeFormat times, String heading, String setup, Optional<BugLabel> bug) {
         List<Remark> remarks = new ArrayList<>();
         bug.filter(label -> label.confirmed() || run.verdict() == Verdict.INVALID)
                 .ifPresent(label -> remarks.add(knownBug(label)));
@@ -31,8 +32,9 @@ final class RunBanner {
         run.decisions().stream()
                 .filter(decision -> decision.status() != Status.NEW)
                 .forEach(decision -> remarks.add(new Remark("", decision.describe(), "")));
-        brokenRules(run).ifPresent(text -> remarks.add(new Remark("", text, "protocol")));
-        return new Banner(Opening.of(run), heading, remarks, VerdictMeaning.of(run) + " " + setup + ".", true, true);
+        brokenRules(run, times).ifPresent(text -> remarks.add(new Remark("", text, "protocol")));
+        return new Banner(
+                Opening.of(run), heading, remarks, VerdictMeaning.of(run, times) + " " + setup + ".", true, true);
     }
 
     /** Returns the separate results for safety and limits; empty if the run had no limits. */
@@ -52,8 +54,8 @@ final class RunBanner {
     }
 
     /** Explains the broken rules of Raft that leave the verdict alone. Beside a failure, they are a side issue. */
-    private static Optional<String> brokenRules(RunVerdict run) {
-        List<ProtocolSection> rules = ProtocolSection.of(CheckerSection.checkers(run.result()));
+    private static Optional<String> brokenRules(RunVerdict run, TimeFormat times) {
+        List<ProtocolSection> rules = ProtocolSection.of(CheckerSection.checkers(run.result()), times);
         if (rules.isEmpty() || run.result().verdict() == Verdict.INVALID) {
             return Optional.empty();
         }

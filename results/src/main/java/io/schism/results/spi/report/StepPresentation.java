@@ -31,11 +31,6 @@ final class StepPresentation extends Presentation {
     }
 
     @Override
-    String convertTimes(String html) {
-        return StepTimes.inHtml(html);
-    }
-
-    @Override
     boolean outlastsRequests() {
         return true;
     }

@@ -1,6 +1,7 @@
 package io.schism.results.spi.report;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.TimeFormat;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.availability.AvailabilityMetrics;
@@ -50,7 +51,7 @@ final class Tables {
             String outcomeLabel,
             String invoked,
             String completed) {
-        static Call of(RecordedCall call) {
+        static Call of(RecordedCall call, TimeFormat times) {
             Operation invocation = call.invocation();
             Operation completion = call.completion();
             String error = completion == null || completion.error() == null ? "" : ": " + errorClass(completion);
@@ -60,8 +61,8 @@ final class Tables {
                     call.describe(),
                     call.ending().id(),
                     call.ending().label() + error,
-                    moment(invocation.time()),
-                    completion == null ? "never" : moment(completion.time()));
+                    moment(invocation.time(), times),
+                    completion == null ? "never" : moment(completion.time(), times));
         }
 
         /** Returns only the kind of an expected error, whose message is the client library's. The history has it. */
@@ -72,8 +73,8 @@ final class Tables {
                     : OperationText.value(completion.error());
         }
 
-        private static String moment(long nanos) {
-            return nanos < 0 ? NONE : Formats.timestamp(nanos);
+        private static String moment(long nanos, TimeFormat times) {
+            return nanos < 0 ? NONE : times.moment(nanos);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.schism.results.spi.report;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.TimeFormat;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.linear.Linearizable;
@@ -15,7 +16,7 @@ import java.util.OptionalLong;
 final class VerdictMeaning {
     private VerdictMeaning() {}
 
-    static String of(RunVerdict run) {
+    static String of(RunVerdict run, TimeFormat times) {
         CheckResult result = run.result();
         if (run.decisions().stream().anyMatch(decision -> decision.status() != Status.NEW)) {
             return switch (run.verdict()) {
@@ -37,7 +38,7 @@ final class VerdictMeaning {
             case UNKNOWN -> "The checkers could not determine whether the system behaved correctly.";
             case INVALID ->
                 Assessment.of(result).safety().verdict() == Verdict.INVALID
-                        ? "The system violated a guarantee" + extent(CheckerSection.checkers(result)) + "."
+                        ? "The system violated a guarantee" + extent(CheckerSection.checkers(result), times) + "."
                         : "The run exceeded a limit. No checker found a violation.";
         };
     }
@@ -46,7 +47,7 @@ final class VerdictMeaning {
      * Describes how many violations the first checker with an invalid verdict found: {@code  in 10 of 36 keys, first
      * at 19.700 s}. It gives no time other than that of the violation in the reason.
      */
-    private static String extent(List<CheckResult> checkers) {
+    private static String extent(List<CheckResult> checkers, TimeFormat times) {
         CheckResult firstInvalid = checkers.stream()
                 .filter(checker -> checker.verdict() == Verdict.INVALID)
                 .findFirst()
@@ -56,7 +57,7 @@ final class VerdictMeaning {
                 .allEvidence()
                 .limit(1)
                 .allMatch(lead -> lead.time().stream().allMatch(time -> first.equals(OptionalLong.of(time))));
-        String at = first.isEmpty() || !leadIsFirst ? "" : "at " + Formats.timestamp(first.getAsLong());
+        String at = first.isEmpty() || !leadIsFirst ? "" : times.when(first.getAsLong());
         long violations = firstInvalid
                 .details(CheckResult.Counts.class)
                 .map(CheckResult.Counts::total)

@@ -1,6 +1,7 @@
 package io.schism.results.spi.run;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.TimeFormat;
 import io.schism.results.RoleChange;
 
 /**
@@ -22,8 +23,8 @@ public record NodeEvent(String node, Kind kind, long time, int count, String sou
     }
 
     /** Returns a clause that follows the node's name, such as {@code installed a snapshot at 4.120 s (FILE:LINE)}. */
-    public String describe() {
-        return action() + Formats.at(time) + " (" + source + ")";
+    public String describe(TimeFormat times) {
+        return action() + times.at(time) + " (" + source + ")";
     }
 
     /** Returns what the node did, such as {@code installed a snapshot}. */

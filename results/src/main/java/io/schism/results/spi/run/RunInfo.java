@@ -1,6 +1,7 @@
 package io.schism.results.spi.run;
 
 import io.schism.base.spi.secret.Secrets;
+import io.schism.base.spi.text.TimeFormat;
 import io.schism.checkers.history.Operation;
 import io.schism.results.spi.spec.FaultPlan;
 import io.schism.results.spi.spec.TestFile;
@@ -242,6 +243,11 @@ public record RunInfo(
      */
     public boolean inLockStep() {
         return environment.equals(LOCK_STEP);
+    }
+
+    /** Returns how the run's times read in text. */
+    public TimeFormat timeFormat() {
+        return inLockStep() ? TimeFormat.STEPS : TimeFormat.SECONDS;
     }
 
     /** Returns whether each client is pinned to one node, so that responses can be attributed to nodes. */

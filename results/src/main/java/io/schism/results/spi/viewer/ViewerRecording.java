@@ -94,7 +94,12 @@ public record ViewerRecording(
                     .flatMap(checker -> checker.details(ProtocolReport.class).stream())
                     .flatMap(report -> report.findings().stream())
                     .filter(finding -> !finding.excused())
-                    .map(finding -> new Note(finding.time(), VIOLATION, "", finding.describe(), finding.statement()))
+                    .map(finding -> new Note(
+                            finding.time(),
+                            VIOLATION,
+                            "",
+                            finding.describe(run.info().timeFormat()),
+                            finding.statement()))
                     .findFirst();
         }
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.base.spi.json.Json;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.history.History;
 import io.schism.results.SampleRuns;
 import io.schism.results.spi.comparison.ChangeCoverage;
 import io.schism.results.spi.comparison.ChangeReport;
@@ -151,11 +152,22 @@ class ChangeSummaryTest {
     @Test
     void countsStepsInsteadOfSecondsOnlyInLockStep() {
         RunRecord run = SampleRuns.invalid(300);
-        String time = "(at |>)\\d+\\.\\d{3} s";
+        String cell = ">\\d+\\.\\d{3} s</td>";
 
-        assertThat(body(run)).containsPattern(time);
-        assertThat(body(inLockStep(run))).doesNotContainPattern(time).contains("in step ");
-        assertThat(StepTimes.inSteps("expired 1.50 s early at 6.000 s")).isEqualTo("expired 1.50 s early in step 6");
+        assertThat(body(run)).containsPattern(cell).doesNotContain("in step ");
+        assertThat(body(inLockStep(run)))
+                .doesNotContainPattern(cell)
+                .containsPattern(">step \\d+</td>")
+                .containsPattern("The system violated a guarantee[^<]* in step \\d+\\.");
+    }
+
+    @Test
+    void showsStoredTextOfLockStepUnchanged() {
+        String reason = "n1 returned lunch at 12.500 s";
+        RunRecord run = new RunRecord(
+                INFO, History.of(List.of()), List.of(), CheckResult.unknown("store", reason), List.of(), List.of());
+
+        assertThat(body(run)).contains(reason);
     }
 
     private static String body(RunRecord run) {

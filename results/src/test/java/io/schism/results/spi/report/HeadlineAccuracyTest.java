@@ -3,6 +3,7 @@ package io.schism.results.spi.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.TimeFormat;
 import io.schism.checkers.Budget;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.Models;
@@ -37,9 +38,9 @@ class HeadlineAccuracyTest {
         RunRecord run = SampleRuns.invalid(calls);
         List<Operation> all = run.history().operations();
 
-        Matcher extent = EXTENT.matcher(VerdictMeaning.of(RunVerdict.of(run.result())));
+        Matcher extent = EXTENT.matcher(VerdictMeaning.of(RunVerdict.of(run.result()), TimeFormat.SECONDS));
         assertThat(extent.matches())
-                .as(VerdictMeaning.of(RunVerdict.of(run.result())))
+                .as(VerdictMeaning.of(RunVerdict.of(run.result()), TimeFormat.SECONDS))
                 .isTrue();
         List<Object> keys = all.stream()
                 .filter(Operation::ofClient)

@@ -2,6 +2,7 @@ package io.schism.results.spi.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.base.spi.text.TimeFormat;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.Quorums.Changes;
@@ -28,10 +29,10 @@ final class ProtocolSectionTest {
 
     @Test
     void drawsOnlyViolationsThatAreNoEvidence() {
-        assertThat(ProtocolSection.of(List.of(doubleVote().result(ProtocolMode.ADVISORY))))
+        assertThat(ProtocolSection.of(List.of(doubleVote().result(ProtocolMode.ADVISORY)), TimeFormat.SECONDS))
                 .singleElement()
                 .satisfies(section -> assertThat(section.image()).startsWith("data:image/svg+xml"));
-        assertThat(ProtocolSection.of(List.of(doubleVote().result(ProtocolMode.ENFORCE))))
+        assertThat(ProtocolSection.of(List.of(doubleVote().result(ProtocolMode.ENFORCE)), TimeFormat.SECONDS))
                 .isEmpty();
     }
 
@@ -42,7 +43,7 @@ final class ProtocolSectionTest {
                 .map(report -> report.result(ProtocolMode.ADVISORY))
                 .toList();
 
-        assertThat(ProtocolSection.of(results))
+        assertThat(ProtocolSection.of(results, TimeFormat.SECONDS))
                 .extracting(ProtocolSection::status)
                 .containsExactly("known: forgotten-vote", "advisory");
     }

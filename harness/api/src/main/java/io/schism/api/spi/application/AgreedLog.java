@@ -198,7 +198,8 @@ final class AgreedLog {
                 .ifPresent(earlier -> violations.add(
                         Anomaly.WRITE_OUT_OF_ORDER,
                         "Write out of order: " + claim + ", but was sent after "
-                                + ApplicationHistory.describe(earlier.pair()) + " had returned index " + earlier.index()
+                                + ApplicationHistory.describe(earlier.pair(), call.times()) + " had returned index "
+                                + earlier.index()
                                 + ".",
                         call.withPreceding(),
                         new AtIndex(index)));

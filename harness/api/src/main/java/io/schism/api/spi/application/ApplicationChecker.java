@@ -9,6 +9,7 @@ import io.schism.api.spi.application.ApplicationHistory.NodeReported;
 import io.schism.api.spi.application.ApplicationHistory.ServedCall;
 import io.schism.api.spi.request.RequestOutcomes;
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.TimeFormat;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
@@ -108,7 +109,8 @@ public final class ApplicationChecker implements Checker {
 
     private CheckPass checkWith(Application<?> copy, History history, Budget budget) {
         BudgetMeter meter = BudgetMeter.start(budget);
-        ApplicationHistory parsed = new ApplicationHistory(history, meter);
+        ApplicationHistory parsed =
+                new ApplicationHistory(history, wholeRun ? TimeFormat.SECONDS : TimeFormat.STEPS, meter);
         ViolationCollector violations = new ViolationCollector(NAME, budget);
         new ReplicaExemptions(history, violations).removeFrom(parsed);
         parsed.events.forEach(reported -> addReportedProblem(reported, violations));

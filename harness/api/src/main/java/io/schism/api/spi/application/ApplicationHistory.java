@@ -1,7 +1,7 @@
 package io.schism.api.spi.application;
 
 import io.schism.api.application.ApplicationRequest;
-import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.TimeFormat;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.check.BudgetMeter;
@@ -56,7 +56,11 @@ final class ApplicationHistory {
      * @param preceding of the commands that were acknowledged before this call was sent, the last one in the log
      */
     record ServedCall(
-            ApplicationCall call, ApplicationReply reply, OperationPair pair, Optional<Acknowledged> preceding) {
+            ApplicationCall call,
+            ApplicationReply reply,
+            OperationPair pair,
+            Optional<Acknowledged> preceding,
+            TimeFormat times) {
         boolean isCommand() {
             return call.route() == Route.WRITE;
         }
@@ -66,7 +70,7 @@ final class ApplicationHistory {
         }
 
         String describe() {
-            return ApplicationHistory.describe(pair);
+            return ApplicationHistory.describe(pair, times);
         }
 
         /** Returns the operations of this call and the preceding one. */
@@ -123,7 +127,7 @@ final class ApplicationHistory {
         }
     }
 
-    ApplicationHistory(History history, BudgetMeter meter) {
+    ApplicationHistory(History history, TimeFormat times, BudgetMeter meter) {
         Optional<Acknowledged> latest = Optional.empty();
         Map<Integer, Optional<Acknowledged>> latestAtInvocation = new HashMap<>();
         for (int i = 0; i < history.size(); i++) {
@@ -145,7 +149,8 @@ final class ApplicationHistory {
                                 request,
                                 ApplicationReply.fromJson(operation.value()),
                                 pair,
-                                latestAtInvocation.getOrDefault(operation.process(), Optional.empty())));
+                                latestAtInvocation.getOrDefault(operation.process(), Optional.empty()),
+                                times));
                 call.ifPresent(served::add);
                 long index = call.filter(ServedCall::isCommand)
                         .map(command -> command.reply().to())
@@ -230,9 +235,9 @@ final class ApplicationHistory {
     }
 
     /** Returns a phrase such as {@code deposit(alice, 3) on n1 at 4.124 s}. */
-    static String describe(OperationPair call) {
+    static String describe(OperationPair call, TimeFormat times) {
         Operation last = Objects.requireNonNullElse(call.completion(), call.invocation());
-        return requestOf(call).describe() + " " + last.origin() + Formats.at(last.time());
+        return requestOf(call).describe() + " " + last.origin() + times.at(last.time());
     }
 
     static ApplicationRequest requestOf(OperationPair call) {

@@ -142,7 +142,8 @@ final class QueryWindows {
                     "Stale read: " + served.describe() + " returned "
                             + reply.response().describe() + " from index " + Math.max(0, reply.from()) + ", but "
                             + ApplicationHistory.describe(
-                                    served.preceding().orElseThrow().pair()) + " had already returned index "
+                                    served.preceding().orElseThrow().pair(), served.times())
+                            + " had already returned index "
                             + query.required + "."
                             + (overtook
                                     ? " The state machine had received that command, but had not finished it."

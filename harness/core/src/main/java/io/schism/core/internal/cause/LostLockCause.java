@@ -56,10 +56,10 @@ final class LostLockCause {
             return takenBetween(all, holder, from, active)
                     .map(other -> new Cause(
                             Cause.Rule.LOST_LOCK,
-                            "Process " + holder + " acquired the lock at " + CauseContext.formatTime(from)
+                            "Process " + holder + " acquired the lock " + context.when(from)
                                     + " and then stalled until "
-                                    + CauseContext.formatTime(active)
-                                    + "; meanwhile, at " + CauseContext.formatTime(other.end())
+                                    + context.moment(active)
+                                    + "; meanwhile, " + context.when(other.end())
                                     + ", process "
                                     + other.invocation().process() + " acquired it, and process " + holder
                                     + " continued as if it still held it.",
@@ -72,11 +72,11 @@ final class LostLockCause {
                 .flatMap(release -> takenBetween(all, holder, from, release.start())
                         .map(other -> new Cause(
                                 Cause.Rule.LOST_LOCK,
-                                "Process " + holder + " acquired the lock at " + CauseContext.formatTime(from)
-                                        + ", but had lost it when it released it at "
-                                        + CauseContext.formatTime(release.start()) + "; process "
+                                "Process " + holder + " acquired the lock " + context.when(from)
+                                        + ", but had lost it when it released it "
+                                        + context.when(release.start()) + "; process "
                                         + other.invocation().process()
-                                        + " had acquired it at " + CauseContext.formatTime(other.end())
+                                        + " had acquired it " + context.when(other.end())
                                         + ".",
                                 from)));
     }

@@ -42,8 +42,8 @@ final class PowerLossCause {
                 .findFirst()
                 .map(fault -> new Cause(
                         Cause.Rule.POWER_LOSS,
-                        lostPower(fault) + "; " + write.get().describe() + ", acknowledged at "
-                                + CauseContext.formatTime(acknowledged) + ", was never seen again.",
+                        lostPower(fault) + "; " + write.get().describe() + ", acknowledged "
+                                + context.when(acknowledged) + ", was never seen again.",
                         acknowledged));
     }
 
@@ -64,8 +64,8 @@ final class PowerLossCause {
                 .findFirst()
                 .map(fault -> new Cause(
                         Cause.Rule.POWER_LOSS,
-                        lostPower(fault) + "; revision " + revision + ", observed at " + CauseContext.formatTime(first)
-                                + ", held a different change at " + CauseContext.formatTime(last) + ".",
+                        lostPower(fault) + "; revision " + revision + ", observed " + context.when(first)
+                                + ", held a different change " + context.when(last) + ".",
                         first));
     }
 
@@ -82,8 +82,8 @@ final class PowerLossCause {
                         > context.run().info().nodes().size());
     }
 
-    private static String lostPower(FaultPeriod fault) {
-        return CauseContext.joinNames(fault.targets()) + " lost power at " + CauseContext.formatTime(fault.start())
+    private String lostPower(FaultPeriod fault) {
+        return CauseContext.joinNames(fault.targets()) + " lost power " + context.when(fault.start())
                 + " and lost their unsynced writes";
     }
 

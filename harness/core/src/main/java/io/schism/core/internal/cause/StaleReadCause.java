@@ -56,12 +56,12 @@ final class StaleReadCause {
                 Cause.Rule.STALE_LEADER,
                 separation.map(cause -> cause.description() + ", ").orElse("") + later.node() + " led term "
                         + later.span().term() + " from "
-                        + CauseContext.formatTime(later.span().from()) + ", "
+                        + context.moment(later.span().from()) + ", "
                         + (!node.equals(calledNode)
                                 ? describeForwardedRead(node, interval)
                                 : interval.to() < respondedAt
                                         ? node + " still believed that it led term " + interval.term()
-                                                + " when the read was sent at " + CauseContext.formatTime(begun)
+                                                + " when the read was sent " + context.when(begun)
                                         : describeStaleReads(old.get(), later))
                         + ".",
                 separation.map(Isolation::from).orElse(later.span().from())));
@@ -79,8 +79,8 @@ final class StaleReadCause {
                 + (reads.size() > 1 ? " still served reads" : " served the read")
                 + " as leader of term " + old.span().term()
                 + (reads.size() > 1
-                        ? " until " + CauseContext.formatTime(reads.stream().reduce(respondedAt, Math::max))
-                        : " at " + CauseContext.formatTime(respondedAt));
+                        ? " until " + context.moment(reads.stream().reduce(respondedAt, Math::max))
+                        : " " + context.when(respondedAt));
     }
 
     /**
@@ -88,7 +88,7 @@ final class StaleReadCause {
      * leader; in all other modes it consults the leader and then responds itself.
      */
     private String describeForwardedRead(String leader, Span interval) {
-        String read = context.nodeOf(offending) + " served the read at " + CauseContext.formatTime(offending.end());
+        String read = context.nodeOf(offending) + " served the read " + context.when(offending.end());
         return context.setting("read").equals("default")
                 ? read + " with the response from " + leader + ", the leader of term " + interval.term()
                 : read + " after consulting " + leader + ", which still believed that it led term " + interval.term();
@@ -129,14 +129,13 @@ final class StaleReadCause {
                 .filter(fault -> fault.cuts(old, later.node()) && fault.cuts(later.node(), old))
                 .findFirst()
                 .map(fault -> new Isolation(
-                        old + " was partitioned" + from(old, fault) + " at " + CauseContext.formatTime(fault.start()),
+                        old + " was partitioned" + from(old, fault) + " " + context.when(fault.start()),
                         fault.start()));
         Optional<Isolation> oneWay = context.activeFaults(election)
                 .filter(fault -> fault.cuts(old, later.node()))
                 .findFirst()
                 .map(fault -> new Isolation(
-                        later.node() + " received nothing from " + old + " since "
-                                + CauseContext.formatTime(fault.start()),
+                        later.node() + " received nothing from " + old + " since " + context.moment(fault.start()),
                         fault.start()));
         return both.or(() -> paused(old, election)).or(() -> oneWay);
     }
@@ -169,14 +168,13 @@ final class StaleReadCause {
                         .allMatch(other -> other.equals(node) || fault.cuts(other, node)))
                 .findFirst()
                 .map(fault -> fault.healed() == null || fault.healed() > respondedAt
-                        ? new Isolation(
-                                node + " was partitioned at " + CauseContext.formatTime(fault.start()), fault.start())
+                        ? new Isolation(node + " was partitioned " + context.when(fault.start()), fault.start())
                         : during(node, "partitioned", fault));
         Optional<Isolation> before = partition.or(() -> paused(node, missed));
         return Optional.of(new Cause(
                 Cause.Rule.LOCAL_READ,
-                before.map(cause -> cause.description() + " and then").orElse(node) + " served the read at "
-                        + CauseContext.formatTime(respondedAt)
+                before.map(cause -> cause.description() + " and then").orElse(node) + " served the read "
+                        + context.when(respondedAt)
                         + " from stale local state: " + context.setting("read")
                         + " reads do not consult a quorum.",
                 before.map(Isolation::from).orElse(offending.start())));
@@ -189,11 +187,10 @@ final class StaleReadCause {
                 .map(fault -> during(node, "paused", fault));
     }
 
-    private static Isolation during(String node, String what, FaultPeriod fault) {
+    private Isolation during(String node, String what, FaultPeriod fault) {
         long healed = Objects.requireNonNull(fault.healed());
         return new Isolation(
-                node + " was " + what + " from " + CauseContext.formatTime(fault.start()) + " to "
-                        + CauseContext.formatTime(healed),
+                node + " was " + what + " from " + context.moment(fault.start()) + " to " + context.moment(healed),
                 fault.start());
     }
 

@@ -112,7 +112,7 @@ public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseP
                 "harness", "the run did not finish" + openFault + "; the recorded history has no violations"));
         ProtocolMode mode =
                 info.configuration().get("protocol") instanceof String id ? ProtocolMode.parse(id) : ProtocolMode.AUTO;
-        checkTrace().ifPresent(report -> results.add(report.result(mode)));
+        checkTrace().ifPresent(report -> results.add(report.result(mode, info.timeFormat())));
         results.add(new IncidentLog(directory.incidentsFile()).result());
         return results;
     }

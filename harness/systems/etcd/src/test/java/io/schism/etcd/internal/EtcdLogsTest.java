@@ -2,6 +2,7 @@ package io.schism.etcd.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.base.spi.text.TimeFormat;
 import io.schism.results.spi.logs.NodeEvents;
 import io.schism.results.spi.logtext.LogFormat;
 import io.schism.results.spi.logtext.LogLine;
@@ -57,7 +58,7 @@ class EtcdLogsTest {
         Files.writeString(log.resolveSibling("output.log.times"), skewed.length() + " 2900000 3000000\n");
 
         assertThat(NodeEvents.read(run, Instant.ofEpochSecond(1), new EtcdProvider()))
-                .extracting(event -> event.node() + " " + event.describe())
+                .extracting(event -> event.node() + " " + event.describe(TimeFormat.SECONDS))
                 .containsExactly(
                         "n2 installed a snapshot at 2.000 s (nodes/n2/output.log:1)",
                         "n2 logged 2 failed lease revocations at 4.000 s (nodes/n2/output.log:3)",

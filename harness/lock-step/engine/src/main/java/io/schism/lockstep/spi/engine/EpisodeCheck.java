@@ -1,5 +1,6 @@
 package io.schism.lockstep.spi.engine;
 
+import io.schism.base.spi.text.TimeFormat;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -26,7 +27,7 @@ final class EpisodeCheck {
 
     static Episode of(SteppedCluster cluster, ClusterShape shape, Map<StepKind, Long> steps) throws IOException {
         EpisodeLog log = cluster.log;
-        RaftChecker rules = new RaftChecker();
+        RaftChecker rules = new RaftChecker(TimeFormat.STEPS);
         log.trace.forEach(rules);
         ProtocolReport protocol = rules.report();
         Optional<StoreHistory> ofStore = cluster.store.map(all -> all.history);
@@ -38,7 +39,7 @@ final class EpisodeCheck {
                 .map(ApplicationClients::checker)
                 .or(() -> ofStore.map(StoreHistory::checker))
                 .orElse(Episode.HISTORY_CHECKER);
-        List<CheckResult> parts = new ArrayList<>(List.of(protocol.result(ProtocolMode.AUTO)));
+        List<CheckResult> parts = new ArrayList<>(List.of(protocol.result(ProtocolMode.AUTO, TimeFormat.STEPS)));
         if (cluster.application.isPresent()) {
             parts.add(CombinedChecker.checkSafely(
                     checker, history, Budget.ofDefaults().withThreads(1)));

@@ -3,7 +3,7 @@ package io.schism.lockstep.spi.engine;
 import static io.schism.lockstep.spi.engine.ListAccess.elements;
 import static io.schism.lockstep.spi.engine.ListAccess.isRead;
 
-import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.TimeFormat;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
@@ -57,17 +57,17 @@ record MissedWrites(History history) {
                 .anyMatch(write ->
                         write.index() > earlier.index() && elements(read).containsAll(elements(write)));
         String label = (lost ? Anomaly.LOST_WRITE : Anomaly.STALE_READ).label();
-        String message = "%s: %s returned the writes %s at %s, but %s had %s at %s."
+        String message = "%s: %s returned the writes %s %s, but %s had %s %s."
                 .formatted(
                         label,
                         read.node(),
                         elements(read),
-                        Formats.timestamp(read.time()),
+                        TimeFormat.STEPS.when(read.time()),
                         earlier.node(),
                         isRead(earlier)
                                 ? "returned " + elements(earlier)
                                 : "acknowledged write " + elements(earlier).get(0),
-                        Formats.timestamp(earlier.time()));
+                        TimeFormat.STEPS.when(earlier.time()));
         Map<String, @Nullable Object> details = new LinkedHashMap<>(cycle.details());
         details.putAll(Records.toJson(new Evidence.Label(label)));
         return new Evidence(

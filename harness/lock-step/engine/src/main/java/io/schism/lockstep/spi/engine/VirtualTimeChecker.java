@@ -1,6 +1,6 @@
 package io.schism.lockstep.spi.engine;
 
-import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.TimeFormat;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
@@ -18,8 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 
 /**
  * Checks the history of an episode with the {@link StoreChecker} of real time. That checker measures TTLs, so it sees
@@ -31,7 +29,6 @@ final class VirtualTimeChecker implements Checker {
     private static final StoreChecker STORE = new StoreChecker(Duration.ofSeconds(RequestSource.ENDLESS_TTL));
 
     private static final long STEP_TO_MILLISECOND = 1_000;
-    private static final Pattern TIME = Pattern.compile(" at \\d+\\.\\d{3} s");
 
     private final NavigableMap<Long, Long> readings;
 
@@ -55,25 +52,22 @@ final class VirtualTimeChecker implements Checker {
         List<Operation> timed = original.stream()
                 .map(operation -> operation.withTime(virtual(operation.time())))
                 .toList();
-        CheckResult result = STORE.check(History.of(timed), budget);
+        Map<Long, Long> stepTimes = new HashMap<>();
+        original.forEach(operation -> stepTimes.put(virtual(operation.time()), operation.time()));
+        CheckResult result = STORE.withTimes(time -> TimeFormat.STEPS.at(stepTimes.getOrDefault(time, 0L)))
+                .check(History.of(timed), budget);
         if (result.evidence().isEmpty()) {
             return result;
         }
         Map<Long, Long> times = new HashMap<>();
-        Map<String, String> phrases = new HashMap<>();
-        for (Operation operation : original) {
-            times.put(operation.index(), operation.time());
-            phrases.put(Formats.at(virtual(operation.time())), Formats.at(operation.time()));
-        }
-        UnaryOperator<String> inSteps =
-                text -> TIME.matcher(text).replaceAll(time -> phrases.getOrDefault(time.group(), ""));
+        original.forEach(operation -> times.put(operation.index(), operation.time()));
         Map<Anomaly, Long> proofs = new HashMap<>();
         List<Evidence> evidence = new ArrayList<>();
         for (Evidence found : result.evidence()) {
             Evidence dated = new Evidence(
                     found.anomaly(),
-                    inSteps.apply(found.message()),
-                    inSteps.apply(found.explanation()),
+                    found.message(),
+                    found.explanation(),
                     found.operations().stream()
                             .map(operation -> operation.withTime(times.getOrDefault(operation.index(), 0L)))
                             .toList(),
@@ -86,7 +80,6 @@ final class VirtualTimeChecker implements Checker {
         }
         evidence.sort(Comparator.comparingLong(dated -> dated.time().orElseThrow()));
         return result.withEvidence(evidence)
-                .withReason(inSteps.apply(result.reason()))
                 .withDetails(
                         new CheckResult.FirstViolation(evidence.get(0).time().orElseThrow()));
     }

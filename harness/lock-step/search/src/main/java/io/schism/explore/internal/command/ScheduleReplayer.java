@@ -20,7 +20,6 @@ import io.schism.explore.internal.run.ScheduleReplay;
 import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.schedule.ScheduleFile;
 import io.schism.results.spi.comparison.SideBySide;
-import io.schism.results.spi.report.StepTimes;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
@@ -212,7 +211,7 @@ public final class ScheduleReplayer implements Replayer {
                         .ifPresent(bug -> output.row("known", bug.withCaveat(bug.id(), version) + ": " + bug.reason()));
             } else if (result.episode().isPresent()) {
                 CheckResult protocol = result.episode().get().result().parts().get(0);
-                output.row("rules", StepTimes.inSteps(protocol.reason()));
+                output.row("rules", protocol.reason());
             }
             result.divergence().ifPresent(divergence -> output.row("differs", divergence.description()));
             output.command(

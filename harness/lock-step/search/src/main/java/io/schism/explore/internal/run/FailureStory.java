@@ -8,7 +8,6 @@ import io.schism.checkers.spi.raft.RaftRule;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.schedule.ClusterShape;
-import io.schism.results.spi.report.StepTimes;
 import io.schism.results.spi.result.Opening;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
@@ -30,7 +29,7 @@ public record FailureStory(String violation, Optional<String> rule, List<String>
 
     /** Returns the opening of a run, whose reason is the violation of its story if it has one. */
     public static Opening opening(RunVerdict verdict, Optional<FailureStory> story) {
-        Opening opening = Opening.of(verdict).map(StepTimes::inSteps);
+        Opening opening = Opening.of(verdict);
         return story.map(found -> opening.withReason(found.violation())).orElse(opening);
     }
 
@@ -68,7 +67,7 @@ public record FailureStory(String violation, Optional<String> rule, List<String>
     }
 
     private static String violation(Episode episode, Failure failure) {
-        String message = StepTimes.inSteps(failure.message());
+        String message = failure.message();
         return episode.checker() instanceof ApplicationChecker checker
                         && checker.application().system() instanceof ApplicationProvider system
                 ? UnsyncedFiles.hint(system, episode.powerFailures(), failure)

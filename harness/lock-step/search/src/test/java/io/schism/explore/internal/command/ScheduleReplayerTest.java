@@ -8,7 +8,6 @@ import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.lockstep.toy.ToyStore;
-import io.schism.results.spi.report.StepTimes;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
@@ -18,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -91,18 +91,37 @@ class ScheduleReplayerTest {
                         .replaceAll(" +", " "))
                 .startsWith(lead);
         assertThat(RunStore.open(run).readFailures())
-                .anyMatch(failure -> StepTimes.inSteps(failure.message()).equals(lead));
+                .anyMatch(failure -> failure.message().equals(lead));
         assertThat(report).contains("<p class=\"reason\">" + lead);
         assertThat(Files.readString(run.resolve("summary.md")).replace("\\", ""))
                 .contains("**Result:** " + start);
     }
 
+    @Test
+    void theReportKeepsAPathThatLooksLikeATime() throws IOException {
+        Path schedule = Files.writeString(
+                directory.resolve("lost.schedule"),
+                "system toy-store\ncluster voters=1\nset flaw=amnesia\nwrite n1\ncrash n1\nread n1\n");
+
+        Path run = play(schedule, Baseline.EMPTY, directory.resolve("pause at 1.5 s"))
+                .directory()
+                .orElseThrow();
+
+        assertThat(Files.readString(run.resolve("report.html")))
+                .contains("pause at 1.5 s/")
+                .doesNotContain("pause in step");
+    }
+
     private Replayer.Trial play(Path schedule, Baseline baseline) {
+        return play(schedule, baseline, directory);
+    }
+
+    private Replayer.Trial play(Path schedule, Baseline baseline, Path runs) {
         Plugins plugins = Plugins.load(getClass().getClassLoader(), List.of(new ToyStore()));
         TestSpec overrides = TestSpec.EMPTY.with(TestKey.TARGET_NAME, "toy");
         return Replayer.open(
                         schedule,
-                        new Replayer.Options(plugins, List.of(), overrides, baseline, List.of(), directory, List.of()))
+                        new Replayer.Options(plugins, List.of(), overrides, baseline, List.of(), runs, List.of()))
                 .play(Optional.empty());
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.system.SystemOptions;
 import io.schism.checkers.Anomaly;
+import io.schism.checkers.Evidence;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.Verdict;
 import io.schism.explore.internal.search.RandomSearch.Hit;
@@ -62,6 +63,14 @@ class StoreEpisodeTest {
         assertThat(play(flaw, STEPS).violations())
                 .contains(new Occurrence(step, Anomaly.of(anomaly)))
                 .allMatch(found -> found.step() >= step);
+    }
+
+    @Test
+    void keepsAValueThatLooksLikeATime() throws IOException {
+        Episode episode = play("gap", STEPS.replace("v1", "lunch at 1.500 s"));
+
+        assertThat(episode.result().allEvidence().map(Evidence::message))
+                .anySatisfy(message -> assertThat(message).contains("a=lunch at 1.500 s,"));
     }
 
     @Test
@@ -178,7 +187,7 @@ class StoreEpisodeTest {
 
     @Test
     void measuresATtlOnTheClockAndNamesTheStep() throws IOException {
-        assertThat(play("unrenewed", STEPS).result().reason()).contains("at 10.000 s", "at least 2.00 s of its TTL");
+        assertThat(play("unrenewed", STEPS).result().reason()).contains("in step 10", "at least 2.00 s of its TTL");
     }
 
     @Test

@@ -126,7 +126,10 @@ public final class LeaseExpiryCause {
         }
         return Optional.ofNullable(last)
                 .filter(event -> survives(suspect, event.time()) && endedSoonAfter(event.time()))
-                .map(event -> cause(suspect, " It was still revoking leases afterwards: it " + event.describe() + "."));
+                .map(event -> cause(
+                        suspect,
+                        " It was still revoking leases afterwards: it "
+                                + event.describe(context.run().info().timeFormat()) + "."));
     }
 
     private Optional<Cause> justReplaced(Suspect suspect) {
@@ -161,14 +164,14 @@ public final class LeaseExpiryCause {
         return new Cause(
                 rule(suspect, faults),
                 node + " believed that it led term " + suspect.old.span().term() + " until "
-                        + CauseContext.formatTime(suspect.steppedDown)
-                        + "; by the keep-alives that it had served, the lease was due at "
-                        + CauseContext.formatTime(suspect.expiry) + "." + logged + " " + suspect.next.node()
+                        + context.moment(suspect.steppedDown)
+                        + "; by the keep-alives that it had served, the lease was due "
+                        + context.when(suspect.expiry) + "." + logged + " " + suspect.next.node()
                         + " led term "
-                        + suspect.next.span().term() + " from " + CauseContext.formatTime(replaced)
-                        + ". The lease was renewed at "
-                        + CauseContext.formatTime(lastRenewal().acknowledged())
-                        + " and was gone at " + CauseContext.formatTime(observed) + ".",
+                        + suspect.next.span().term() + " from " + context.moment(replaced)
+                        + ". The lease was renewed "
+                        + context.when(lastRenewal().acknowledged())
+                        + " and was gone " + context.when(observed) + ".",
                 Math.min(replaced, suspect.expiry),
                 List.of(node));
     }

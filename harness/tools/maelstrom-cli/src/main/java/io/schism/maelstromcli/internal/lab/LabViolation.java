@@ -1,6 +1,7 @@
 package io.schism.maelstromcli.internal.lab;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.TimeFormat;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
@@ -52,15 +53,17 @@ public record LabViolation(
     }
 
     CheckResult result() {
-        String explanation =
-                statement + steps.stream().map(step -> "\n" + step.describe()).collect(Collectors.joining());
+        String explanation = statement
+                + steps.stream()
+                        .map(step -> "\n" + step.describe(TimeFormat.SECONDS))
+                        .collect(Collectors.joining());
         Evidence evidence = new Evidence(
                 anomaly,
                 reason(),
                 explanation,
                 List.of(),
                 new Evidence.Label(label),
-                steps.isEmpty() ? null : SequenceDiagram.svg(steps));
+                steps.isEmpty() ? null : SequenceDiagram.svg(steps, TimeFormat.SECONDS));
         return CheckResult.invalid(anomaly.id(), reason(), Map.of(), List.of(evidence.withTime(time)))
                 .withDetails(new CheckResult.FirstViolation(time));
     }

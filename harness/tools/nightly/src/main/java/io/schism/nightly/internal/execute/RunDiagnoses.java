@@ -93,7 +93,7 @@ final class RunDiagnoses {
         return new ListedFailure(
                 rule,
                 1,
-                found.describe(),
+                found.describe(info.timeFormat()),
                 "",
                 0,
                 List.of(),
