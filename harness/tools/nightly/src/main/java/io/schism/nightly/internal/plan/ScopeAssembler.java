@@ -48,6 +48,8 @@ public final class ScopeAssembler {
                         && MatrixFile.of(matrix.plugins(), earlier).definesSameCampaign(matrix)) {
                     return sum(CampaignTarget.read(earlier.path()), runs, List.of()).items().stream()
                             .filter(item -> item.kind() == Kind.CHECK && !item.isRuledOut())
+                            // Only a search shows that lock-step works.
+                            .filter(item -> !item.isGap() || !item.id().equals(CheckKind.LOCK_STEP.id()))
                             .collect(Collectors.toMap(ScopeAssembler::keyOf, item -> earlier.name(), (a, b) -> a));
                 }
             } catch (RunStoreException | InputException unreadable) {

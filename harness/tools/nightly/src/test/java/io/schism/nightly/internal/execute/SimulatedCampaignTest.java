@@ -133,9 +133,13 @@ class SimulatedCampaignTest {
         CampaignReport report = campaign.run(call -> List.of());
 
         assertStatus("valid", report);
-        String line = "available on some targets: power; without power, a missing fsync can go unnoticed";
-        assertThat(List.of(campaign.lines, report.consoleLines()))
-                .allSatisfy(lines -> assertThat(String.join("\n", lines)).containsOnlyOnce(line));
+        assertThat(campaign.lines)
+                .containsOnlyOnce("not available: disk faults on " + SimulatedCampaign.TARGET + " (no FUSE)");
+        assertThat(report.consoleLines())
+                .contains("  Disk faults (no FUSE).")
+                .last()
+                .asString()
+                .startsWith("VALID without disk faults  ");
         assertThat(report.html()).contains("no FUSE");
     }
 
