@@ -207,8 +207,8 @@ final class ExploreOutput {
         }
         List<String> missed = new ArrayList<>();
         totals.firstGap()
-                .ifPresent(gap -> missed.add("the rules in " + Formats.count(totals.partlyChecked(), "episode") + " ("
-                        + gap.replaceFirst("^after [^,]*, ", "") + ")"));
+                .ifPresent(gap -> missed.add("the rules in " + Formats.count(totals.partlyChecked(), "episode")
+                        + " (in the first: " + gap + ")"));
         missed.addAll(Tolerance.describe(totals.tolerated()));
         output.row("skipped", String.join("; ", missed));
     }
