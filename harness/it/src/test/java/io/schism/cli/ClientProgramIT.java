@@ -70,7 +70,10 @@ class ClientProgramIT {
     void followsTheDeclarationAndSetsUpOnce() throws IOException {
         CommandRun run = runScript("[{\"name\":\"counter\",\"consistency\":\"eventual\"},{\"name\":\"set\"}]");
 
-        assertThat(run.out()).as(run.err()).contains("VALID  counter on custom", "required: eventual");
+        assertThat(run.out())
+                .as(run.err())
+                .containsPattern("\nVALID( without .*)?  counter on custom")
+                .contains("required: eventual");
         assertThat(run.exit()).isZero();
         assertThat(Files.readAllLines(directory.resolve("setups"))).hasSize(2);
         CommandRun again =

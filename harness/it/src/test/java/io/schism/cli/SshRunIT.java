@@ -26,7 +26,7 @@ class SshRunIT {
             String before = machines.snapshot("m1");
 
             assertThat(schism(machines, run + " --set read=serializable")).contains("INVALID  register on etcd");
-            assertThat(schism(machines, run)).contains("\nVALID  register on etcd");
+            assertThat(schism(machines, run)).containsPattern("\nVALID( without .*)?  register on etcd");
             assertThat(machines.snapshot("m1")).isEqualTo(before);
         }
     }

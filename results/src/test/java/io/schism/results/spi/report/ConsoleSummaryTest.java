@@ -252,6 +252,21 @@ class ConsoleSummaryTest {
         assertThat(summaryWith(findings)).contains("n1 voted twice", "--protocol advisory");
     }
 
+    @Test
+    void bannerExcusesAKnownRaftBugOnlyIfNothingElseFailed() {
+        CheckResult known = new ProtocolReport(
+                        9, 9, 1, 0, Map.of(), 0, List.of(finding(Optional.of("bug"))), List.of(), List.of())
+                .result(ProtocolMode.ADVISORY);
+        CheckResult lost = CheckResult.invalid("set", "3 was lost", Map.of(), List.of());
+
+        assertThat(reportOf(known)).contains("On its own, it does not fail the run");
+        assertThat(reportOf(lost, known)).contains("id=\"protocol\"").doesNotContain("On its own");
+    }
+
+    private static String reportOf(CheckResult... parts) {
+        return Report.html(SampleRuns.empty().with(CheckResult.compose("run", List.of(parts)), List.of()), "r");
+    }
+
     private static Finding finding(Optional<String> bug) {
         Map<String, Object> stored = new HashMap<>(Map.of("rule", "one-vote-per-term", "statement", "", "count", 1L));
         stored.put("message", "n1 voted twice");

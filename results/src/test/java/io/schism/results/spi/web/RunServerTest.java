@@ -9,7 +9,10 @@ import io.schism.results.spi.report.Report;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
+import io.schism.results.spi.verdict.Decision;
+import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.RunVerdict;
+import io.schism.results.spi.verdict.Status;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -136,6 +139,17 @@ class RunServerTest {
         assertThat(get("/runs/" + place + "/runs/store/1/report.html")).contains("text/html");
         assertThat(get("/runs/" + place + "/runs/store/1/nodes/report.html")).contains("text/plain");
         assertThat(get("/runs/" + place + "/part-1/runs/store/2/report.html")).contains("text/html");
+    }
+
+    @Test
+    void listsAnAcceptedViolationWithoutAGreenChip() throws IOException {
+        RunRecord run = SampleRuns.invalid(300);
+        Decision accepted = new Decision("bug", Status.ACCEPTED, "", Failure.in(run.result()), false);
+        RunStore.at(directory.resolve("runs"))
+                .create(run.info())
+                .writeVerdict(RunVerdict.of(run.result(), List.of(accepted), false), List.of());
+
+        assertThat(get("/")).contains("chip unknown\">? accepted<");
     }
 
     @Test

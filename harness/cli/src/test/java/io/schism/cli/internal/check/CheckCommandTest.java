@@ -8,6 +8,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.spi.stats.StatisticsMetrics;
 import io.schism.checkers.spi.stats.UnexpectedErrors;
 import io.schism.cli.CommandRun;
+import io.schism.cli.Main;
 import io.schism.results.spi.run.Incident;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.store.JsonLines;
@@ -15,6 +16,7 @@ import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.workloads.Workload;
 import io.schism.workloads.spi.catalog.Workloads;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,6 +27,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -466,5 +470,23 @@ class CheckCommandTest {
         RunStore.open(run).writeVerdict(RunVerdict.of(CheckResult.unknown("run", "stopped early")), List.of(note));
 
         assertThat(CommandRun.of("check", run.toString()).out()).contains(note);
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void doesNotPassIfItsOutputIsLost() throws Exception {
+        Process check = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Main.class.getName(),
+                        "check",
+                        "--json",
+                        validFile.toString())
+                .redirectOutput(new File("/dev/full"))
+                .start();
+
+        assertThat(check.getErrorStream()).asString(StandardCharsets.UTF_8).contains("cannot write to standard output");
+        assertThat(check.waitFor()).isEqualTo(70);
     }
 }
