@@ -68,6 +68,10 @@ class RecomputedSummaryTest {
     void everyNumberInTheSummaryMatches() {
         String summary = ConsoleSummary.of(record(measure()), "run", false);
         List<Double> expected = new ArrayList<>();
+        // The summary names two of the conditions that did not occur, and counts the others.
+        add(
+                expected,
+                naive.coverage().values().stream().filter(count -> count == 0).count() - 2);
         long ok = naive.count("read|write", "ok");
         long precondition = naive.count("read|write", "precondition");
         long unavailable = naive.count("read|write", "unavailable");
@@ -89,14 +93,10 @@ class RecomputedSummaryTest {
                 naive.verified(),
                 naive.events("healed").size());
         naive.families().values().forEach(count -> add(expected, count));
-        // The summary names two of the conditions that did not occur, and counts the others.
-        add(
-                expected,
-                naive.coverage().values().stream().filter(count -> count == 0).count() - 2);
 
         // A number with an optional unit; durations are converted to seconds.
         Matcher printed = Pattern.compile("(?<![\\w.])(\\d[\\d,]*(?:\\.(\\d+))?)( ms| µs)?")
-                .matcher(summary.substring(summary.indexOf("\nload"), summary.indexOf("\nreport")));
+                .matcher(summary.substring(summary.indexOf("\nscope"), summary.indexOf("\nreport")));
         for (double value : expected) {
             assertThat(printed.find()).as(summary).isTrue();
             double unit = printed.group(3) == null ? 1 : printed.group(3).equals(" ms") ? 1e-3 : 1e-6;
