@@ -1,8 +1,6 @@
 package io.schism.results.spi.result;
 
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.check.Harm;
-import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.results.spi.verdict.Status;
 import java.util.List;
@@ -30,10 +28,15 @@ public record Result(Verdict verdict, String reason, List<Finding> findings, Sco
         List<Finding> findings = run.decisions().isEmpty()
                 ? run.failures().stream()
                         .map(failure -> new Finding(
-                                "", target, Status.NEW, harm(failure, run), List.of(failure), Optional.empty()))
+                                "",
+                                target,
+                                Status.NEW,
+                                Finding.harmOf(failure, run.result()),
+                                List.of(failure),
+                                Optional.empty()))
                         .toList()
                 : run.decisions().stream()
-                        .map(decision -> Finding.of(decision, target, harm(decision.failure(), run)))
+                        .map(decision -> Finding.of(decision, target, Finding.harmOf(decision.failure(), run.result())))
                         .toList();
         return new Result(run.verdict(), run.reason(), findings, RunScope.of(run.result()));
     }
@@ -41,10 +44,6 @@ public record Result(Verdict verdict, String reason, List<Finding> findings, Sco
     /** Returns the result of one run for its own outputs, which name the target themselves. */
     public static Result of(RunVerdict run) {
         return of(run, new TestTarget("", "", "", false));
-    }
-
-    private static Harm harm(Failure failure, RunVerdict run) {
-        return failure.evidenceIn(run.result()).map(Harm::of).orElseGet(() -> Harm.of(failure.anomaly()));
     }
 
     /** Returns the id of the verdict, or {@code accepted} if it is valid although there are findings. */

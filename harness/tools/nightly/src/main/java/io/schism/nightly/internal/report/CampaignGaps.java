@@ -72,7 +72,7 @@ final class CampaignGaps {
     /** Says how much of the plan is missing, and gives all unavailable faults one reason. */
     private static ScopeItem summarized(ScopeItem gap, Scope scope) {
         if (gap.kind() == Kind.FAULT && gap.cause() == Cause.TARGET && !gap.preventsValid()) {
-            return gap.because(Cause.TARGET, "not available; the report says why");
+            return gap.because(Cause.TARGET, "not available");
         }
         if ((gap.kind() != Kind.WORKLOAD && gap.kind() != Kind.FAULT)
                 || gap.omission().isPresent()) {

@@ -255,9 +255,7 @@ public final class CampaignReport {
         List<String> gaps = CampaignGaps.of(scope.tested(), runs);
         return gaps.size() <= most + 1
                 ? gaps
-                : Stream.concat(
-                                gaps.stream().limit(most),
-                                Stream.of(gaps.size() - most + " smaller gaps, which the report lists"))
+                : Stream.concat(gaps.stream().limit(most), Stream.of(gaps.size() - most + " smaller gaps"))
                         .toList();
     }
 

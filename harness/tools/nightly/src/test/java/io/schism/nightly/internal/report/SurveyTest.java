@@ -352,7 +352,7 @@ class SurveyTest {
 
         assertThat(report().html())
                 .contains("Open a row", "schism replay --list reads")
-                .doesNotContain("docs/reference");
+                .doesNotContain("docs/reference", "the report lists", "the report says");
     }
 
     @Test
