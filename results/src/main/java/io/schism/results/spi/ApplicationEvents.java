@@ -27,7 +27,7 @@ public record ApplicationEvents(List<Event> events) {
     /** The family under which {@code faults.jsonl} lists the faults on instances. They are no faults of the cluster. */
     public static final String FAULT_FAMILY = "application-instance";
 
-    private static final int MAX_DESCRIBED = 8;
+    private static final int MAX_DESCRIBED = 12;
     private static final int MAX_BEFORE_FAULT = 3;
     private static final int MAX_DESCRIBED_FAULTS = 3;
 
