@@ -391,7 +391,7 @@ public final class Campaign {
     private CampaignReport report(EarlierCampaigns earlier, String missing, boolean resumable) {
         CampaignReport report = new CampaignReport(campaignDirectory, earlier, scope(missing), gate);
         disk.retryIfFull(time, () -> {
-            campaignDirectory.write(report);
+            report.write();
             share(missing, resumable).write(campaignDirectory);
         });
         return report;

@@ -106,10 +106,14 @@ final class CampaignShrinker {
         if (schism.isEmpty()) {
             return; // unlike a run, a trial cannot be simulated: it needs a command that starts Schism
         }
-        CampaignFindings findings = CampaignFindings.knownTo(campaignDirectory, report.gate());
-        List<Map.Entry<String, CampaignRun>> kinds = report.toShrink().entrySet().stream()
+        CampaignFindings findings =
+                CampaignFindings.knownTo(campaignDirectory, report.assessed().gate());
+        List<Map.Entry<String, CampaignRun>> kinds = report.assessed().toShrink().entrySet().stream()
                 .filter(kind -> !shrunk.contains(kind.getKey())
-                        && !findings.isShrunkElsewhere(kind.getKey(), campaignDirectory.runs(), report.gate()))
+                        && !findings.isShrunkElsewhere(
+                                kind.getKey(),
+                                campaignDirectory.runs(),
+                                report.assessed().gate()))
                 .toList();
         for (int i = 0; i < kinds.size() && !time.stopped(); i++) {
             vacate.run();

@@ -8,9 +8,9 @@ import io.schism.nemesis.Polling;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Kind;
 import io.schism.nightly.internal.kubernetes.PodProtocol.Message;
 import io.schism.nightly.internal.report.CampaignDirectory;
-import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.report.CampaignRun;
 import io.schism.nightly.internal.report.EarlierCampaigns;
+import io.schism.nightly.internal.report.RunLinks;
 import io.schism.nightly.internal.shard.RemoteShards;
 import io.schism.nightly.internal.shard.ShardFiles;
 import io.schism.results.spi.report.CommandLine;
@@ -142,7 +142,7 @@ final class ShardClient {
                 "--keep=" + Math.max(1, Math.min(MAX_MEGABYTES, keep / 1_000_000)) + "MB",
                 "--no-summary");
         // The pod's reports are read here, so their commands name this machine's launcher and files.
-        String merged = CampaignReport.fromWorkingDirectory(shards.merged(number));
+        String merged = RunLinks.fromWorkingDirectory(shards.merged(number));
         PathAliases paths = command.aliases(Map.of(PodDirectory.campaign(name()), merged));
         arguments.addAll(0, List.of(paths.jvmOption(), "-Dschism.launcher=" + CommandLine.launcher(), "--"));
         wire.send(Kind.START, arguments.toArray());

@@ -40,7 +40,7 @@ public final class CampaignDirectory {
     private static final String RUNS_FILE = "campaign.jsonl";
     static final String PAGE = "campaign.html";
 
-    /** The names of the files that {@link #write(CampaignReport)} derives from the runs. */
+    /** The names of the files that a campaign's report derives from the runs. */
     public static final Set<String> REPORTS = Set.of(PAGE, "summary.md", "junit.xml", "summary.json", "metrics.prom");
 
     /** The directory, within that of a run, of the replays that compare it with a reference. */
@@ -278,14 +278,5 @@ public final class CampaignDirectory {
             throw new RunStoreException("cannot create", path, e);
         }
         AtomicFile.write(path.resolve(name), content);
-    }
-
-    /** Writes the HTML report and the files for CI and monitoring. */
-    public void write(CampaignReport report) {
-        write(PAGE, report.html());
-        write("summary.md", CampaignExports.markdown(report));
-        write("junit.xml", CampaignJunit.of(report));
-        write("summary.json", CampaignExports.json(report));
-        write("metrics.prom", CampaignExports.prometheus(report));
     }
 }

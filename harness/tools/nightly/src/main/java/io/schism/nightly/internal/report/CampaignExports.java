@@ -39,8 +39,9 @@ final class CampaignExports {
 
     /** Returns a summary in GitHub-flavoured Markdown. */
     static String markdown(CampaignReport campaign) {
+        CampaignAssessment assessed = campaign.assessed();
         StringBuilder text = new StringBuilder(
-                OpeningText.markdown(campaign.opening(), "Nightly campaign " + campaign.name()) + "\n");
+                OpeningText.markdown(campaign.opening(), "Nightly campaign " + assessed.name()) + "\n");
         if (!campaign.results().isEmpty()) {
             text.append("\n| result | verdict | reason |\n| --- | --- | --- |\n");
         }
@@ -52,16 +53,16 @@ final class CampaignExports {
         overview.further()
                 .forEach(answer -> text.append("\n<details><summary>" + answer.heading() + ": "
                         + answer.rows().size() + "</summary>\n" + markdown(answer) + "\n</details>\n"));
-        campaign.rejected().forEach(kind -> text.append(markdownCard(kind)));
-        campaign.changes().forEach(change -> text.append(markdownAnswers(change)));
-        campaign.fixed().forEach(fixed -> text.append("\nFixed: " + MarkdownText.escape(fixed.describe()) + ".\n"));
-        campaign.accepted()
+        assessed.rejected().forEach(kind -> text.append(markdownCard(kind)));
+        assessed.changes().forEach(change -> text.append(markdownAnswers(change)));
+        assessed.fixed().forEach(fixed -> text.append("\nFixed: " + MarkdownText.escape(fixed.describe()) + ".\n"));
+        assessed.accepted()
                 .forEach(kind -> text.append("\nAccepted: "
                         + MarkdownText.escape(kind.id() + " " + kind.heading() + ", " + kind.frequency()) + ".\n"));
-        campaign.staleEntries()
+        assessed.staleEntries()
                 .forEach(entry -> text.append(
                         "\n" + MarkdownText.escape("Baseline entry " + entry.id() + " " + entry.note()) + ".\n"));
-        campaign.completeness()
+        assessed.completeness()
                 .groups()
                 .forEach(group -> text.append("\nInconclusive: " + MarkdownText.escape(group.describe()) + "\n"));
         if (!campaign.passing().isEmpty()) {
@@ -70,7 +71,7 @@ final class CampaignExports {
                     .forEach(line -> text.append("| %s on %s | %s |\n"
                             .formatted(line.workload(), MarkdownText.escape(line.target()), line.passed())));
         }
-        campaign.scope().references().forEach(line -> text.append("\n" + MarkdownText.escape(line) + ".\n"));
+        assessed.scope().references().forEach(line -> text.append("\n" + MarkdownText.escape(line) + ".\n"));
         return text.toString();
     }
 
@@ -155,8 +156,9 @@ final class CampaignExports {
      * last lines stay on the screen, so the details come first.
      */
     static List<String> console(CampaignReport campaign) {
+        CampaignAssessment assessed = campaign.assessed();
         List<String> lines = new ArrayList<>();
-        for (FindingCard kind : campaign.rejected()) {
+        for (FindingCard kind : assessed.rejected()) {
             lines.add(kind.title());
             lines.addAll(campaign.consoleCard(kind).lines());
             kind.sideBySide().ifPresent(builds -> lines.addAll(builds.lines()));
@@ -171,20 +173,20 @@ final class CampaignExports {
             lines.add("accept  " + kind.acceptCommand());
             lines.add("");
         }
-        campaign.changes().forEach(change -> listAnswers(change, lines));
+        assessed.changes().forEach(change -> listAnswers(change, lines));
         int notesFrom = lines.size();
-        for (CauseView cause : campaign.unclassified()) {
+        for (CauseView cause : assessed.unclassified()) {
             lines.add("UNDECIDED  " + cause.id() + ": " + cause.lead().rate() + "; "
                     + cause.lead().evidence());
             lines.add("        " + cause.lead().command());
         }
-        campaign.fixed().forEach(fixed -> lines.add("FIXED  " + fixed.describe()));
-        campaign.accepted()
+        assessed.fixed().forEach(fixed -> lines.add("FIXED  " + fixed.describe()));
+        assessed.accepted()
                 .forEach(kind -> lines.add("accepted  " + kind.withCaveat(kind.id()) + "  " + kind.heading() + ", "
                         + Formats.count(kind.occurrences().violations(), "violation") + " in "
                         + Formats.count(kind.occurrences().times(), "run")));
-        campaign.staleEntries().forEach(entry -> lines.add("baseline  " + entry.id() + " " + entry.note()));
-        campaign.completeness().groups().forEach(group -> lines.add("inconclusive  " + group.describe()));
+        assessed.staleEntries().forEach(entry -> lines.add("baseline  " + entry.id() + " " + entry.note()));
+        assessed.completeness().groups().forEach(group -> lines.add("inconclusive  " + group.describe()));
         if (lines.size() > notesFrom) {
             lines.add("");
         }
@@ -198,7 +200,8 @@ final class CampaignExports {
 
     /** Returns {@code summary.json}. */
     static String json(CampaignReport campaign) {
-        List<FailureSummary> failures = campaign.kinds().stream()
+        CampaignAssessment assessed = campaign.assessed();
+        List<FailureSummary> failures = assessed.kinds().stream()
                 .map(kind -> new FailureSummary(
                         new FailureIdentity(
                                 kind.id(),
@@ -219,24 +222,24 @@ final class CampaignExports {
         return Json.indented(SUMMARY.write(new Summary(
                         campaign.status(),
                         campaign.reason(),
-                        campaign.name(),
-                        campaign.assessment(),
-                        campaign.scope().references(),
-                        CampaignMetrics.episodes(campaign.runs()),
-                        campaign.survey().firstOn(),
-                        campaign.changes(),
+                        assessed.name(),
+                        assessed.assessment(),
+                        assessed.scope().references(),
+                        CampaignMetrics.episodes(assessed.runs()),
+                        assessed.survey().firstOn(),
+                        assessed.changes(),
                         new FailureLists(
                                 failures,
-                                campaign.survey().causes(),
-                                campaign.unclassified(),
-                                campaign.fixed(),
-                                campaign.staleEntries()),
+                                assessed.survey().causes(),
+                                assessed.unclassified(),
+                                assessed.fixed(),
+                                assessed.staleEntries()),
                         new UntestedWork(
-                                campaign.completeness().groups(),
-                                campaign.scope().omitted(),
-                                campaign.scope().leftOut(),
-                                campaign.scope().lostNodes(),
-                                campaign.scope().tested().items().stream()
+                                assessed.completeness().groups(),
+                                assessed.scope().omitted(),
+                                assessed.scope().leftOut(),
+                                assessed.scope().lostNodes(),
+                                assessed.scope().tested().items().stream()
                                         .map(CampaignExports::stored)
                                         .toList()))))
                 + "\n";
@@ -259,7 +262,7 @@ final class CampaignExports {
             List<CauseView> old,
             List<CauseView> undecided,
             List<EarlierCampaigns.Fixed> fixed,
-            List<CampaignReport.StaleEntry> staleEntries) {}
+            List<CampaignAssessment.StaleEntry> staleEntries) {}
 
     private record UntestedWork(
             List<Completeness.Group> inconclusive,
@@ -303,50 +306,51 @@ final class CampaignExports {
      * @see <a href="https://prometheus.io/docs/instrumenting/exposition_formats/">Exposition formats</a>
      */
     static String prometheus(CampaignReport campaign) {
+        CampaignAssessment assessed = campaign.assessed();
         StringBuilder text = new StringBuilder();
         metric(text, "verdict", "Verdict of the campaign: 0 valid, 1 invalid, 2 unknown.");
         int verdict = VERDICT_VALUES.indexOf(campaign.verdict().id());
         text.append("schism_campaign_verdict ").append(verdict).append('\n');
         metric(text, "runs", "Runs by verdict; failed means that the run ended without a verdict.");
-        Map<String, Long> runsByVerdict = campaign.runs().stream()
+        Map<String, Long> runsByVerdict = assessed.runs().stream()
                 .collect(Collectors.groupingBy(CampaignRun::status, TreeMap::new, Collectors.counting()));
         runsByVerdict.forEach(
                 (word, runs) -> text.append("schism_campaign_runs{verdict=\"%s\"} %d\n".formatted(word, runs)));
         metric(text, "result", "Verdict of each separate result: 0 valid, 1 invalid, 2 unknown.");
-        campaign.assessment()
+        assessed.assessment()
                 .rows()
                 .forEach(row -> text.append("schism_campaign_result{result=\"%s\"} %d\n"
                         .formatted(row.name(), VERDICT_VALUES.indexOf(row.verdict()))));
         metric(text, "failure_kinds", "Kinds of failure by status; all but the accepted ones fail the campaign.");
         for (String status : List.of("new", "ongoing", "expired", "undecided", "accepted")) {
-            long kinds = campaign.kinds().stream()
+            long kinds = assessed.kinds().stream()
                     .filter(kind -> kind.status().equals(status))
                     .count();
             text.append("schism_campaign_failure_kinds{status=\"%s\"} %d\n".formatted(status, kinds));
         }
         metric(text, "upstream_bugs", "Known bugs that the reference build has too.");
         text.append(
-                "schism_campaign_upstream_bugs %d\n".formatted(campaign.survey().knownBugs()));
+                "schism_campaign_upstream_bugs %d\n".formatted(assessed.survey().knownBugs()));
         metric(
                 text,
                 "unexplained_old_failures",
                 "Kinds of failure that the reference has too, and that no known bug explains.");
         text.append("schism_campaign_unexplained_old_failures %d\n"
-                .formatted(campaign.survey().unexplained()));
+                .formatted(assessed.survey().unexplained()));
         metric(text, "new_harm", "Causes of old failures that harmed a client as no earlier campaign saw.");
         text.append("schism_campaign_new_harm %d\n"
-                .formatted(campaign.survey().newHarm().size()));
+                .formatted(assessed.survey().newHarm().size()));
         metric(text, "retries", "Attempts that repeated an inconclusive one.");
         text.append(
-                "schism_campaign_retries %d\n".formatted(campaign.completeness().retries()));
+                "schism_campaign_retries %d\n".formatted(assessed.completeness().retries()));
         metric(text, "inconclusive_attempts", "Inconclusive attempts by reason, whether or not they were retried.");
-        campaign.completeness()
+        assessed.completeness()
                 .groups()
                 .forEach(group -> text.append("schism_campaign_inconclusive_attempts{reason=\"%s\"} %d\n"
                         .formatted(label(group.reason()), group.count())));
         metric(text, "canary_detected", "1 if the canary's seeded bug was detected, otherwise 0.");
         text.append("schism_campaign_canary_detected ")
-                .append(campaign.completeness().canaryDetected() ? 1 : 0)
+                .append(assessed.completeness().canaryDetected() ? 1 : 0)
                 .append('\n');
         return text.toString();
     }

@@ -42,25 +42,27 @@ final class CampaignJunit {
         List<Case> cases = new ArrayList<>();
         cases.add(whole(
                 "campaign completed",
-                campaign.completeness().shortfall(),
+                campaign.assessed().completeness().shortfall(),
                 CaseStatus.ERROR,
-                OpeningText.junit(campaign.opening(), "Nightly campaign " + campaign.name())));
-        Map<String, List<CampaignRun>> groups = campaign.runs().stream()
+                OpeningText.junit(
+                        campaign.opening(),
+                        "Nightly campaign " + campaign.assessed().name())));
+        Map<String, List<CampaignRun>> groups = campaign.assessed().runs().stream()
                 .collect(Collectors.groupingBy(
                         run -> group(run) + " " + run.workload(), TreeMap::new, Collectors.toList()));
         for (List<CampaignRun> runs : groups.values()) {
             Duration time = runs.stream().map(CampaignRun::duration).reduce(Duration.ZERO, Duration::plus);
             cases.add(failures("safety", runs, time, failure -> !failure.exceedsLimit()));
-            if (runs.stream().anyMatch(CampaignReport::hasLimits)) {
+            if (runs.stream().anyMatch(CampaignAssessment::hasLimits)) {
                 cases.add(failures("limits", runs, Duration.ZERO, Failure::exceedsLimit));
             }
             cases.add(completeness(runs));
         }
-        cases.add(whole("canary", campaign.completeness().canaryProblem(), CaseStatus.ERROR));
-        if (campaign.gate().failsOnNewHarm()) {
+        cases.add(whole("canary", campaign.assessed().completeness().canaryProblem(), CaseStatus.ERROR));
+        if (campaign.assessed().gate().failsOnNewHarm()) {
             cases.add(newHarm());
         }
-        List<CampaignRun> failedCanaries = campaign.kinds().stream()
+        List<CampaignRun> failedCanaries = campaign.assessed().kinds().stream()
                 .map(FindingCard::representative)
                 .filter(CampaignRun::canary)
                 .distinct()
@@ -72,11 +74,11 @@ final class CampaignJunit {
     }
 
     private Case failures(String result, List<CampaignRun> runs, Duration time, Predicate<Failure> selected) {
-        Gate gate = campaign.gate();
+        Gate gate = campaign.assessed().gate();
         List<String> rejected = new ArrayList<>();
         List<CampaignRun> failing = new ArrayList<>();
         StringBuilder text = new StringBuilder();
-        for (FindingCard kind : campaign.rejected()) {
+        for (FindingCard kind : campaign.assessed().rejected()) {
             if (selected.test(kind.failure())
                     && runs.stream()
                             .anyMatch(run ->
@@ -128,7 +130,7 @@ final class CampaignJunit {
     }
 
     private Case completeness(List<CampaignRun> runs) {
-        Completeness completeness = campaign.completeness();
+        Completeness completeness = campaign.assessed().completeness();
         List<CampaignRun> unknown =
                 completeness.unknown().stream().filter(runs::contains).toList();
         List<CampaignRun> attempts = runs.stream()
@@ -169,7 +171,7 @@ final class CampaignJunit {
                 reason,
                 shown.isEmpty() ? Formats.count(runs.size(), "run") + "; the last one:\n" + links(last) : text,
                 (shown.isEmpty() ? Stream.of(last) : shown.stream())
-                        .map(run -> CampaignReport.report(campaign.directory(), run))
+                        .map(run -> RunLinks.report(campaign.assessed().directory(), run))
                         .filter(report -> !report.isEmpty())
                         .toList());
     }
@@ -177,7 +179,9 @@ final class CampaignJunit {
     private Case newHarm() {
         return whole(
                 "no new harm",
-                Optional.of(campaign).filter(CampaignReport::failsOnNewHarm).map(CampaignReport::describeNewHarm),
+                Optional.of(campaign.assessed())
+                        .filter(CampaignAssessment::failsOnNewHarm)
+                        .map(CampaignAssessment::describeNewHarm),
                 CaseStatus.FAILURE);
     }
 
@@ -189,7 +193,7 @@ final class CampaignJunit {
         return new Case(
                 "schism",
                 name,
-                campaign.started(),
+                campaign.assessed().started(),
                 Duration.ZERO,
                 problem.isPresent() ? ofProblem : CaseStatus.PASSED,
                 problem.orElse(""),
@@ -206,7 +210,7 @@ final class CampaignJunit {
     }
 
     private String links(CampaignRun run) {
-        String report = CampaignReport.report(campaign.directory(), run);
+        String report = RunLinks.report(campaign.assessed().directory(), run);
         return (report.isEmpty() ? "" : "report: " + report + "\n") + "repeat: " + campaign.command(run) + "\n\n";
     }
 }

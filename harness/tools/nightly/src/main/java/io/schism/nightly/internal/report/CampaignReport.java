@@ -1,24 +1,16 @@
 package io.schism.nightly.internal.report;
 
 import io.schism.base.spi.text.Formats;
-import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
-import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.report.Banner;
-import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.report.ScopeTable;
-import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.result.Opening;
 import io.schism.results.spi.result.Result;
-import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.Failure;
-import io.schism.results.spi.verdict.Status;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -27,15 +19,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * The verdict of a campaign (the runs made by {@code nightly}), with its failures grouped and compared with the
- * baseline. Immutable.
- */
+/** Presents a {@link CampaignAssessment} on the console, as a page, and in files for CI and monitoring. Immutable. */
 public final class CampaignReport {
     private static final DateTimeFormatter CLOCK =
             DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -46,203 +34,64 @@ public final class CampaignReport {
     /** The number of gaps that stand beside the verdict. */
     private static final int OPENING_GAPS = 2;
 
-    private final String name;
-    private final Path directory;
-    private final List<CampaignRun> all;
-    private final List<CampaignRun> runs;
-    private final Gate gate;
-    private final Map<String, List<String>> sightings;
-    private final List<FindingCard> kinds;
-    private final List<EarlierCampaigns.Fixed> fixed;
-    private final Survey survey;
-    private final List<CauseView> unclassified;
-    private final List<TargetChange> changes;
-    private final CampaignScope scope;
-    private final Completeness completeness;
+    private final CampaignDirectory campaign;
+    private final CampaignAssessment assessed;
 
     /** Creates the report of the runs that are now in the campaign's directory. */
     public CampaignReport(CampaignDirectory campaign, EarlierCampaigns earlier, CampaignScope scope, Gate gate) {
-        this.name = campaign.name();
-        this.directory = campaign.path();
-        this.all = campaign.runs().stream().map(gate::assess).toList();
-        this.runs = all.stream().filter(run -> !run.canary()).toList();
-        this.gate = gate;
-        this.sightings = earlier.sightings();
-        this.scope = scope;
-
-        this.kinds = FindingCard.of(campaign.path(), all, earlier, gate);
-        this.fixed = earlier.fixedBy(runs, gate);
-        this.changes = TargetChange.of(directory, all, gate);
-        this.survey = Survey.of(directory, all, earlier, gate);
-        this.unclassified = Survey.undecided(directory, runs);
-        Optional<String> undecided = Stream.concat(
-                        kinds.stream().filter(FindingCard::undecided).map(FindingCard::heading),
-                        unclassified.stream()
-                                .map(cause -> cause.id() + " in " + cause.lead().rate()))
-                .findFirst()
-                .map(first -> "undecided whether this failure is old or new: " + first);
-        Optional<String> missing = Stream.concat(undecided.or(scope::shortfall).stream(), earlier.warnings().stream())
-                .reduce((some, next) -> some + "; " + next);
-        this.completeness = new Completeness(directory, all, missing, gate.maxUnknown());
+        this.campaign = campaign;
+        this.assessed = new CampaignAssessment(campaign, earlier, scope, gate);
     }
 
-    /** Returns the failures that do not count against the tested builds. */
-    Survey survey() {
-        return survey;
+    /** Returns what the report presents. */
+    public CampaignAssessment assessed() {
+        return assessed;
     }
 
-    /** Returns the failures that searches in lock-step could not classify. */
-    List<CauseView> unclassified() {
-        return unclassified;
+    /** Returns {@link CampaignAssessment#verdict()}. */
+    public Verdict verdict() {
+        return assessed.verdict();
+    }
+
+    /** Returns {@link CampaignAssessment#status()}. */
+    public String status() {
+        return assessed.status();
+    }
+
+    /** Returns {@link CampaignAssessment#reason()}. */
+    public String reason() {
+        return assessed.reason();
+    }
+
+    /** Returns {@link CampaignAssessment#result()}. */
+    public Result result() {
+        return assessed.result();
+    }
+
+    /** Writes the HTML report and the files for CI and monitoring into the campaign's directory. */
+    public void write() {
+        campaign.write(CampaignDirectory.PAGE, html());
+        campaign.write("summary.md", CampaignExports.markdown(this));
+        campaign.write("junit.xml", CampaignJunit.of(this));
+        campaign.write("summary.json", CampaignExports.json(this));
+        campaign.write("metrics.prom", CampaignExports.prometheus(this));
     }
 
     Overview overview() {
         return Overview.of(this);
     }
 
-    Path directory() {
-        return directory;
-    }
-
-    private String describeOldFailures() {
-        List<String> counts = new ArrayList<>();
-        if (survey.knownBugs() > survey.documented()) {
-            counts.add(Formats.count(survey.knownBugs() - survey.documented(), "known bug"));
-        }
-        if (survey.documented() > 0) {
-            counts.add(Formats.count(survey.documented(), "documented behavior"));
-        }
-        if (survey.unexplained() > 0) {
-            counts.add(Formats.count(survey.unexplained(), "possible new bug"));
-        }
-        return String.join(" and ", counts) + " of the reference";
-    }
-
-    /** Returns whether harm that no earlier campaign saw makes this one invalid. */
-    boolean failsOnNewHarm() {
-        return gate.failsOnNewHarm() && !survey.newHarm().isEmpty();
-    }
-
-    /** Names the worst of the harm that no earlier campaign saw. There must be some. */
-    String describeNewHarm() {
-        List<CauseView> causes = survey.newHarm();
-        CauseView worst = causes.get(0);
-        return "harm that no earlier campaign saw, in " + worst.software() + ": " + worst.title()
-                + (causes.size() == 1 ? "" : ", and " + (causes.size() - 1) + " more");
-    }
-
-    /** Returns the id of the verdict, but {@code accepted} if the campaign passes although it found old failures. */
-    public String status() {
-        return verdict() == Verdict.VALID && survey.hasOld()
-                ? "accepted"
-                : verdict().id();
-    }
-
-    /** Returns the failures that make the campaign invalid, most urgent first. */
-    List<FindingCard> regressions() {
-        return rejected().stream().filter(kind -> !kind.undecided()).toList();
-    }
-
-    /**
-     * Returns, by fingerprint, one run to shrink for each violation that is new in this campaign, is neither accepted
-     * nor a known bug, and has not been shrunk yet. Without those, it returns the old ones that harm a client, to learn
-     * what they need. An exploration shrinks its own failure.
-     */
-    public Map<String, CampaignRun> toShrink() {
-        Map<String, CampaignRun> selected = new LinkedHashMap<>();
-        List<FindingCard> harmfulOld = kinds.stream()
-                .filter(kind -> kind.old() && kind.harm() != ClientHarm.NONE)
-                .toList();
-        for (FindingCard kind : rejected().isEmpty() ? harmfulOld : regressions()) {
-            if ((kind.isNew() || (kind.old() && !isShrunk(kind)))
-                    && kind.bug().isEmpty()
-                    && kind.reproducer().isEmpty()
-                    && !kind.failure().exceedsLimit()) {
-                Stream.concat(Stream.of(kind.representative()), runs.stream())
-                        .filter(run -> run.plannedTest() && run.fingerprints().contains(kind.id()))
-                        .findFirst()
-                        .ifPresent(run -> selected.put(kind.id(), run));
-            }
-        }
-        return selected;
-    }
-
-    /** Returns whether this or an earlier campaign has found what an old failure needs. */
-    private boolean isShrunk(FindingCard kind) {
-        Anomaly effect = kind.representative().effectOf(kind.failure());
-        return survey.causes().stream()
-                .flatMap(cause -> cause.symptoms().stream())
-                .anyMatch(symptom ->
-                        symptom.anomaly().equals(effect) && symptom.needs().shrunk());
-    }
-
     String command(CampaignRun run) {
-        return command(directory, run, run.reproducer());
-    }
-
-    /**
-     * Returns the command that replays a reproducer, or else the run if it has failed, or else repeats the run.
-     *
-     * @param reproducer its path relative to the campaign's {@code directory}
-     */
-    static String command(Path directory, CampaignRun run, Optional<Path> reproducer) {
-
-        if ((!run.hasFailure() && reproducer.isEmpty())
-                || run.regression()
-                || run.directory().isEmpty()) {
-            return CommandLine.schism(run.request().arguments());
-        }
-        Path path = directory.resolve(reproducer.orElse(Path.of(run.directory())));
-        return CommandLine.replay(
-                Optional.of(run.request().plugin()).filter(plugin -> !plugin.isEmpty()),
-                run.request().test(),
-                fromWorkingDirectory(path));
-    }
-
-    /** Returns the failures of earlier campaigns that repeats of their runs on a new build did not have. */
-    List<EarlierCampaigns.Fixed> fixed() {
-        return fixed;
-    }
-
-    /** Returns the link to the report of a run; empty if it has none, or if its shard has sent only its summary. */
-    static String report(Path directory, CampaignRun run) {
-        Path files = directory.resolve(run.directory());
-        boolean summarized =
-                Files.exists(files.resolve("run.json")) && !Files.exists(files.resolve(CampaignRun.REPORT));
-        return run.directory().isEmpty() || summarized ? "" : run.directory() + "/" + CampaignRun.REPORT;
-    }
-
-    /** Returns the command that describes a bug of the catalog. Unlike a path of the manual, it works anywhere. */
-    static String detailsCommand(String bug) {
-        return CommandLine.schism(List.of("replay", "--list", bug));
+        return RunLinks.command(assessed.directory(), run, run.reproducer());
     }
 
     /** Returns the card of a failure, with a path of its report that a shell can open. */
     Failure.Card consoleCard(FindingCard kind) {
         Failure.Card card = kind.card();
-        return card.report().isEmpty() ? card : card.withReport(fromWorkingDirectory(directory.resolve(card.report())));
-    }
-
-    /** Returns a path relative to the working directory if it is below that, so that it still works in a copy. */
-    public static String fromWorkingDirectory(Path path) {
-        Path here = Path.of("").toAbsolutePath();
-        return (path.startsWith(here) ? here.relativize(path) : path).toString();
-    }
-
-    /**
-     * Returns invalid if a failure is not accepted by the baseline, or else unknown if the campaign is incomplete, or
-     * else valid.
-     */
-    public Verdict verdict() {
-        return assessment().verdict();
-    }
-
-    /**
-     * Returns the campaign's result, with one finding for each id, target and status of its runs' failures, and for each
-     * cause that a search has continued past. What only earlier campaigns saw is not among them.
-     */
-    public Result result() {
-        return new Result(verdict(), reason(), findings(), scope.tested());
+        return card.report().isEmpty()
+                ? card
+                : card.withReport(
+                        RunLinks.fromWorkingDirectory(assessed.directory().resolve(card.report())));
     }
 
     /** Returns the first facts of every output, with the largest gaps. The overview has more of them. */
@@ -252,188 +101,18 @@ public final class CampaignReport {
     }
 
     private List<String> gaps(int most) {
-        List<String> gaps = CampaignGaps.of(scope.tested(), runs);
+        List<String> gaps = CampaignGaps.of(assessed.scope().tested(), assessed.runs());
         return gaps.size() <= most + 1
                 ? gaps
                 : Stream.concat(gaps.stream().limit(most), Stream.of(gaps.size() - most + " smaller gaps"))
                         .toList();
     }
 
-    private List<Finding> findings() {
-        List<Finding> passedOver = runs.stream()
-                .flatMap(run -> Stream.concat(
-                        run.oldFindings().stream().map(listed -> run.findingOf(listed, Status.OLD)),
-                        run.undecidedFindings().stream().map(listed -> run.findingOf(listed, Status.UNDECIDED))))
-                .sorted(Finding.WORST_FIRST)
-                .toList();
-        return Stream.concat(
-                        kinds.stream().map(FindingCard::finding),
-                        Finding.group(passedOver, found -> found).stream().map(cause -> cause.get(0)))
-                .toList();
-    }
-
-    /** Returns the three separate results. */
-    public Assessment assessment() {
-        List<FindingCard> violations = kinds.stream()
-                .filter(kind -> !kind.failure().exceedsLimit() && !kind.undecided())
-                .toList();
-        List<FindingCard> exceeded =
-                kinds.stream().filter(kind -> kind.failure().exceedsLimit()).toList();
-        Assessment.Result complete = completeness.result();
-        Assessment.Result safety = result(
-                violations,
-                "violation",
-                kinds.size() == exceeded.size() && !survey.hasOld() && unclassified.isEmpty()
-                        ? "no violations"
-                        : "no violation known to be new");
-        if (safety.verdict() == Verdict.VALID && failsOnNewHarm()) {
-            safety = new Assessment.Result(Verdict.INVALID, describeNewHarm());
-        }
-        if (safety.verdict() == Verdict.VALID && complete.verdict() != Verdict.VALID) {
-            safety = new Assessment.Result(Verdict.UNKNOWN, safety.reason() + " in what was tested");
-        }
-        boolean limited = runs.stream().anyMatch(CampaignReport::hasLimits);
-        return new Assessment(
-                safety,
-                result(exceeded, "exceeded limit", limited ? "no limit was exceeded" : "no limits were set"),
-                complete);
-    }
-
     /** Returns the results to show beside the verdict, which without limits says it all. */
     List<Assessment.Row> results() {
-        return runs.stream().anyMatch(CampaignReport::hasLimits) ? assessment().summaryRows() : List.of();
-    }
-
-    static boolean hasLimits(CampaignRun run) {
-        return run.request().test().keys().stream().anyMatch(key -> key.section() == TestKey.Section.LIMITS)
-                || run.failures().stream().anyMatch(Failure::exceedsLimit);
-    }
-
-    private static Assessment.Result result(List<FindingCard> found, String noun, String none) {
-        long accepted = found.stream().filter(FindingCard::accepted).count();
-        long rejected = found.size() - accepted;
-        if (rejected > 0) {
-            return new Assessment.Result(
-                    Verdict.INVALID,
-                    Formats.count(rejected, "kind") + " of " + noun + " not in the baseline"
-                            + (accepted == 0 ? "" : ", " + accepted + " accepted"));
-        }
-        return new Assessment.Result(
-                Verdict.VALID,
-                accepted == 0 ? none : "only " + Formats.count(accepted, "accepted kind") + " of " + noun);
-    }
-
-    /** Returns the failures that the baseline does not accept, most urgent first. */
-    List<FindingCard> rejected() {
-        return kinds.stream().filter(kind -> !kind.accepted()).toList();
-    }
-
-    List<FindingCard> accepted() {
-        return kinds.stream().filter(kind -> kind.accepted() && !kind.old()).toList();
-    }
-
-    /**
-     * An entry of the baseline that needs attention.
-     *
-     * @param status {@code expired} or {@code unused}
-     */
-    record StaleEntry(String id, String status, String note, String reason) {}
-
-    /** Returns the user's entries whose failure did not occur, and all entries that have expired. */
-    List<StaleEntry> staleEntries() {
-        List<StaleEntry> stale = new ArrayList<>();
-        for (KnownBug entry : gate.baseline().entries()) {
-            boolean occurred = kinds.stream().anyMatch(kind -> kind.id().equals(entry.id()))
-                    || runs.stream().anyMatch(run -> run.passedOver(entry.id()))
-                    || runs.stream()
-                            .anyMatch(run -> run.failures().stream()
-                                    .anyMatch(failure -> Fingerprint.isFormerId(entry.id(), run.target(), failure)));
-            List<String> seen = sightings.getOrDefault(entry.id(), List.of());
-            String absence = "did not occur"
-                    + (seen.isEmpty()
-                            ? ", here or in an earlier campaign"
-                            : "; last seen in campaign " + seen.get(seen.size() - 1));
-            if (entry.expired(gate.today())) {
-                String note = "expired on " + entry.until() + " and " + (occurred ? "still occurs" : absence);
-                stale.add(new StaleEntry(entry.id(), "expired", note, entry.reason()));
-            } else if (!occurred && !entry.builtin()) {
-                stale.add(new StaleEntry(entry.id(), "unused", absence, entry.reason()));
-            }
-        }
-        return stale;
-    }
-
-    /** Returns when the first run started, or the current time if there is none. */
-    Instant started() {
-        return all.stream()
-                .map(CampaignRun::started)
-                .min(Comparator.naturalOrder())
-                .orElseGet(Instant::now);
-    }
-
-    List<TargetChange> changes() {
-        return changes;
-    }
-
-    /** Returns the rules by which the campaign passes or fails. */
-    public Gate gate() {
-        return gate;
-    }
-
-    CampaignScope scope() {
-        return scope;
-    }
-
-    Completeness completeness() {
-        return completeness;
-    }
-
-    String name() {
-        return name;
-    }
-
-    /** Returns all runs except the canaries (the runs with a seeded bug). */
-    List<CampaignRun> runs() {
-        return runs;
-    }
-
-    List<FindingCard> kinds() {
-        return kinds;
-    }
-
-    /** Returns the reason for the verdict, in one line. */
-    public String reason() {
-        List<FindingCard> regressions = regressions();
-        String all =
-                Formats.count(runs.stream().map(CampaignRun::purpose).distinct().count(), "run");
-        if (!regressions.isEmpty()) {
-            return Formats.count(regressions.size(), "kind") + " of failure in " + all
-                    + (regressions.size() == 1 ? ": " : ", above all: ")
-                    + regressions.get(0).reason();
-        }
-        List<String> clauses = new ArrayList<>();
-        Assessment.Result complete = completeness.result();
-        if (!survey.newHarm().isEmpty()) {
-            clauses.add(describeNewHarm());
-        }
-        if (complete.verdict() != Verdict.VALID) {
-            clauses.add(complete.reason());
-        }
-        if (survey.newHarm().isEmpty() && rejected().isEmpty() && unclassified.isEmpty() && !runs.isEmpty()) {
-            clauses.add(
-                    survey.hasOld()
-                            ? "no new failure in " + all + ", but " + describeOldFailures()
-                            : (kinds.isEmpty() ? "no failures in " : "only accepted failures in ") + all);
-        }
-        if (complete.verdict() == Verdict.VALID && !completeness.groups().isEmpty()) {
-            clauses.add(complete.reason());
-        }
-        if (complete.verdict() == Verdict.VALID && !scope.omitted().isEmpty()) {
-            long episodes = CampaignMetrics.episodes(runs);
-            clauses.add("a short campaign, with " + (episodes == 0 ? "" : Formats.count(episodes, "episode") + " and ")
-                    + "partial coverage");
-        }
-        return String.join("; ", clauses);
+        return assessed.runs().stream().anyMatch(CampaignAssessment::hasLimits)
+                ? assessed.assessment().summaryRows()
+                : List.of();
     }
 
     /** Returns the lines that end the console output: the failures, what was missed and the verdict. */
@@ -443,7 +122,7 @@ public final class CampaignReport {
 
     /** Returns one row for each combination of workload and target that had no failures. */
     List<PassingGroup> passing() {
-        Map<String, List<CampaignRun>> groups = runs.stream()
+        Map<String, List<CampaignRun>> groups = assessed.runs().stream()
                 .collect(Collectors.groupingBy(
                         run -> run.target() + "\n" + run.workload(), LinkedHashMap::new, Collectors.toList()));
         return groups.values().stream()
@@ -474,22 +153,23 @@ public final class CampaignReport {
     }
 
     ScopeTable scopeTable() {
-        return ScopeTable.of(scope.tested());
+        return ScopeTable.of(assessed.scope().tested());
     }
 
     /** Summarizes in a few sentences what was not tested. */
     List<String> summarizeUntested() {
         List<String> clauses = new ArrayList<>();
-        Assessment.Result complete = completeness.result();
+        Assessment.Result complete = assessed.completeness().result();
         if (complete.verdict() != Verdict.VALID) {
             clauses.add("the campaign is incomplete: " + complete.reason());
         }
         clauses.addAll(gaps(MAX_GAPS));
-        if (!scope.lostNodes().isEmpty()) {
-            clauses.add("lost during the campaign: " + (scope.lostNodes().size() == 1 ? "node " : "nodes ")
-                    + String.join(", ", scope.lostNodes()));
+        if (!assessed.scope().lostNodes().isEmpty()) {
+            clauses.add(
+                    "lost during the campaign: " + (assessed.scope().lostNodes().size() == 1 ? "node " : "nodes ")
+                            + String.join(", ", assessed.scope().lostNodes()));
         }
-        if (runs.stream().anyMatch(run -> run.request().test().get(TestKey.KEEP_SETTINGS))) {
+        if (assessed.runs().stream().anyMatch(run -> run.request().test().get(TestKey.KEEP_SETTINGS))) {
             clauses.add("settings other than yours, because of keep-settings");
         }
         return clauses.isEmpty()
@@ -503,11 +183,12 @@ public final class CampaignReport {
     /** Returns the coverage summed over all runs, most frequent condition first. */
     List<CoverageRow> coverageRows() {
         Map<String, List<Double>> counted = new TreeMap<>();
-        runs.forEach(run -> run.execution()
-                .metrics()
-                .forEach((name, count) -> CampaignMetrics.coverage(name)
-                        .ifPresent(item -> counted.computeIfAbsent(item.label(), key -> new ArrayList<>())
-                                .add(count))));
+        assessed.runs()
+                .forEach(run -> run.execution()
+                        .metrics()
+                        .forEach((name, count) -> CampaignMetrics.coverage(name)
+                                .ifPresent(item -> counted.computeIfAbsent(item.label(), key -> new ArrayList<>())
+                                        .add(count))));
         return counted.entrySet().stream()
                 .map(entry -> new CoverageRow(
                         entry.getKey(),
@@ -541,23 +222,23 @@ public final class CampaignReport {
                     String.join(", ", run.request().faults()),
                     Formats.duration(run.duration().toNanos()),
                     run.outcome(),
-                    CampaignReport.report(directory, run));
+                    RunLinks.report(directory, run));
         }
     }
 
     /** Returns {@code campaign.html}, a self-contained page. */
     public String html() {
-        return Page.plain("Nightly campaign " + name + ": " + status(), "campaign", this);
+        return Page.plain("Nightly campaign " + assessed.name() + ": " + status(), "campaign", this);
     }
 
     /** Returns the head of the page. It is never green above a row with harm that a run saw, even an earlier one. */
     Banner banner() {
         Opening first = opening();
-        boolean harmful = survey.causes().stream().anyMatch(cause -> cause.harm() != ClientHarm.NONE);
+        boolean harmful = assessed.survey().causes().stream().anyMatch(cause -> cause.harm() != ClientHarm.NONE);
         Verdict color = first.color().and(harmful ? Verdict.UNKNOWN : Verdict.VALID);
         return new Banner(
                 new Opening(first.title(), color, first.reason(), first.finding(), first.gaps()),
-                "Nightly campaign " + name,
+                "Nightly campaign " + assessed.name(),
                 List.of(),
                 "",
                 true,
@@ -565,6 +246,8 @@ public final class CampaignReport {
     }
 
     List<Line> lines() {
-        return all.stream().map(run -> Line.of(directory, run, gate)).toList();
+        return assessed.allRuns().stream()
+                .map(run -> Line.of(assessed.directory(), run, assessed.gate()))
+                .toList();
     }
 }

@@ -18,13 +18,14 @@ final class CatalogRows {
 
     /** Returns a row for each bug that can harm a client and that no run has shown, the most harmful first. */
     static List<Overview.Row> unseen(CampaignReport campaign) {
+        CampaignAssessment assessed = campaign.assessed();
         Set<String> seen = Stream.of(
-                        campaign.survey().causes().stream().map(CauseView::id),
-                        campaign.unclassified().stream().map(CauseView::id),
-                        campaign.kinds().stream().map(FindingCard::bug))
+                        assessed.survey().causes().stream().map(CauseView::id),
+                        assessed.unclassified().stream().map(CauseView::id),
+                        assessed.kinds().stream().map(FindingCard::bug))
                 .flatMap(ids -> ids)
                 .collect(Collectors.toSet());
-        Map<List<String>, List<ListedBug>> groups = campaign.scope().knownBugs().stream()
+        Map<List<String>, List<ListedBug>> groups = assessed.scope().knownBugs().stream()
                 .filter(listed -> !seen.contains(listed.bug().id()))
                 .filter(listed -> listed.harm().filter(ClientHarm.NONE::equals).isEmpty())
                 .sorted(Comparator.comparing(listed -> listed.harm().orElse(ClientHarm.NONE)))
@@ -38,7 +39,7 @@ final class CatalogRows {
     /** Returns the row of a cause that was seen. If the catalog lists its bug, it says who must act. */
     static Overview.Row withActor(Overview.Row row, CampaignReport campaign) {
         CauseView cause = row.causes().get(0);
-        return campaign.scope().knownBugs().stream()
+        return campaign.assessed().scope().knownBugs().stream()
                 .filter(listed -> listed.bug().id().equals(cause.id())
                         && listed.bug().advice(listed.version()).equals(cause.advice())
                         && cause.exposure() == Sighting.Exposure.OWN_SETTINGS)

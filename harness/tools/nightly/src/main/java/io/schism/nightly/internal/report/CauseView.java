@@ -146,7 +146,7 @@ record CauseView(
                 .map(own -> own.finding()
                         .reproducer()
                         .map(Path::toString)
-                        .orElseGet(() -> CampaignReport.report(directory, own.run())))
+                        .orElseGet(() -> RunLinks.report(directory, own.run())))
                 .orElse("");
         return new Symptom(
                 best.anomaly(),
@@ -162,8 +162,7 @@ record CauseView(
                 best.worst().message(),
                 best.worst().comparison().describe(),
                 link,
-                CampaignReport.command(
-                        best.campaign(), best.run(), best.finding().reproducer()));
+                RunLinks.command(best.campaign(), best.run(), best.finding().reproducer()));
     }
 
     private static String lastSeen(List<Sighting> earlier) {
@@ -211,6 +210,6 @@ record CauseView(
 
     /** Returns the command that describes its known bug. */
     String detailsCommand() {
-        return CampaignReport.detailsCommand(id);
+        return RunLinks.detailsCommand(id);
     }
 }

@@ -184,7 +184,7 @@ final class Completeness {
                                 .filter(run -> !unknown.contains(run.purpose()))
                                 .count(),
                         group.get(0).workload() + " on " + group.get(0).target(),
-                        CampaignReport.report(directory, group.get(0))))
+                        RunLinks.report(directory, group.get(0))))
                 .sorted(Comparator.comparingLong(Group::count).reversed())
                 .toList();
     }

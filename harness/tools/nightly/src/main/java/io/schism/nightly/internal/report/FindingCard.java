@@ -152,7 +152,7 @@ record FindingCard(
                             representative,
                             decision,
                             earlier.describeBuilds(id, runs, representative.build()),
-                            CampaignReport.command(directory, representative, reproducer)),
+                            RunLinks.command(directory, representative, reproducer)),
                     leads(representative, id) ? picture(directory, representative) : "",
                     TargetChange.storedBy(representative, directory)
                             .map(ChangeReport::failure)
@@ -181,7 +181,7 @@ record FindingCard(
         List<String> events = new ArrayList<>(stored.map(Failure.Card::events).orElse(List.of()));
         Path data = directory.resolve(run.directory()).resolve(CampaignRun.DATA);
         if (Files.isDirectory(data)) {
-            events.add("The nodes' data is in " + CampaignReport.fromWorkingDirectory(data) + ".");
+            events.add("The nodes' data is in " + RunLinks.fromWorkingDirectory(data) + ".");
         }
         return new Failure.Card(
                 decision.id(),
@@ -190,7 +190,7 @@ record FindingCard(
                 stored.map(Failure.Card::consequences).orElse(""),
                 // Only a new failure has a first bad build.
                 builds.isEmpty() || decision.status() != Status.NEW ? run.build() : run.build() + "; " + builds,
-                CampaignReport.report(directory, run),
+                RunLinks.report(directory, run),
                 command);
     }
 
@@ -297,7 +297,7 @@ record FindingCard(
                         ? ": " + known.reason()
                                 + (known.workaround().isEmpty() ? "" : ". To avoid it, " + known.workaround())
                         : "")
-                + (definedByUser ? "." : ". For details, run " + CampaignReport.detailsCommand(bug()) + ".");
+                + (definedByUser ? "." : ". For details, run " + RunLinks.detailsCommand(bug()) + ".");
     }
 
     /** Returns {@code old}, {@code undecided}, {@code accepted}, {@code expired}, {@code new} or {@code ongoing}. */

@@ -66,17 +66,18 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
     }
 
     static Overview of(CampaignReport campaign) {
-        Survey survey = campaign.survey();
+        CampaignAssessment assessed = campaign.assessed();
+        Survey survey = assessed.survey();
         List<Row> news = Stream.of(
-                        rowsOf(campaign.regressions(), campaign),
+                        rowsOf(assessed.regressions(), campaign),
                         survey.newHarm().stream()
                                 .map(cause -> CatalogRows.withActor(rowOf("new", List.of(cause)), campaign)),
                         rowsOf(
-                                campaign.rejected().stream()
+                                assessed.rejected().stream()
                                         .filter(FindingCard::undecided)
                                         .toList(),
                                 campaign),
-                        campaign.unclassified().stream().map(cause -> rowOf("undecided", List.of(cause))))
+                        assessed.unclassified().stream().map(cause -> rowOf("undecided", List.of(cause))))
                 .flatMap(rows -> rows)
                 .toList();
         List<List<CauseView>> others = collapseUnexplained(survey.causes().stream()
@@ -120,14 +121,14 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
     /** Returns whether a known bug has a row among the news, because it counts against the same software elsewhere. */
     private static boolean hasCard(CauseView cause, CampaignReport campaign) {
         return cause.explained()
-                && campaign.rejected().stream()
+                && campaign.assessed().rejected().stream()
                         .map(FindingCard::finding)
                         .anyMatch(found -> found.bug().equals(cause.id())
                                 && found.target().software().equals(cause.software()));
     }
 
     private static String describeNoRisk(CampaignReport campaign, List<Row> news, List<Row> unseen) {
-        String found = news.isEmpty() && campaign.runs().stream().allMatch(CampaignRun::inconclusive)
+        String found = news.isEmpty() && campaign.assessed().runs().stream().allMatch(CampaignRun::inconclusive)
                 ? "Unknown: no run was conclusive."
                 : "The runs found nothing" + (news.isEmpty() ? "." : " else.");
         return unseen.isEmpty()
@@ -141,12 +142,13 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
     }
 
     private static List<String> describeNews(CampaignReport campaign, List<Row> news) {
-        Survey survey = campaign.survey();
+        CampaignAssessment assessed = campaign.assessed();
+        Survey survey = assessed.survey();
         List<String> sentences = new ArrayList<>();
-        if (news.isEmpty() && campaign.runs().stream().allMatch(CampaignRun::inconclusive)) {
+        if (news.isEmpty() && assessed.runs().stream().allMatch(CampaignRun::inconclusive)) {
             sentences.add("Unknown: no run was conclusive.");
         } else if (news.isEmpty()) {
-            int accepted = campaign.accepted().size();
+            int accepted = assessed.accepted().size();
             sentences.add("No failure counts against a tested build"
                     + (accepted == 0 ? "." : "; the baseline accepts " + Formats.count(accepted, "kind") + "."));
             if (survey.compared() && survey.hasOld() && survey.firstOn().isEmpty()) {
@@ -242,7 +244,7 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
 
     private static Row rowOf(List<FindingCard> alike, CampaignReport campaign) {
         FindingCard kind = alike.get(0);
-        Sighting sighting = new Sighting(campaign.directory(), kind.representative(), kind.finding());
+        Sighting sighting = new Sighting(campaign.assessed().directory(), kind.representative(), kind.finding());
         Diagnosis diagnosis = sighting.finding().diagnosis();
         boolean limit = kind.failure().exceedsLimit();
         return new Row(

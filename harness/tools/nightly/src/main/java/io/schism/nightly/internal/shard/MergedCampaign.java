@@ -122,7 +122,7 @@ public final class MergedCampaign {
                             .withLostNodes(known.lostNodes),
                     gate);
             BaselineFile.store(baseline, campaign);
-            campaign.write(report);
+            report.write();
             return report;
         }
     }

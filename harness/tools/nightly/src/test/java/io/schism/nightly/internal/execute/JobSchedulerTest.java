@@ -90,7 +90,7 @@ class JobSchedulerTest {
                 .filteredOn(CampaignRun::inconclusive)
                 .hasSize(JOBS)
                 .allMatch(run -> run.findings().starved().size() == 1);
-        assertThat(report.assessment().completeness().reason()).contains("3 stalls set aside");
+        assertThat(report.assessed().assessment().completeness().reason()).contains("3 stalls set aside");
     }
 
     @Test

@@ -76,19 +76,19 @@ class CampaignReportTest {
         add("store", Verdict.INVALID, STALE, "kill@one");
 
         assertThat(report().verdict()).as("it stays red").isEqualTo(Verdict.INVALID);
-        assertThat(report().kinds()).extracting(FindingCard::status).containsExactly("ongoing");
+        assertThat(report().assessed().kinds()).extracting(FindingCard::status).containsExactly("ongoing");
         assertThat(report().html()).contains("first seen in campaign 2026-12-14");
     }
 
     @Test
     void followsOneIdFromNewToFixedWithTheSameCardEverywhere() {
-        assertThat(night(18, "A", false).kinds()).isEmpty();
-        FindingCard first = night(19, "B", true).kinds().get(0);
+        assertThat(night(18, "A", false).assessed().kinds()).isEmpty();
+        FindingCard first = night(19, "B", true).assessed().kinds().get(0);
         assertThat(first.status()).isEqualTo("new");
         assertThat(first.card().build()).isEqualTo("B; the first bad one; last good A");
 
         CampaignReport ongoing = night(20, "C", true);
-        assertThat(ongoing.kinds())
+        assertThat(ongoing.assessed().kinds())
                 .extracting(FindingCard::title)
                 .singleElement()
                 .asString()
@@ -108,26 +108,28 @@ class CampaignReportTest {
                                 " replay "));
         assertThat(ongoing.consoleLines()).anyMatch(line -> line.matches("report  .+/runs/store/1/report.html"));
 
-        assertThat(night(21, "C", false).fixed())
+        assertThat(night(21, "C", false).assessed().fixed())
                 .as("the same build passed by chance")
                 .isEmpty();
         assertThat(night(22, "D", false).consoleLines())
                 .contains("FIXED  " + first.id()
                         + "  linearizability (stale-read) on etcd, local: not seen in one repeat of its run on D;"
                         + " last bad build C");
-        assertThat(night(23, "E", false).fixed()).isEmpty();
-        assertThat(night(24, "F", true).kinds().get(0).card().build()).isEqualTo("F; the first bad one; last good E");
+        assertThat(night(23, "E", false).assessed().fixed()).isEmpty();
+        assertThat(night(24, "F", true).assessed().kinds().get(0).card().build())
+                .isEqualTo("F; the first bad one; last good E");
     }
 
     @Test
     void callsNothingFixedIfAnotherViolationEndedTheRepeat() {
-        assertThat(night(19, "A", true).kinds()).hasSize(1);
+        assertThat(night(19, "A", true).assessed().kinds()).hasSize(1);
         campaign = CampaignDirectory.named(runs, "2026-12-20");
         CampaignRun other = run(1, "store", Verdict.INVALID, "replay: lost-write", List.of("kill@one"), "");
         campaign.add(explained(other, new CampaignRun.Explanation("", "", "", "", "B", List.of()), true));
 
-        assertThat(report().fixed()).isEmpty();
-        assertThat(night(21, "C", true).kinds().get(0).card().build()).endsWith("first bad A");
+        assertThat(report().assessed().fixed()).isEmpty();
+        assertThat(night(21, "C", true).assessed().kinds().get(0).card().build())
+                .endsWith("first bad A");
     }
 
     /** Runs a campaign of one run on a day of December. */
@@ -239,7 +241,7 @@ class CampaignReportTest {
 
         assertThat(report().verdict()).isEqualTo(Verdict.INVALID);
         assertThat(report().reason()).isEqualTo("1 kind of failure in 2 runs: 7 was overwritten");
-        assertThat(report().toShrink()).isEmpty();
+        assertThat(report().assessed().toShrink()).isEmpty();
         assertThat(report().html())
                 .contains("Recognized as stale-reads: the symptoms match. To avoid it, disable the option.")
                 .contains("<p class=\"cause\">n3 was partitioned.</p>", "<img src=\"data:image/svg+xml;base64,");
@@ -326,8 +328,8 @@ class CampaignReportTest {
         campaign.add(SampleRuns.run(0, "", SampleRuns.CRASH.causedBy(""), SampleRuns.LOST));
 
         assertThat(report().verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(report().kinds()).hasSize(1);
-        assertThat(report().toShrink()).isEmpty();
+        assertThat(report().assessed().kinds()).hasSize(1);
+        assertThat(report().assessed().toShrink()).isEmpty();
         assertThat(CampaignJunit.of(report())).contains("failures=\"1\"");
     }
 
@@ -341,14 +343,14 @@ class CampaignReportTest {
     @Test
     void replaysTheReproducerOfAKindOnceThereIsOne() throws IOException {
         add("store", Verdict.INVALID, STALE, "kill@one");
-        assertThat(report().toShrink()).hasSize(1);
-        String file =
-                "runs/store/1/" + CampaignRun.shrunkFile(report().kinds().get(0).id());
+        assertThat(report().assessed().toShrink()).hasSize(1);
+        String file = "runs/store/1/"
+                + CampaignRun.shrunkFile(report().assessed().kinds().get(0).id());
         Files.createDirectories(campaign.path().resolve(file).getParent());
         Files.writeString(campaign.path().resolve(file), "{}");
 
         assertThat(report().html()).contains("href=\"" + file + "\"").containsPattern("replay \\S*" + file);
-        assertThat(report().toShrink()).isEmpty();
+        assertThat(report().assessed().toShrink()).isEmpty();
     }
 
     @Test

@@ -85,7 +85,7 @@ class GateTest {
         assertResults(1, "invalid", "valid", "valid");
         assertThat(report().consoleLines().get(0))
                 .startsWith("NEW  " + LOST_ID + "  store on " + ETCD + ": lost-write");
-        assertThat(report().toShrink()).containsOnlyKeys(LOST_ID);
+        assertThat(report().assessed().toShrink()).containsOnlyKeys(LOST_ID);
         assertThat(CampaignJunit.of(report())).contains("<failure message=\"" + LOST_ID + ": Lost write.\"");
     }
 
@@ -110,7 +110,7 @@ class GateTest {
         add(1, NO_MEMORY, SLOW, LOST);
 
         assertResults(1, "invalid", "invalid", "unknown");
-        assertThat(report().kinds()).extracting(FindingCard::failure).containsExactly(LOST, SLOW);
+        assertThat(report().assessed().kinds()).extracting(FindingCard::failure).containsExactly(LOST, SLOW);
         assertThat(List.of(report().html(), CampaignJunit.of(report())))
                 .allSatisfy(text -> assertThat(text).contains("Lost write.", "p99 latency was 3 s", NO_MEMORY));
     }
@@ -146,7 +146,7 @@ class GateTest {
         entries.add(KnownBug.of("lease-bug", "ships with Schism").with("builtin", true));
 
         assertResults(0, "valid", "valid", "valid");
-        assertThat(report().staleEntries())
+        assertThat(report().assessed().staleEntries())
                 .extracting(entry -> entry.id() + " " + entry.note())
                 .containsExactly(LOST_ID + " did not occur; last seen in campaign 2026-12-17");
     }
@@ -169,8 +169,8 @@ class GateTest {
                 new RunFindings(Verdict.VALID, "", List.of(), ""),
                 CampaignRun.Explanation.NONE));
 
-        assertThat(report().staleEntries())
-                .extracting(CampaignReport.StaleEntry::id)
+        assertThat(report().assessed().staleEntries())
+                .extracting(CampaignAssessment.StaleEntry::id)
                 .containsExactly("00000000");
     }
 
@@ -180,7 +180,7 @@ class GateTest {
         add(1, "");
 
         assertResults(0, "valid", "valid", "valid");
-        assertThat(report().assessment().completeness().reason())
+        assertThat(report().assessed().assessment().completeness().reason())
                 .isEqualTo("0 of 1 run inconclusive after 1 retry (5 % tolerated)");
         CampaignReport report = report();
         assertThat(report.reason()).contains("after 1 retry");
@@ -355,7 +355,7 @@ class GateTest {
     private void assertResults(int exitCode, String safety, String limits, String completeness) {
         CampaignReport report = report();
         String verdict = List.of("valid", "invalid", "unknown").get(exitCode);
-        assertThat(report.assessment().rows())
+        assertThat(report.assessed().assessment().rows())
                 .extracting(Assessment.Row::verdict)
                 .containsExactly(safety, limits, completeness);
         assertThat(report.verdict().id()).isEqualTo(verdict);

@@ -192,7 +192,7 @@ class SurveyTest {
         search(found("", Anomaly.LOST_WRITE, needs()));
 
         assertThat(report().status()).isEqualTo("accepted");
-        assertThat(report().survey().firstOn()).containsExactly("ratis");
+        assertThat(report().assessed().survey().firstOn()).containsExactly("ratis");
     }
 
     @Test
@@ -200,7 +200,7 @@ class SurveyTest {
         search(found("reads", Anomaly.STALE_READ, needs()), found("acks", BROKEN_RULE, needs()));
         startNight();
         search(found("reads", Anomaly.of("G-single-item-realtime"), needs()), found("", BROKEN_RULE, needs()));
-        assertThat(report().survey().newHarm()).isEmpty();
+        assertThat(report().assessed().survey().newHarm()).isEmpty();
         assertThat(report().html()).contains("Earlier campaigns saw all of the harm");
 
         search(found("acks", Anomaly.LOST_WRITE, needs(Need.STALLED_THREAD)));
@@ -232,8 +232,8 @@ class SurveyTest {
 
         CampaignReport report = report();
         assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(report.survey().newHarm()).isEmpty();
-        assertThat(report.survey().firstOn()).isEmpty();
+        assertThat(report.assessed().survey().newHarm()).isEmpty();
+        assertThat(report.assessed().survey().firstOn()).isEmpty();
         assertThat(List.of(report.reason(), report.html(), CampaignExports.json(report), CampaignJunit.of(report)))
                 .allSatisfy(text -> assertThat(text).contains("earlier campaign 2027-01-06", "damaged at line 1"));
     }
@@ -244,7 +244,9 @@ class SurveyTest {
         startNight();
         search(found("", Anomaly.LOST_WRITE, needs()));
 
-        assertThat(report().survey().newHarm()).extracting(CauseView::id).containsExactly("lost-write");
+        assertThat(report().assessed().survey().newHarm())
+                .extracting(CauseView::id)
+                .containsExactly("lost-write");
     }
 
     @Test
@@ -253,7 +255,9 @@ class SurveyTest {
         startNight();
         search(found("", Anomaly.LOST_WRITE, needs()));
 
-        assertThat(report().survey().newHarm()).extracting(CauseView::id).containsExactly("lost-write");
+        assertThat(report().assessed().survey().newHarm())
+                .extracting(CauseView::id)
+                .containsExactly("lost-write");
     }
 
     @Test
@@ -273,7 +277,8 @@ class SurveyTest {
         startNight();
         search();
 
-        CauseView.Symptom remembered = report().survey().causes().get(0).lead();
+        CauseView.Symptom remembered =
+                report().assessed().survey().causes().get(0).lead();
         assertThat(remembered.rate()).isEqualTo("not in this campaign; last seen in 2027-01-05");
         assertThat(remembered.command()).contains("2027-01-05/runs/explore/1/old.schedule");
         assertThat(report().html()).doesNotContain("href=\"./../", "href=\"../");
@@ -284,7 +289,7 @@ class SurveyTest {
         software = "etcd 3.7.6";
         search();
 
-        assertThat(report().survey().causes()).isEmpty();
+        assertThat(report().assessed().survey().causes()).isEmpty();
     }
 
     @Test
@@ -293,7 +298,7 @@ class SurveyTest {
         startNight();
         search(found("reads", Anomaly.STALE_READ, new Needs(List.of(Need.PAUSE), Map.of(), false)));
 
-        assertThat(report().survey().causes().get(0).lead().link()).isEqualTo("runs/explore/2/old.schedule");
+        assertThat(report().assessed().survey().causes().get(0).lead().link()).isEqualTo("runs/explore/2/old.schedule");
     }
 
     @Test
@@ -330,7 +335,7 @@ class SurveyTest {
         startNight();
         staleRead("local", OLD);
 
-        assertThat(report().survey().newHarm()).isEmpty();
+        assertThat(report().assessed().survey().newHarm()).isEmpty();
     }
 
     @Test
@@ -339,7 +344,7 @@ class SurveyTest {
         staleRead("docker", new ReferenceEvidence.NoReference());
         staleRead("ssh", OLD);
 
-        assertThat(report().rejected()).hasSize(2);
+        assertThat(report().assessed().rejected()).hasSize(2);
         assertThat(report().overview().answers()).flatMap(Overview.Answer::rows).hasSize(1);
     }
 

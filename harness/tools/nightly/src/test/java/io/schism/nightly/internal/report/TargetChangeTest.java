@@ -164,7 +164,7 @@ class TargetChangeTest {
     }
 
     private ChangeReport merged() {
-        return report().changes().get(0).report();
+        return report().assessed().changes().get(0).report();
     }
 
     private CampaignReport report() {

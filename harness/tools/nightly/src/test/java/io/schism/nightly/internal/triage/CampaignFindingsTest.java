@@ -66,7 +66,7 @@ class CampaignFindingsTest {
 
         assertThat(report.status()).isEqualTo("invalid");
         assertThat(second.calls).hasSize(1);
-        String id = report.toShrink().keySet().iterator().next();
+        String id = report.assessed().toShrink().keySet().iterator().next();
         assertThat(isShrunkElsewhere(first, id)).isFalse();
         assertThat(isShrunkElsewhere(second, id)).isTrue();
     }

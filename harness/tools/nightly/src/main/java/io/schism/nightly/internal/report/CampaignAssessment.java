@@ -1,0 +1,352 @@
+package io.schism.nightly.internal.report;
+
+import io.schism.base.spi.text.Formats;
+import io.schism.checkers.Anomaly;
+import io.schism.checkers.Verdict;
+import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.Result;
+import io.schism.results.spi.spec.KnownBug;
+import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.verdict.Assessment;
+import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.Status;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The verdict of a campaign (the runs made by {@code nightly}), with its failures grouped and compared with the
+ * baseline and with earlier campaigns. Immutable.
+ */
+public final class CampaignAssessment {
+    private final String name;
+    private final Path directory;
+    private final List<CampaignRun> all;
+    private final List<CampaignRun> runs;
+    private final Gate gate;
+    private final Map<String, List<String>> sightings;
+    private final List<FindingCard> kinds;
+    private final List<EarlierCampaigns.Fixed> fixed;
+    private final Survey survey;
+    private final List<CauseView> unclassified;
+    private final List<TargetChange> changes;
+    private final CampaignScope scope;
+    private final Completeness completeness;
+
+    /** Assesses the runs that are now in the campaign's directory. */
+    CampaignAssessment(CampaignDirectory campaign, EarlierCampaigns earlier, CampaignScope scope, Gate gate) {
+        this.name = campaign.name();
+        this.directory = campaign.path();
+        this.all = campaign.runs().stream().map(gate::assess).toList();
+        this.runs = all.stream().filter(run -> !run.canary()).toList();
+        this.gate = gate;
+        this.sightings = earlier.sightings();
+        this.scope = scope;
+
+        this.kinds = FindingCard.of(campaign.path(), all, earlier, gate);
+        this.fixed = earlier.fixedBy(runs, gate);
+        this.changes = TargetChange.of(directory, all, gate);
+        this.survey = Survey.of(directory, all, earlier, gate);
+        this.unclassified = Survey.undecided(directory, runs);
+        Optional<String> undecided = Stream.concat(
+                        kinds.stream().filter(FindingCard::undecided).map(FindingCard::heading),
+                        unclassified.stream()
+                                .map(cause -> cause.id() + " in " + cause.lead().rate()))
+                .findFirst()
+                .map(first -> "undecided whether this failure is old or new: " + first);
+        Optional<String> missing = Stream.concat(undecided.or(scope::shortfall).stream(), earlier.warnings().stream())
+                .reduce((some, next) -> some + "; " + next);
+        this.completeness = new Completeness(directory, all, missing, gate.maxUnknown());
+    }
+
+    /**
+     * Returns invalid if a failure is not accepted by the baseline, or else unknown if the campaign is incomplete, or
+     * else valid.
+     */
+    Verdict verdict() {
+        return assessment().verdict();
+    }
+
+    /** Returns the id of the verdict, but {@code accepted} if the campaign passes although it found old failures. */
+    String status() {
+        return verdict() == Verdict.VALID && survey.hasOld()
+                ? "accepted"
+                : verdict().id();
+    }
+
+    /** Returns the reason for the verdict, in one line. */
+    String reason() {
+        List<FindingCard> regressions = regressions();
+        String all =
+                Formats.count(runs.stream().map(CampaignRun::purpose).distinct().count(), "run");
+        if (!regressions.isEmpty()) {
+            return Formats.count(regressions.size(), "kind") + " of failure in " + all
+                    + (regressions.size() == 1 ? ": " : ", above all: ")
+                    + regressions.get(0).reason();
+        }
+        List<String> clauses = new ArrayList<>();
+        Assessment.Result complete = completeness.result();
+        if (!survey.newHarm().isEmpty()) {
+            clauses.add(describeNewHarm());
+        }
+        if (complete.verdict() != Verdict.VALID) {
+            clauses.add(complete.reason());
+        }
+        if (survey.newHarm().isEmpty() && rejected().isEmpty() && unclassified.isEmpty() && !runs.isEmpty()) {
+            clauses.add(
+                    survey.hasOld()
+                            ? "no new failure in " + all + ", but " + describeOldFailures()
+                            : (kinds.isEmpty() ? "no failures in " : "only accepted failures in ") + all);
+        }
+        if (complete.verdict() == Verdict.VALID && !completeness.groups().isEmpty()) {
+            clauses.add(complete.reason());
+        }
+        if (complete.verdict() == Verdict.VALID && !scope.omitted().isEmpty()) {
+            long episodes = CampaignMetrics.episodes(runs);
+            clauses.add("a short campaign, with " + (episodes == 0 ? "" : Formats.count(episodes, "episode") + " and ")
+                    + "partial coverage");
+        }
+        return String.join("; ", clauses);
+    }
+
+    private String describeOldFailures() {
+        List<String> counts = new ArrayList<>();
+        if (survey.knownBugs() > survey.documented()) {
+            counts.add(Formats.count(survey.knownBugs() - survey.documented(), "known bug"));
+        }
+        if (survey.documented() > 0) {
+            counts.add(Formats.count(survey.documented(), "documented behavior"));
+        }
+        if (survey.unexplained() > 0) {
+            counts.add(Formats.count(survey.unexplained(), "possible new bug"));
+        }
+        return String.join(" and ", counts) + " of the reference";
+    }
+
+    /**
+     * Returns the campaign's result, with one finding for each id, target and status of its runs' failures, and for each
+     * cause that a search has continued past. What only earlier campaigns saw is not among them.
+     */
+    Result result() {
+        return new Result(verdict(), reason(), findings(), scope.tested());
+    }
+
+    private List<Finding> findings() {
+        List<Finding> passedOver = runs.stream()
+                .flatMap(run -> Stream.concat(
+                        run.oldFindings().stream().map(listed -> run.findingOf(listed, Status.OLD)),
+                        run.undecidedFindings().stream().map(listed -> run.findingOf(listed, Status.UNDECIDED))))
+                .sorted(Finding.WORST_FIRST)
+                .toList();
+        return Stream.concat(
+                        kinds.stream().map(FindingCard::finding),
+                        Finding.group(passedOver, found -> found).stream().map(cause -> cause.get(0)))
+                .toList();
+    }
+
+    /** Returns the three separate results. */
+    public Assessment assessment() {
+        List<FindingCard> violations = kinds.stream()
+                .filter(kind -> !kind.failure().exceedsLimit() && !kind.undecided())
+                .toList();
+        List<FindingCard> exceeded =
+                kinds.stream().filter(kind -> kind.failure().exceedsLimit()).toList();
+        Assessment.Result complete = completeness.result();
+        Assessment.Result safety = result(
+                violations,
+                "violation",
+                kinds.size() == exceeded.size() && !survey.hasOld() && unclassified.isEmpty()
+                        ? "no violations"
+                        : "no violation known to be new");
+        if (safety.verdict() == Verdict.VALID && failsOnNewHarm()) {
+            safety = new Assessment.Result(Verdict.INVALID, describeNewHarm());
+        }
+        if (safety.verdict() == Verdict.VALID && complete.verdict() != Verdict.VALID) {
+            safety = new Assessment.Result(Verdict.UNKNOWN, safety.reason() + " in what was tested");
+        }
+        boolean limited = runs.stream().anyMatch(CampaignAssessment::hasLimits);
+        return new Assessment(
+                safety,
+                result(exceeded, "exceeded limit", limited ? "no limit was exceeded" : "no limits were set"),
+                complete);
+    }
+
+    static boolean hasLimits(CampaignRun run) {
+        return run.request().test().keys().stream().anyMatch(key -> key.section() == TestKey.Section.LIMITS)
+                || run.failures().stream().anyMatch(Failure::exceedsLimit);
+    }
+
+    private static Assessment.Result result(List<FindingCard> found, String noun, String none) {
+        long accepted = found.stream().filter(FindingCard::accepted).count();
+        long rejected = found.size() - accepted;
+        if (rejected > 0) {
+            return new Assessment.Result(
+                    Verdict.INVALID,
+                    Formats.count(rejected, "kind") + " of " + noun + " not in the baseline"
+                            + (accepted == 0 ? "" : ", " + accepted + " accepted"));
+        }
+        return new Assessment.Result(
+                Verdict.VALID,
+                accepted == 0 ? none : "only " + Formats.count(accepted, "accepted kind") + " of " + noun);
+    }
+
+    /** Returns whether harm that no earlier campaign saw makes this one invalid. */
+    boolean failsOnNewHarm() {
+        return gate.failsOnNewHarm() && !survey.newHarm().isEmpty();
+    }
+
+    /** Names the worst of the harm that no earlier campaign saw. There must be some. */
+    String describeNewHarm() {
+        List<CauseView> causes = survey.newHarm();
+        CauseView worst = causes.get(0);
+        return "harm that no earlier campaign saw, in " + worst.software() + ": " + worst.title()
+                + (causes.size() == 1 ? "" : ", and " + (causes.size() - 1) + " more");
+    }
+
+    /** Returns the failures that the baseline does not accept, most urgent first. */
+    List<FindingCard> rejected() {
+        return kinds.stream().filter(kind -> !kind.accepted()).toList();
+    }
+
+    /** Returns the failures that make the campaign invalid, most urgent first. */
+    List<FindingCard> regressions() {
+        return rejected().stream().filter(kind -> !kind.undecided()).toList();
+    }
+
+    List<FindingCard> accepted() {
+        return kinds.stream().filter(kind -> kind.accepted() && !kind.old()).toList();
+    }
+
+    /**
+     * Returns, by fingerprint, one run to shrink for each violation that is new in this campaign, is neither accepted
+     * nor a known bug, and has not been shrunk yet. Without those, it returns the old ones that harm a client, to learn
+     * what they need. An exploration shrinks its own failure.
+     */
+    public Map<String, CampaignRun> toShrink() {
+        Map<String, CampaignRun> selected = new LinkedHashMap<>();
+        List<FindingCard> harmfulOld = kinds.stream()
+                .filter(kind -> kind.old() && kind.harm() != ClientHarm.NONE)
+                .toList();
+        for (FindingCard kind : rejected().isEmpty() ? harmfulOld : regressions()) {
+            if ((kind.isNew() || (kind.old() && !isShrunk(kind)))
+                    && kind.bug().isEmpty()
+                    && kind.reproducer().isEmpty()
+                    && !kind.failure().exceedsLimit()) {
+                Stream.concat(Stream.of(kind.representative()), runs.stream())
+                        .filter(run -> run.plannedTest() && run.fingerprints().contains(kind.id()))
+                        .findFirst()
+                        .ifPresent(run -> selected.put(kind.id(), run));
+            }
+        }
+        return selected;
+    }
+
+    /** Returns whether this or an earlier campaign has found what an old failure needs. */
+    private boolean isShrunk(FindingCard kind) {
+        Anomaly effect = kind.representative().effectOf(kind.failure());
+        return survey.causes().stream()
+                .flatMap(cause -> cause.symptoms().stream())
+                .anyMatch(symptom ->
+                        symptom.anomaly().equals(effect) && symptom.needs().shrunk());
+    }
+
+    /**
+     * An entry of the baseline that needs attention.
+     *
+     * @param status {@code expired} or {@code unused}
+     */
+    record StaleEntry(String id, String status, String note, String reason) {}
+
+    /** Returns the user's entries whose failure did not occur, and all entries that have expired. */
+    List<StaleEntry> staleEntries() {
+        List<StaleEntry> stale = new ArrayList<>();
+        for (KnownBug entry : gate.baseline().entries()) {
+            boolean occurred = kinds.stream().anyMatch(kind -> kind.id().equals(entry.id()))
+                    || runs.stream().anyMatch(run -> run.passedOver(entry.id()))
+                    || runs.stream()
+                            .anyMatch(run -> run.failures().stream()
+                                    .anyMatch(failure -> Fingerprint.isFormerId(entry.id(), run.target(), failure)));
+            List<String> seen = sightings.getOrDefault(entry.id(), List.of());
+            String absence = "did not occur"
+                    + (seen.isEmpty()
+                            ? ", here or in an earlier campaign"
+                            : "; last seen in campaign " + seen.get(seen.size() - 1));
+            if (entry.expired(gate.today())) {
+                String note = "expired on " + entry.until() + " and " + (occurred ? "still occurs" : absence);
+                stale.add(new StaleEntry(entry.id(), "expired", note, entry.reason()));
+            } else if (!occurred && !entry.builtin()) {
+                stale.add(new StaleEntry(entry.id(), "unused", absence, entry.reason()));
+            }
+        }
+        return stale;
+    }
+
+    /** Returns the failures that do not count against the tested builds. */
+    Survey survey() {
+        return survey;
+    }
+
+    /** Returns the failures that searches in lock-step could not classify. */
+    List<CauseView> unclassified() {
+        return unclassified;
+    }
+
+    /** Returns the failures of earlier campaigns that repeats of their runs on a new build did not have. */
+    List<EarlierCampaigns.Fixed> fixed() {
+        return fixed;
+    }
+
+    List<TargetChange> changes() {
+        return changes;
+    }
+
+    List<FindingCard> kinds() {
+        return kinds;
+    }
+
+    /** Returns the rules by which the campaign passes or fails. */
+    public Gate gate() {
+        return gate;
+    }
+
+    CampaignScope scope() {
+        return scope;
+    }
+
+    Completeness completeness() {
+        return completeness;
+    }
+
+    String name() {
+        return name;
+    }
+
+    Path directory() {
+        return directory;
+    }
+
+    /** Returns all runs except the canaries (the runs with a seeded bug). */
+    List<CampaignRun> runs() {
+        return runs;
+    }
+
+    /** Returns when the first run started, or the current time if there is none. */
+    Instant started() {
+        return all.stream()
+                .map(CampaignRun::started)
+                .min(Comparator.naturalOrder())
+                .orElseGet(Instant::now);
+    }
+
+    /** Returns all runs, including the canaries. */
+    List<CampaignRun> allRuns() {
+        return all;
+    }
+}

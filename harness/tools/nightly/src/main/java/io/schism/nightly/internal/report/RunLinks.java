@@ -1,0 +1,49 @@
+package io.schism.nightly.internal.report;
+
+import io.schism.results.spi.report.CommandLine;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** Names the commands and files that lead from a campaign to one of its runs. */
+public final class RunLinks {
+    private RunLinks() {}
+
+    /**
+     * Returns the command that replays a reproducer, or else the run if it has failed, or else repeats the run.
+     *
+     * @param reproducer its path relative to the campaign's {@code directory}
+     */
+    static String command(Path directory, CampaignRun run, Optional<Path> reproducer) {
+        if ((!run.hasFailure() && reproducer.isEmpty())
+                || run.regression()
+                || run.directory().isEmpty()) {
+            return CommandLine.schism(run.request().arguments());
+        }
+        Path path = directory.resolve(reproducer.orElse(Path.of(run.directory())));
+        return CommandLine.replay(
+                Optional.of(run.request().plugin()).filter(plugin -> !plugin.isEmpty()),
+                run.request().test(),
+                fromWorkingDirectory(path));
+    }
+
+    /** Returns the link to the report of a run; empty if it has none, or if its shard has sent only its summary. */
+    static String report(Path directory, CampaignRun run) {
+        Path files = directory.resolve(run.directory());
+        boolean summarized =
+                Files.exists(files.resolve("run.json")) && !Files.exists(files.resolve(CampaignRun.REPORT));
+        return run.directory().isEmpty() || summarized ? "" : run.directory() + "/" + CampaignRun.REPORT;
+    }
+
+    /** Returns the command that describes a bug of the catalog. Unlike a path of the manual, it works anywhere. */
+    static String detailsCommand(String bug) {
+        return CommandLine.schism(List.of("replay", "--list", bug));
+    }
+
+    /** Returns a path relative to the working directory if it is below that, so that it still works in a copy. */
+    public static String fromWorkingDirectory(Path path) {
+        Path here = Path.of("").toAbsolutePath();
+        return (path.startsWith(here) ? here.relativize(path) : path).toString();
+    }
+}
