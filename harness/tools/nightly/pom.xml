@@ -149,12 +149,13 @@
             <artifactId>pitest-maven</artifactId>
             <configuration>
               <targetClasses>
-                <param>io.schism.nightly.internal.report.Completeness*</param>
-                <param>io.schism.nightly.internal.report.Gate*</param>
+                <param>io.schism.nightly.internal.assess.Completeness*</param>
+                <param>io.schism.nightly.internal.assess.Gate*</param>
               </targetClasses>
               <targetTests>
-                <param>io.schism.nightly.internal.report.CompletenessTest</param>
-                <param>io.schism.nightly.internal.report.Gate*Test</param>
+                <param>io.schism.nightly.internal.assess.CompletenessTest</param>
+                <param>io.schism.nightly.internal.assess.GateDecisionTest</param>
+                <param>io.schism.nightly.internal.report.GateTest</param>
               </targetTests>
             </configuration>
           </plugin>

@@ -39,14 +39,27 @@ class ArchitectureTest {
 
     /** The readers and writers of stored records outside the {@code store} and {@code format} packages. */
     private static final String READERS_AND_WRITERS =
-            ".*\\.(BaselineFile|CallerFormats|CampaignDirectory|CampaignExports|CampaignJob\\$Assignment|CampaignRow"
+            ".*\\.(BaselineFile|CallerFormats|CampaignExports|CampaignJob\\$Assignment|CampaignRow"
                     + "|CampaignShard|PlanFormats|Recordings|ReferenceTrials\\$Choice|RunProcess\\$StartedRun"
                     + "|RemoteShards|ResultFile|StoredPlan|TrialLog|TrialRunner|TuneReport|TuningRow)(\\$.*)?";
 
     /** The packages of {@code nightly}. Each may use only those before it. */
-    private static final List<String> NIGHTLY_LAYERS =
-            List.of("format report process plan baseline replay shrink budget triage execute shard kubernetes command"
-                    .split(" "));
+    private static final List<String> NIGHTLY_LAYERS = List.of(
+            "format",
+            "store",
+            "assess",
+            "report",
+            "process",
+            "plan",
+            "baseline",
+            "replay",
+            "shrink",
+            "budget",
+            "triage",
+            "execute",
+            "shard",
+            "kubernetes",
+            "command");
 
     @Test
     void packagesOfNightlyUseOnlyLowerOnes() {

@@ -13,7 +13,7 @@ import io.schism.checkers.spi.availability.AvailabilityMetrics;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.stats.Statistics;
 import io.schism.core.internal.coverage.CoverageChecker;
-import io.schism.nightly.internal.report.CampaignMetrics;
+import io.schism.nightly.internal.store.CampaignMetrics;
 import io.schism.results.spi.report.ConsoleSummary;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;

@@ -21,7 +21,7 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.CheckedRun;
 import io.schism.nightly.internal.baseline.BugCatalog;
-import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.logtext.LogFormat;
 import io.schism.results.spi.run.Incident;
 import io.schism.results.spi.run.RunRecord;

@@ -13,7 +13,7 @@ import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nightly.internal.format.BaselineLine;
 import io.schism.nightly.internal.format.RetiredBugs;
 import io.schism.nightly.internal.plan.MatrixFile;
-import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.run.Cause;
 import io.schism.results.spi.spec.BugMatch;

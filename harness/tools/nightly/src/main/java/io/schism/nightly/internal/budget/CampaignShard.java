@@ -5,7 +5,7 @@ import static io.schism.results.spi.store.StoredJson.withSameKeys;
 import io.schism.base.spi.json.Json;
 import io.schism.nightly.internal.format.ShardFile;
 import io.schism.nightly.internal.plan.StoredPlan;
-import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.store.StoredJson;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.schism.nightly.internal.budget;
 
 import io.schism.nightly.internal.plan.CampaignTarget;
 import io.schism.nightly.internal.plan.PlannedRun;
-import io.schism.nightly.internal.report.CampaignRun;
-import io.schism.nightly.internal.report.Purpose;
+import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.Purpose;
 import io.schism.results.spi.spec.TestKey;
 import java.time.Duration;
 import java.util.Collections;

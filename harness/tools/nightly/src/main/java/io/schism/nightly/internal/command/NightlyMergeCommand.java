@@ -1,9 +1,9 @@
 package io.schism.nightly.internal.command;
 
 import io.schism.cli.spi.console.Subcommand;
-import io.schism.nightly.internal.report.CampaignDirectory;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.shard.MergedCampaign;
+import io.schism.nightly.internal.store.CampaignDirectory;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Command;

@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.execute;
 
-import static io.schism.nightly.internal.report.StoredTests.checked;
+import static io.schism.nightly.internal.store.StoredTests.checked;
 import static io.schism.results.spi.store.StoredJson.withSameKeys;
 
 import io.schism.api.environment.EnvironmentException;
@@ -10,9 +10,9 @@ import io.schism.nightly.internal.format.ResumeFiles;
 import io.schism.nightly.internal.plan.PlannedRun;
 import io.schism.nightly.internal.process.RunProcess;
 import io.schism.nightly.internal.process.Runner;
-import io.schism.nightly.internal.report.CampaignDirectory;
-import io.schism.nightly.internal.report.CampaignRun;
-import io.schism.nightly.internal.report.Purpose;
+import io.schism.nightly.internal.store.CampaignDirectory;
+import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.Purpose;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.JsonLines;

@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.execute;
 
 import io.schism.core.spi.options.Jobs;
+import io.schism.nightly.internal.assess.Gate;
 import io.schism.nightly.internal.baseline.BugCatalog;
 import io.schism.nightly.internal.budget.RunSizer;
 import io.schism.nightly.internal.budget.TimeBudget;
@@ -11,10 +12,9 @@ import io.schism.nightly.internal.plan.PlannedRun;
 import io.schism.nightly.internal.plan.Rerun;
 import io.schism.nightly.internal.process.Overloads;
 import io.schism.nightly.internal.process.Runner;
-import io.schism.nightly.internal.report.CampaignDirectory;
-import io.schism.nightly.internal.report.CampaignRun;
-import io.schism.nightly.internal.report.Gate;
-import io.schism.nightly.internal.report.Purpose;
+import io.schism.nightly.internal.store.CampaignDirectory;
+import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.Purpose;
 import io.schism.nightly.internal.triage.Triage;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;

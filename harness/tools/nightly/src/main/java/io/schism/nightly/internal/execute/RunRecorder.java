@@ -1,6 +1,7 @@
 package io.schism.nightly.internal.execute;
 
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.nightly.internal.assess.Gate;
 import io.schism.nightly.internal.budget.DiskBudget;
 import io.schism.nightly.internal.budget.TimeBudget;
 import io.schism.nightly.internal.execute.CampaignJob.Attempt;
@@ -11,10 +12,9 @@ import io.schism.nightly.internal.plan.Regressions;
 import io.schism.nightly.internal.process.Overloads;
 import io.schism.nightly.internal.process.RunProcess.ProcessOutcome;
 import io.schism.nightly.internal.process.Runner;
-import io.schism.nightly.internal.report.CampaignDirectory;
-import io.schism.nightly.internal.report.CampaignRun;
-import io.schism.nightly.internal.report.Gate;
-import io.schism.nightly.internal.report.Purpose;
+import io.schism.nightly.internal.store.CampaignDirectory;
+import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.Purpose;
 import io.schism.nightly.internal.triage.Triage;
 import io.schism.results.spi.run.Incident;
 import io.schism.results.spi.spec.TestKey;

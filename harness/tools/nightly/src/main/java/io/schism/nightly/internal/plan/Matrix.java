@@ -4,7 +4,7 @@ import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nemesis.plan.FaultLabel;
-import io.schism.nightly.internal.report.Gate;
+import io.schism.nightly.internal.assess.Gate;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import java.time.LocalDate;

@@ -15,7 +15,7 @@ import io.schism.core.spi.verdict.Limits;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
 import io.schism.nightly.internal.plan.Matrix.Entry;
-import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.results.spi.format.TextFormat;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;

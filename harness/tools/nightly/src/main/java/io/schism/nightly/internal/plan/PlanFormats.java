@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.plan;
 
-import static io.schism.nightly.internal.report.StoredTests.checked;
+import static io.schism.nightly.internal.store.StoredTests.checked;
 import static io.schism.results.spi.store.StoredJson.withSameKeys;
 
 import io.schism.nightly.internal.format.CampaignPlanFile;

@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.plan;
 
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.store.CampaignRun;
 import java.util.List;
 import java.util.Optional;
 

@@ -2,10 +2,10 @@ package io.schism.nightly.internal.plan;
 
 import io.schism.base.InputException;
 import io.schism.core.spi.verdict.Fingerprint;
-import io.schism.nightly.internal.report.CampaignDirectory;
-import io.schism.nightly.internal.report.CampaignRun;
-import io.schism.nightly.internal.report.CampaignScope;
-import io.schism.nightly.internal.report.Gate;
+import io.schism.nightly.internal.assess.CampaignScope;
+import io.schism.nightly.internal.assess.Gate;
+import io.schism.nightly.internal.store.CampaignDirectory;
+import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.result.CheckKind;
 import io.schism.results.spi.result.Omission;
 import io.schism.results.spi.result.Omission.Cause;

@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.plan;
 
 import io.schism.nemesis.spi.Coverage;
-import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.store.CampaignRun;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;

@@ -24,7 +24,7 @@ import io.schism.nemesis.control.Control;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
 import io.schism.nightly.internal.plan.Matrix.Entry;
-import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;

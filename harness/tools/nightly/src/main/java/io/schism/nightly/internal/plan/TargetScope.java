@@ -1,7 +1,7 @@
 package io.schism.nightly.internal.plan;
 
 import io.schism.nemesis.plan.FaultLabel;
-import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.result.CheckKind;
 import io.schism.results.spi.result.Omission;
 import io.schism.results.spi.result.Omission.Cause;

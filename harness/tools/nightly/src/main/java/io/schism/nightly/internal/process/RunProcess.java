@@ -1,6 +1,6 @@
 package io.schism.nightly.internal.process;
 
-import static io.schism.nightly.internal.report.StoredTests.checked;
+import static io.schism.nightly.internal.store.StoredTests.checked;
 import static io.schism.results.spi.store.StoredJson.withSameKeys;
 
 import io.schism.api.environment.EnvironmentException;
@@ -12,7 +12,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.StoredRun;
 import io.schism.nightly.internal.format.ResumeFiles;
-import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;

@@ -13,7 +13,7 @@ import io.schism.core.spi.run.Replayer.Trial;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nightly.internal.process.RunProcess;
 import io.schism.nightly.internal.process.RunProcess.ProcessOutcome;
-import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.spec.Expectation;
 import io.schism.results.spi.spec.FaultPlan;
 import io.schism.results.spi.spec.TestFile;

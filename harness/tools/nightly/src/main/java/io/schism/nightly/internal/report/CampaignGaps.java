@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.report;
 
+import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.result.Omission.Cause;
 import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.result.ScopeItem;

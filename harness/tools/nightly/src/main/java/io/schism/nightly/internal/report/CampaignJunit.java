@@ -2,6 +2,13 @@ package io.schism.nightly.internal.report;
 
 import io.schism.base.spi.text.Formats;
 import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.nightly.internal.assess.CampaignAssessment;
+import io.schism.nightly.internal.assess.Completeness;
+import io.schism.nightly.internal.assess.FindingCard;
+import io.schism.nightly.internal.assess.Gate;
+import io.schism.nightly.internal.assess.RunLinks;
+import io.schism.nightly.internal.store.CampaignDirectory;
+import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.report.JunitXml;
 import io.schism.results.spi.report.JunitXml.Case;
 import io.schism.results.spi.report.JunitXml.CaseStatus;

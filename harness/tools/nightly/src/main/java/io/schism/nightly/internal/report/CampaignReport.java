@@ -2,6 +2,16 @@ package io.schism.nightly.internal.report;
 
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Verdict;
+import io.schism.nightly.internal.assess.CampaignAssessment;
+import io.schism.nightly.internal.assess.CampaignScope;
+import io.schism.nightly.internal.assess.EarlierCampaigns;
+import io.schism.nightly.internal.assess.FindingCard;
+import io.schism.nightly.internal.assess.Gate;
+import io.schism.nightly.internal.assess.RunLinks;
+import io.schism.nightly.internal.store.CampaignDirectory;
+import io.schism.nightly.internal.store.CampaignMetrics;
+import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.ClientHarm;
 import io.schism.results.spi.page.Page;
 import io.schism.results.spi.report.Banner;
 import io.schism.results.spi.report.ScopeTable;

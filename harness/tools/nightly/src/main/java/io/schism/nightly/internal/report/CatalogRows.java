@@ -1,5 +1,11 @@
 package io.schism.nightly.internal.report;
 
+import io.schism.nightly.internal.assess.CampaignAssessment;
+import io.schism.nightly.internal.assess.CauseView;
+import io.schism.nightly.internal.assess.FindingCard;
+import io.schism.nightly.internal.assess.ListedBug;
+import io.schism.nightly.internal.assess.Sighting;
+import io.schism.nightly.internal.store.ClientHarm;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.Needs;
 import java.util.Comparator;

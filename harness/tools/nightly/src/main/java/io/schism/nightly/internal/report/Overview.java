@@ -2,7 +2,14 @@ package io.schism.nightly.internal.report;
 
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
-import io.schism.nightly.internal.report.Sighting.Exposure;
+import io.schism.nightly.internal.assess.CampaignAssessment;
+import io.schism.nightly.internal.assess.CauseView;
+import io.schism.nightly.internal.assess.FindingCard;
+import io.schism.nightly.internal.assess.Sighting;
+import io.schism.nightly.internal.assess.Sighting.Exposure;
+import io.schism.nightly.internal.assess.Survey;
+import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.ClientHarm;
 import io.schism.results.spi.verdict.Diagnosis;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,4 +1,4 @@
-/** The directory of a campaign, its gate, and its reports. */
+/** Presents an assessed campaign on the console, as a page, and in files for CI. Start at {@link CampaignReport}. */
 @NullMarked
 package io.schism.nightly.internal.report;
 

@@ -4,7 +4,7 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.base.InputException;
 import io.schism.base.spi.file.DirectoryTree;
 import io.schism.base.spi.json.Json;
-import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunStoreException;
 import java.io.IOException;

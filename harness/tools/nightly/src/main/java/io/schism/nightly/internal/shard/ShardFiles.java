@@ -1,11 +1,11 @@
 package io.schism.nightly.internal.shard;
 
+import io.schism.nightly.internal.assess.Gate;
 import io.schism.nightly.internal.baseline.BaselineFile;
 import io.schism.nightly.internal.budget.DiskBudget;
-import io.schism.nightly.internal.report.CampaignDirectory;
-import io.schism.nightly.internal.report.CampaignRun;
-import io.schism.nightly.internal.report.Gate;
 import io.schism.nightly.internal.shrink.RunShrinker;
+import io.schism.nightly.internal.store.CampaignDirectory;
+import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.triage.CampaignFindings;
 import io.schism.nightly.internal.triage.ReferenceTrials;
 import io.schism.results.spi.store.RunStore;

@@ -12,7 +12,7 @@ import io.schism.nightly.internal.process.SharingRules;
 import io.schism.nightly.internal.replay.RecordedIncident;
 import io.schism.nightly.internal.replay.RecordedIncident.Selection;
 import io.schism.nightly.internal.replay.RunReproducer;
-import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;

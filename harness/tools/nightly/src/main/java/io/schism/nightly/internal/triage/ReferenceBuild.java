@@ -6,7 +6,7 @@ import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nightly.internal.baseline.BugCatalog;
 import io.schism.nightly.internal.plan.CampaignTarget;
 import io.schism.nightly.internal.plan.PinnedBuilds;
-import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.RunDirectory;

@@ -17,7 +17,7 @@ import io.schism.nightly.internal.replay.RecordedIncident;
 import io.schism.nightly.internal.replay.RecordedIncident.Selection;
 import io.schism.nightly.internal.replay.RunReplay;
 import io.schism.nightly.internal.replay.RunReproducer;
-import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.triage.ReferenceBuild.Sought;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.spec.TestKey;

@@ -8,7 +8,7 @@ import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.nightly.internal.plan.PinnedBuilds;
 import io.schism.nightly.internal.process.RunProcess;
 import io.schism.nightly.internal.process.Runner;
-import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.RunDirectory;

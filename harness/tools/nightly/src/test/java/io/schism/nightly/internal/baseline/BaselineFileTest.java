@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
-import io.schism.nightly.internal.report.CampaignDirectory;
+import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestFile;
 import java.io.IOException;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Anomaly;
 import io.schism.core.spi.verdict.Baseline;
-import io.schism.nightly.internal.report.CampaignDirectory;
-import io.schism.nightly.internal.report.Gate;
-import io.schism.nightly.internal.report.SampleRuns;
+import io.schism.nightly.internal.assess.Gate;
+import io.schism.nightly.internal.store.CampaignDirectory;
+import io.schism.nightly.internal.store.SampleRuns;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;

@@ -3,7 +3,7 @@ package io.schism.nightly.internal.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.cli.CommandRun;
-import io.schism.nightly.internal.report.SampleRuns;
+import io.schism.nightly.internal.store.SampleRuns;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

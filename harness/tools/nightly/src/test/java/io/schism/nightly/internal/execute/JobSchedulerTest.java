@@ -14,7 +14,7 @@ import io.schism.nightly.internal.execute.SimulatedCampaign.Kind;
 import io.schism.nightly.internal.process.MachineCapacity;
 import io.schism.nightly.internal.process.SharingRules;
 import io.schism.nightly.internal.report.CampaignReport;
-import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.verdict.Failure;
 import java.nio.file.Path;

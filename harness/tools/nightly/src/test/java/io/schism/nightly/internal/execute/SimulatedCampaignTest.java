@@ -16,7 +16,7 @@ import io.schism.nightly.internal.execute.SimulatedCampaign.Kind;
 import io.schism.nightly.internal.plan.CampaignTarget;
 import io.schism.nightly.internal.plan.Regressions;
 import io.schism.nightly.internal.report.CampaignReport;
-import io.schism.nightly.internal.report.CampaignRun;
+import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.triage.Triage;
 import io.schism.results.spi.run.Cause;
 import io.schism.results.spi.spec.Expectation;

@@ -6,7 +6,7 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
 import io.schism.nemesis.spi.crash.CrashPointSweep;
 import io.schism.nemesis.spi.run.Scenarios;
-import io.schism.nightly.internal.report.CampaignScope;
+import io.schism.nightly.internal.assess.CampaignScope;
 import io.schism.results.spi.spec.TestSpec;
 import java.nio.file.Path;
 import java.time.Duration;

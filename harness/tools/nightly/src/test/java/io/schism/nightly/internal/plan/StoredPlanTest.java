@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
-import io.schism.nightly.internal.report.CampaignDirectory;
-import io.schism.nightly.internal.report.SampleRuns;
+import io.schism.nightly.internal.store.CampaignDirectory;
+import io.schism.nightly.internal.store.SampleRuns;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestSpec;
 import java.io.IOException;

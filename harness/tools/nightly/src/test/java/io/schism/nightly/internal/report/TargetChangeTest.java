@@ -1,13 +1,23 @@
 package io.schism.nightly.internal.report;
 
-import static io.schism.nightly.internal.report.SampleRuns.CRASH;
-import static io.schism.nightly.internal.report.SampleRuns.LEASE;
-import static io.schism.nightly.internal.report.SampleRuns.LOST;
+import static io.schism.nightly.internal.store.SampleRuns.CRASH;
+import static io.schism.nightly.internal.store.SampleRuns.LEASE;
+import static io.schism.nightly.internal.store.SampleRuns.LOST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.base.spi.json.Json;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.nightly.internal.assess.EarlierCampaigns;
+import io.schism.nightly.internal.assess.Gate;
+import io.schism.nightly.internal.store.CampaignDirectory;
+import io.schism.nightly.internal.store.CampaignMetrics;
+import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.Purposes;
+import io.schism.nightly.internal.store.RunExecution;
+import io.schism.nightly.internal.store.RunFindings;
+import io.schism.nightly.internal.store.RunRequest;
+import io.schism.nightly.internal.store.SampleRuns;
 import io.schism.results.spi.comparison.ChangeCoverage;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.ChangeReport.Difference;

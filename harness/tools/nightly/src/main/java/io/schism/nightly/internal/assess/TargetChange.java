@@ -1,7 +1,10 @@
-package io.schism.nightly.internal.report;
+package io.schism.nightly.internal.assess;
 
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
+import io.schism.nightly.internal.store.CampaignMetrics;
+import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.Purpose;
 import io.schism.results.spi.comparison.ChangeCoverage;
 import io.schism.results.spi.comparison.ChangeCoverage.SourceLines;
 import io.schism.results.spi.comparison.ChangeReport;
@@ -31,7 +34,8 @@ import java.util.stream.Stream;
  * @param conclusive whether no search left a failure undecided, or stayed inconclusive after its retry
  * @param report their merged reports, whose schedules are relative to the campaign's directory
  */
-record TargetChange(String target, long episodes, List<String> newFailures, boolean conclusive, ChangeReport report) {
+public record TargetChange(
+        String target, long episodes, List<String> newFailures, boolean conclusive, ChangeReport report) {
     private record Search(CampaignRun run, ChangeReport report) {
         String locate(String schedule) {
             return run.directory() + "/" + schedule;
@@ -206,12 +210,12 @@ record TargetChange(String target, long episodes, List<String> newFailures, bool
                 : run.passedOver(fix.bug());
     }
 
-    String heading() {
+    public String heading() {
         return "The change on " + target;
     }
 
     /** Returns what was reached, what is new, what is fixed and what behaves differently. */
-    List<ChangeAnswer> answers() {
+    public List<ChangeAnswer> answers() {
         return List.of(
                 ChangeAnswer.reached(report.change()),
                 new ChangeAnswer("new", "New", describeNewFailures(), List.of()),

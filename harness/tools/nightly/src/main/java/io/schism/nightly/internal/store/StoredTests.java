@@ -1,4 +1,4 @@
-package io.schism.nightly.internal.report;
+package io.schism.nightly.internal.store;
 
 import io.schism.base.spi.input.InputValue;
 import io.schism.results.spi.format.StoredFormat;

@@ -1,4 +1,4 @@
-package io.schism.nightly.internal.report;
+package io.schism.nightly.internal.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

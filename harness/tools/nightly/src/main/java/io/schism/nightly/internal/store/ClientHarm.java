@@ -1,4 +1,4 @@
-package io.schism.nightly.internal.report;
+package io.schism.nightly.internal.store;
 
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.spi.check.Harm;
@@ -7,7 +7,7 @@ import java.util.Set;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonValue;
 
 /** The {@link Harm} of an anomaly as an operator would name it, from the most to the least harmful. */
-enum ClientHarm {
+public enum ClientHarm {
     DATA_LOSS("Data loss"),
     DUPLICATE_WRITE("Duplicate write"),
     STALE_READ("Stale read"),
@@ -29,7 +29,7 @@ enum ClientHarm {
         this.label = label;
     }
 
-    static ClientHarm of(Anomaly anomaly) {
+    public static ClientHarm of(Anomaly anomaly) {
         return switch (Harm.of(anomaly)) {
             case DATA_LOSS -> DATA_LOSS;
             case DUPLICATE -> DUPLICATE_WRITE;
@@ -45,7 +45,7 @@ enum ClientHarm {
     }
 
     /** Returns the harm by which an anomaly is ranked. A cycle that amounts to a stale read counts as one. */
-    static Harm rankOf(Anomaly anomaly) {
+    public static Harm rankOf(Anomaly anomaly) {
         return of(anomaly) == STALE_READ ? Harm.WRONG_RESULT : Harm.of(anomaly);
     }
 
@@ -54,7 +54,7 @@ enum ClientHarm {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    String label() {
+    public String label() {
         return label;
     }
 }

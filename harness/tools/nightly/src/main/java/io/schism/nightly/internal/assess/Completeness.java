@@ -1,8 +1,10 @@
-package io.schism.nightly.internal.report;
+package io.schism.nightly.internal.assess;
 
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Limits;
+import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.Purpose;
 import io.schism.results.spi.verdict.Assessment.Result;
 import io.schism.results.spi.verdict.Failure;
 import java.nio.file.Path;
@@ -17,7 +19,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Decides whether a campaign tested enough for the absence of failures to count. Immutable. */
-final class Completeness {
+public final class Completeness {
     /** The percentage of inconclusive runs above which a campaign is unknown even if the reference shares them. */
     private static final double MAX_UNKNOWN_ON_BOTH = 25;
 
@@ -46,7 +48,7 @@ final class Completeness {
         this.maxUnknown = maxUnknown;
     }
 
-    Result result() {
+    public Result result() {
         List<String> clauses = new ArrayList<>();
         shortfall().ifPresent(clauses::add);
         canaryProblem().ifPresent(clauses::add);
@@ -61,11 +63,11 @@ final class Completeness {
     }
 
     /** Describes the requested work that was not done. */
-    Optional<String> shortfall() {
+    public Optional<String> shortfall() {
         return missing.or(() -> runs.isEmpty() ? Optional.of("nothing was tested") : Optional.empty());
     }
 
-    Optional<String> canaryProblem() {
+    public Optional<String> canaryProblem() {
         if (canaryDetected()) {
             return Optional.empty();
         }
@@ -82,24 +84,24 @@ final class Completeness {
     }
 
     /** Returns whether the canary's seeded bug was detected on every machine that took part in the campaign. */
-    boolean canaryDetected() {
+    public boolean canaryDetected() {
         Map<String, List<CampaignRun>> machines = canaries.stream().collect(Collectors.groupingBy(CampaignRun::target));
         return !machines.isEmpty()
                 && machines.values().stream().allMatch(group -> group.stream().anyMatch(CampaignRun::detectedCanary));
     }
 
     /** Returns the planned runs whose last attempt was inconclusive. */
-    List<CampaignRun> unknown() {
+    public List<CampaignRun> unknown() {
         return lastAttempts.stream().filter(CampaignRun::inconclusive).toList();
     }
 
     /** Returns the number of attempts that repeated an inconclusive one. */
-    int retries() {
+    public int retries() {
         return runs.size() - lastAttempts.size();
     }
 
     /** Returns whether few enough runs are unknown, and every target had a conclusive run. */
-    boolean tolerated() {
+    public boolean tolerated() {
         // A user who tolerates no inconclusive run gets no allowance either.
         double maxInTotal = maxUnknown == 0 ? 0 : Math.max(maxUnknown, MAX_UNKNOWN_ON_BOTH);
         return (unknown().size() - unknownOnBoth()) * 100.0 <= maxUnknown * lastAttempts.size()
@@ -161,13 +163,13 @@ final class Completeness {
      * @param reason the reason of the first of them
      * @param resolved how many of them were followed by a conclusive retry
      */
-    record Group(String reason, long count, long resolved, String target, String report) {
-        String describe() {
+    public record Group(String reason, long count, long resolved, String target, String report) {
+        public String describe() {
             return Formats.count(count, "attempt") + ", " + resolved + " conclusive on retry: " + reason;
         }
     }
 
-    List<Group> groups() {
+    public List<Group> groups() {
         Set<Purpose> unknown = unknown().stream().map(CampaignRun::purpose).collect(Collectors.toSet());
         Function<CampaignRun, List<String>> groupKey =
                 run -> run.explanation().obstacles().isEmpty()

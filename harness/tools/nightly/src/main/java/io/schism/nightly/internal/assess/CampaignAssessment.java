@@ -1,9 +1,13 @@
-package io.schism.nightly.internal.report;
+package io.schism.nightly.internal.assess;
 
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.nightly.internal.store.CampaignDirectory;
+import io.schism.nightly.internal.store.CampaignMetrics;
+import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.ClientHarm;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.result.Result;
 import io.schism.results.spi.spec.KnownBug;
@@ -41,7 +45,7 @@ public final class CampaignAssessment {
     private final Completeness completeness;
 
     /** Assesses the runs that are now in the campaign's directory. */
-    CampaignAssessment(CampaignDirectory campaign, EarlierCampaigns earlier, CampaignScope scope, Gate gate) {
+    public CampaignAssessment(CampaignDirectory campaign, EarlierCampaigns earlier, CampaignScope scope, Gate gate) {
         this.name = campaign.name();
         this.directory = campaign.path();
         this.all = campaign.runs().stream().map(gate::assess).toList();
@@ -70,19 +74,19 @@ public final class CampaignAssessment {
      * Returns invalid if a failure is not accepted by the baseline, or else unknown if the campaign is incomplete, or
      * else valid.
      */
-    Verdict verdict() {
+    public Verdict verdict() {
         return assessment().verdict();
     }
 
     /** Returns the id of the verdict, but {@code accepted} if the campaign passes although it found old failures. */
-    String status() {
+    public String status() {
         return verdict() == Verdict.VALID && survey.hasOld()
                 ? "accepted"
                 : verdict().id();
     }
 
     /** Returns the reason for the verdict, in one line. */
-    String reason() {
+    public String reason() {
         List<FindingCard> regressions = regressions();
         String all =
                 Formats.count(runs.stream().map(CampaignRun::purpose).distinct().count(), "run");
@@ -134,7 +138,7 @@ public final class CampaignAssessment {
      * Returns the campaign's result, with one finding for each id, target and status of its runs' failures, and for each
      * cause that a search has continued past. What only earlier campaigns saw is not among them.
      */
-    Result result() {
+    public Result result() {
         return new Result(verdict(), reason(), findings(), scope.tested());
     }
 
@@ -178,7 +182,7 @@ public final class CampaignAssessment {
                 complete);
     }
 
-    static boolean hasLimits(CampaignRun run) {
+    public static boolean hasLimits(CampaignRun run) {
         return run.request().test().keys().stream().anyMatch(key -> key.section() == TestKey.Section.LIMITS)
                 || run.failures().stream().anyMatch(Failure::exceedsLimit);
     }
@@ -198,12 +202,12 @@ public final class CampaignAssessment {
     }
 
     /** Returns whether harm that no earlier campaign saw makes this one invalid. */
-    boolean failsOnNewHarm() {
+    public boolean failsOnNewHarm() {
         return gate.failsOnNewHarm() && !survey.newHarm().isEmpty();
     }
 
     /** Names the worst of the harm that no earlier campaign saw. There must be some. */
-    String describeNewHarm() {
+    public String describeNewHarm() {
         List<CauseView> causes = survey.newHarm();
         CauseView worst = causes.get(0);
         return "harm that no earlier campaign saw, in " + worst.software() + ": " + worst.title()
@@ -211,16 +215,16 @@ public final class CampaignAssessment {
     }
 
     /** Returns the failures that the baseline does not accept, most urgent first. */
-    List<FindingCard> rejected() {
+    public List<FindingCard> rejected() {
         return kinds.stream().filter(kind -> !kind.accepted()).toList();
     }
 
     /** Returns the failures that make the campaign invalid, most urgent first. */
-    List<FindingCard> regressions() {
+    public List<FindingCard> regressions() {
         return rejected().stream().filter(kind -> !kind.undecided()).toList();
     }
 
-    List<FindingCard> accepted() {
+    public List<FindingCard> accepted() {
         return kinds.stream().filter(kind -> kind.accepted() && !kind.old()).toList();
     }
 
@@ -262,10 +266,10 @@ public final class CampaignAssessment {
      *
      * @param status {@code expired} or {@code unused}
      */
-    record StaleEntry(String id, String status, String note, String reason) {}
+    public record StaleEntry(String id, String status, String note, String reason) {}
 
     /** Returns the user's entries whose failure did not occur, and all entries that have expired. */
-    List<StaleEntry> staleEntries() {
+    public List<StaleEntry> staleEntries() {
         List<StaleEntry> stale = new ArrayList<>();
         for (KnownBug entry : gate.baseline().entries()) {
             boolean occurred = kinds.stream().anyMatch(kind -> kind.id().equals(entry.id()))
@@ -289,25 +293,25 @@ public final class CampaignAssessment {
     }
 
     /** Returns the failures that do not count against the tested builds. */
-    Survey survey() {
+    public Survey survey() {
         return survey;
     }
 
     /** Returns the failures that searches in lock-step could not classify. */
-    List<CauseView> unclassified() {
+    public List<CauseView> unclassified() {
         return unclassified;
     }
 
     /** Returns the failures of earlier campaigns that repeats of their runs on a new build did not have. */
-    List<EarlierCampaigns.Fixed> fixed() {
+    public List<EarlierCampaigns.Fixed> fixed() {
         return fixed;
     }
 
-    List<TargetChange> changes() {
+    public List<TargetChange> changes() {
         return changes;
     }
 
-    List<FindingCard> kinds() {
+    public List<FindingCard> kinds() {
         return kinds;
     }
 
@@ -316,29 +320,29 @@ public final class CampaignAssessment {
         return gate;
     }
 
-    CampaignScope scope() {
+    public CampaignScope scope() {
         return scope;
     }
 
-    Completeness completeness() {
+    public Completeness completeness() {
         return completeness;
     }
 
-    String name() {
+    public String name() {
         return name;
     }
 
-    Path directory() {
+    public Path directory() {
         return directory;
     }
 
     /** Returns all runs except the canaries (the runs with a seeded bug). */
-    List<CampaignRun> runs() {
+    public List<CampaignRun> runs() {
         return runs;
     }
 
     /** Returns when the first run started, or the current time if there is none. */
-    Instant started() {
+    public Instant started() {
         return all.stream()
                 .map(CampaignRun::started)
                 .min(Comparator.naturalOrder())
@@ -346,7 +350,7 @@ public final class CampaignAssessment {
     }
 
     /** Returns all runs, including the canaries. */
-    List<CampaignRun> allRuns() {
+    public List<CampaignRun> allRuns() {
         return all;
     }
 }

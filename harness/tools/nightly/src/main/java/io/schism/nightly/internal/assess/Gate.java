@@ -1,7 +1,8 @@
-package io.schism.nightly.internal.report;
+package io.schism.nightly.internal.assess;
 
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;

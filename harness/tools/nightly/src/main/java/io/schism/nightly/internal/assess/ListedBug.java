@@ -1,5 +1,6 @@
-package io.schism.nightly.internal.report;
+package io.schism.nightly.internal.assess;
 
+import io.schism.nightly.internal.store.ClientHarm;
 import io.schism.results.spi.spec.KnownBug;
 import java.util.Comparator;
 import java.util.Optional;
@@ -11,18 +12,18 @@ import java.util.Optional;
  */
 public record ListedBug(KnownBug bug, String version) {
     /** Returns the worst harm that its entry names; empty if it names none. */
-    Optional<ClientHarm> harm() {
+    public Optional<ClientHarm> harm() {
         return bug.corrupts()
                 ? Optional.of(ClientHarm.DATA_LOSS)
                 : bug.anomalies().stream().map(ClientHarm::of).min(Comparator.naturalOrder());
     }
 
-    String software() {
+    public String software() {
         return bug.withCaveat((bug.system() + " " + version).strip(), version);
     }
 
     /** Returns a sentence that says who must act, and how. */
-    String action() {
+    public String action() {
         String advice = bug.advice(version);
         if (advice.isEmpty()) {
             return "Operator: no fix or workaround is known.";

@@ -1,4 +1,4 @@
-package io.schism.nightly.internal.report;
+package io.schism.nightly.internal.assess;
 
 import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.result.ScopeItem;

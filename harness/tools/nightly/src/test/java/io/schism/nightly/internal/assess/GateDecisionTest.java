@@ -1,14 +1,15 @@
-package io.schism.nightly.internal.report;
+package io.schism.nightly.internal.assess;
 
-import static io.schism.nightly.internal.report.SampleRuns.CRASH;
-import static io.schism.nightly.internal.report.SampleRuns.LEASE;
-import static io.schism.nightly.internal.report.SampleRuns.LOST;
-import static io.schism.nightly.internal.report.SampleRuns.run;
+import static io.schism.nightly.internal.store.SampleRuns.CRASH;
+import static io.schism.nightly.internal.store.SampleRuns.LEASE;
+import static io.schism.nightly.internal.store.SampleRuns.LOST;
+import static io.schism.nightly.internal.store.SampleRuns.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Anomaly;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
@@ -19,7 +20,7 @@ import java.time.LocalDate;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests how the gate treats one run. {@link GateTest} covers whole campaigns. */
+/** Tests how the gate treats one run. {@code GateTest} covers whole campaigns. */
 class GateDecisionTest {
     private final Gate gate = new Gate(
             new Baseline(List.of(

@@ -1,7 +1,9 @@
-package io.schism.nightly.internal.report;
+package io.schism.nightly.internal.assess;
 
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
+import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.ClientHarm;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.verdict.Diagnosis;
@@ -33,7 +35,7 @@ import shaded.schism.com.fasterxml.jackson.annotation.JsonIgnore;
  * @param symptoms its anomalies, the most urgent first
  * @param finding the finding that stands for all
  */
-record CauseView(
+public record CauseView(
         String id,
         String title,
         String report,
@@ -67,7 +69,7 @@ record CauseView(
      * @param link its schedule, or else a run's report, within the campaign's directory; empty if this campaign has none
      * @param command the command that replays it
      */
-    record Symptom(
+    public record Symptom(
             Anomaly anomaly,
             List<Anomaly> also,
             ClientHarm harm,
@@ -86,11 +88,11 @@ record CauseView(
             return also.stream().map(Diagnosis::title).distinct().collect(Collectors.joining("; "));
         }
 
-        String describeNeeds() {
+        public String describeNeeds() {
             return needs.summarize();
         }
 
-        String seen() {
+        public String seen() {
             return realTime ? "seen in real time" : "seen only in lock-step";
         }
     }
@@ -194,12 +196,12 @@ record CauseView(
         return sightings.stream().collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()));
     }
 
-    Symptom lead() {
+    public Symptom lead() {
         return symptoms.get(0);
     }
 
     /** Returns whether a known bug explains it. Otherwise, it could also be an artifact of Schism. */
-    boolean explained() {
+    public boolean explained() {
         return finding.explained();
     }
 

@@ -1,8 +1,9 @@
-package io.schism.nightly.internal.report;
+package io.schism.nightly.internal.store;
 
 import io.schism.base.spi.json.Json;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
+import io.schism.nightly.internal.assess.CampaignScope;
 import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.spec.TestSpec;
@@ -18,10 +19,11 @@ import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
 /** Runs and failures for the tests of the gate. */
 public final class SampleRuns {
-    static final String ETCD = "etcd 3.7.5, local";
-    static final Failure LEASE = new Failure("replay", Anomaly.LEASE_EXPIRED_EARLY, "lease-bug", 3, "Lease expired.");
-    static final Failure LOST = new Failure("replay", Anomaly.LOST_WRITE, "", 1, "Lost write.");
-    static final Failure CRASH = new Failure("supervisor", Anomaly.of("crash"), "crash-bug", 1, "Crash.");
+    public static final String ETCD = "etcd 3.7.5, local";
+    public static final Failure LEASE =
+            new Failure("replay", Anomaly.LEASE_EXPIRED_EARLY, "lease-bug", 3, "Lease expired.");
+    public static final Failure LOST = new Failure("replay", Anomaly.LOST_WRITE, "", 1, "Lost write.");
+    public static final Failure CRASH = new Failure("supervisor", Anomaly.of("crash"), "crash-bug", 1, "Crash.");
     public static final Diagnosis DIAGNOSIS =
             new Diagnosis("cause", "Title", "", Anomaly.LOST_WRITE, new Needs(List.of(), Map.of(), false));
 
@@ -44,15 +46,15 @@ public final class SampleRuns {
         return Json.read(json, ObjectNode.class).orElseThrow();
     }
 
-    static CampaignScope scope(Optional<String> missing, List<CampaignScope.LeftOut> leftOut) {
+    public static CampaignScope scope(Optional<String> missing, List<CampaignScope.LeftOut> leftOut) {
         return new CampaignScope(missing, Scope.EMPTY, List.of(), leftOut, List.of(), List.of(), List.of());
     }
 
-    static CampaignRun obstructed(int number, String incomplete, String obstacle) {
+    public static CampaignRun obstructed(int number, String incomplete, String obstacle) {
         return run(number, incomplete, false, List.of(), CampaignRun.Explanation.NONE.withObstacles(List.of(obstacle)));
     }
 
-    static CampaignRun onVersion(int number, String version, Failure failure) {
+    public static CampaignRun onVersion(int number, String version, Failure failure) {
         return run(number, "", false, List.of(), CampaignRun.Explanation.NONE.withVersion(version), failure);
     }
 
@@ -60,7 +62,7 @@ public final class SampleRuns {
         return run(number, incomplete, false, failures);
     }
 
-    static CampaignRun run(int number, String incomplete, boolean failedFast, Failure... failures) {
+    public static CampaignRun run(int number, String incomplete, boolean failedFast, Failure... failures) {
         return run(number, incomplete, failedFast, List.of("kill@one"), failures);
     }
 

@@ -1,5 +1,6 @@
-package io.schism.nightly.internal.report;
+package io.schism.nightly.internal.assess;
 
+import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.report.CommandLine;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +16,7 @@ public final class RunLinks {
      *
      * @param reproducer its path relative to the campaign's {@code directory}
      */
-    static String command(Path directory, CampaignRun run, Optional<Path> reproducer) {
+    public static String command(Path directory, CampaignRun run, Optional<Path> reproducer) {
         if ((!run.hasFailure() && reproducer.isEmpty())
                 || run.regression()
                 || run.directory().isEmpty()) {
@@ -29,7 +30,7 @@ public final class RunLinks {
     }
 
     /** Returns the link to the report of a run; empty if it has none, or if its shard has sent only its summary. */
-    static String report(Path directory, CampaignRun run) {
+    public static String report(Path directory, CampaignRun run) {
         Path files = directory.resolve(run.directory());
         boolean summarized =
                 Files.exists(files.resolve("run.json")) && !Files.exists(files.resolve(CampaignRun.REPORT));

@@ -1,4 +1,4 @@
-package io.schism.nightly.internal.report;
+package io.schism.nightly.internal.store;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.spi.availability.AvailabilityMetrics;
@@ -108,7 +108,7 @@ public final class CampaignMetrics {
     }
 
     /** Returns the episodes of all searches among some runs. */
-    static long episodes(List<CampaignRun> runs) {
+    public static long episodes(List<CampaignRun> runs) {
         return runs.stream()
                 .mapToLong(run ->
                         run.execution().metrics().getOrDefault(EPISODES, 0.0).longValue())
@@ -116,7 +116,7 @@ public final class CampaignMetrics {
     }
 
     /** Returns the ids of the accepted failures that a search has continued past. */
-    static List<String> accepted(CampaignRun run) {
+    public static List<String> accepted(CampaignRun run) {
         return run.execution().metrics().keySet().stream()
                 .filter(metric -> metric.startsWith(ACCEPTED))
                 .map(metric -> metric.substring(ACCEPTED.length()))
@@ -177,7 +177,7 @@ public final class CampaignMetrics {
     }
 
     /** Returns the coverage condition that a metric counts, or empty if it is another kind of metric. */
-    static Optional<Coverage> coverage(String metric) {
+    public static Optional<Coverage> coverage(String metric) {
         return metric.startsWith(COVERAGE) ? Coverage.fromKey(metric.substring(COVERAGE.length())) : Optional.empty();
     }
 

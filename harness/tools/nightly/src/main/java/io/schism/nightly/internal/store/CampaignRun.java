@@ -1,4 +1,4 @@
-package io.schism.nightly.internal.report;
+package io.schism.nightly.internal.store;
 
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
@@ -212,7 +212,7 @@ public record CampaignRun(
     }
 
     /** Returns the target without its environment, such as {@code etcd 3.7.5}. */
-    String software() {
+    public String software() {
         return tested().software();
     }
 
@@ -303,7 +303,7 @@ public record CampaignRun(
     }
 
     /** Returns a copy that is inconclusive for the given reason. */
-    CampaignRun inconclusiveBecause(String why) {
+    public CampaignRun inconclusiveBecause(String why) {
         return copy(findings.inconclusiveBecause(why), explanation);
     }
 
@@ -341,7 +341,7 @@ public record CampaignRun(
     }
 
     /** Returns {@link Explanation#excused}. */
-    List<ListedFailure> excusedFindings() {
+    public List<ListedFailure> excusedFindings() {
         return explanation.excused;
     }
 
@@ -364,7 +364,7 @@ public record CampaignRun(
     }
 
     /** Returns the anomaly of one of its failures, or what its diagnosis says that a nonlinearizable one amounts to. */
-    Anomaly effectOf(Failure failure) {
+    public Anomaly effectOf(Failure failure) {
         return failure.anomaly().equals(Anomaly.NONLINEARIZABLE)
                         && failure.bug().isEmpty()
                 ? diagnosisOf(failure).leadsTo()
@@ -461,7 +461,7 @@ public record CampaignRun(
     }
 
     /** Returns whether this is a search, or the replay of a schedule. */
-    boolean inLockStep() {
+    public boolean inLockStep() {
         return tested().inLockStep();
     }
 
@@ -476,12 +476,12 @@ public record CampaignRun(
     }
 
     /** Returns how many chances a failure had to occur, counted in {@link #unit}s. */
-    long opportunities() {
+    public long opportunities() {
         return exploration() ? CampaignMetrics.episodes(List.of(this)) : 1;
     }
 
     /** Returns what the rate of its failures refers to. */
-    String unit() {
+    public String unit() {
         return exploration() ? "episode" : "run";
     }
 
@@ -498,19 +498,19 @@ public record CampaignRun(
     }
 
     /** Returns the build that was tested; empty if unknown. */
-    String build() {
+    public String build() {
         return explanation.build();
     }
 
     /** Returns the schedule of a failed exploration, relative to the campaign's directory. */
-    Optional<Path> reproducer() {
+    public Optional<Path> reproducer() {
         return Optional.of(Path.of(directory()))
                 .filter(path -> exploration() && hasFailure() && !directory().isEmpty())
                 .map(path -> path.resolve("reproducer.schedule"));
     }
 
     /** Returns whether an exploration continued past a failure with this id, which is then not among its failures. */
-    boolean passedOver(String id) {
+    public boolean passedOver(String id) {
         return CampaignMetrics.accepted(this).contains(id);
     }
 
@@ -525,14 +525,14 @@ public record CampaignRun(
     }
 
     /** Returns the failures that count against the campaign. Of a canary, only system failures do. */
-    List<Failure> unexpectedFailures() {
+    public List<Failure> unexpectedFailures() {
         return failures().stream()
                 .filter(failure -> !canary() || failure.systemFailure().isPresent())
                 .toList();
     }
 
     /** Returns as much of the checkers' result as the campaign has kept: the failures, and what was left undecided. */
-    CheckResult result() {
+    public CheckResult result() {
         List<CheckResult> parts = new ArrayList<>();
         parts.add(
                 inconclusive()

@@ -1,4 +1,4 @@
-package io.schism.nightly.internal.report;
+package io.schism.nightly.internal.store;
 
 import io.schism.base.spi.file.DirectoryTree;
 import io.schism.base.spi.json.Json;
@@ -38,7 +38,7 @@ import java.util.stream.Stream;
 public final class CampaignDirectory {
     private static final String CAMPAIGNS_DIRECTORY = "campaigns";
     private static final String RUNS_FILE = "campaign.jsonl";
-    static final String PAGE = "campaign.html";
+    public static final String PAGE = "campaign.html";
 
     /** The names of the files that a campaign's report derives from the runs. */
     public static final Set<String> REPORTS = Set.of(PAGE, "summary.md", "junit.xml", "summary.json", "metrics.prom");

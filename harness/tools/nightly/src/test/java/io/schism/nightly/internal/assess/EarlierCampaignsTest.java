@@ -1,7 +1,8 @@
-package io.schism.nightly.internal.report;
+package io.schism.nightly.internal.assess;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.nightly.internal.store.CampaignDirectory;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

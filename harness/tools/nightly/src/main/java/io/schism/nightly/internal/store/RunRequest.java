@@ -1,4 +1,4 @@
-package io.schism.nightly.internal.report;
+package io.schism.nightly.internal.store;
 
 import io.schism.base.spi.secret.Secrets;
 import io.schism.results.spi.report.PathAliases;

@@ -1,13 +1,15 @@
-package io.schism.nightly.internal.report;
+package io.schism.nightly.internal.assess;
 
-import static io.schism.nightly.internal.report.SampleRuns.CRASH;
-import static io.schism.nightly.internal.report.SampleRuns.ETCD;
-import static io.schism.nightly.internal.report.SampleRuns.LOST;
-import static io.schism.nightly.internal.report.SampleRuns.run;
+import static io.schism.nightly.internal.store.SampleRuns.CRASH;
+import static io.schism.nightly.internal.store.SampleRuns.ETCD;
+import static io.schism.nightly.internal.store.SampleRuns.LOST;
+import static io.schism.nightly.internal.store.SampleRuns.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
+import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.SampleRuns;
 import io.schism.results.spi.verdict.Assessment.Result;
 import io.schism.results.spi.verdict.Failure;
 import java.nio.file.Path;

@@ -1,6 +1,8 @@
-package io.schism.nightly.internal.report;
+package io.schism.nightly.internal.assess;
 
 import io.schism.checkers.Anomaly;
+import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.ClientHarm;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.verdict.Failure;
@@ -17,7 +19,7 @@ import java.util.stream.Stream;
  *
  * @param campaign the directory of the campaign that made the run, to which the finding's reproducer is relative
  */
-record Sighting(Path campaign, CampaignRun run, Finding finding) {
+public record Sighting(Path campaign, CampaignRun run, Finding finding) {
     /** Chooses the example of a cause: the worst harm to the user's own cluster, with the best evidence of its needs. */
     static final Comparator<Sighting> BEST_EXAMPLE = Comparator.comparing(Sighting::exposure)
             .thenComparing(Sighting::risk)
@@ -28,7 +30,7 @@ record Sighting(Path campaign, CampaignRun run, Finding finding) {
             .thenComparing(sighting -> sighting.run.started());
 
     /** Whether a failure can hurt the cluster that the user runs. */
-    enum Exposure {
+    public enum Exposure {
         /** It can harm a client, and no other setting is known to be needed for that. */
         OWN_SETTINGS,
         OTHER_SETTINGS,
@@ -90,7 +92,7 @@ record Sighting(Path campaign, CampaignRun run, Finding finding) {
                 needs().shrunk() ? needs() : needs().settings().keySet());
     }
 
-    Anomaly anomaly() {
+    public Anomaly anomaly() {
         return finding.anomaly();
     }
 
@@ -99,7 +101,7 @@ record Sighting(Path campaign, CampaignRun run, Finding finding) {
     }
 
     /** Returns its harm, or that which its known bug has done elsewhere if that is worse. */
-    ClientHarm risk() {
+    public ClientHarm risk() {
         return Collections.min(List.of(harm(), ClientHarm.of(finding.diagnosis().leadsTo())));
     }
 
@@ -111,7 +113,7 @@ record Sighting(Path campaign, CampaignRun run, Finding finding) {
         return finding.explained();
     }
 
-    boolean realTime() {
+    public boolean realTime() {
         return !finding.target().inLockStep();
     }
 

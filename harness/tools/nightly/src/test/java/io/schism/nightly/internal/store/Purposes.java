@@ -1,4 +1,4 @@
-package io.schism.nightly.internal.report;
+package io.schism.nightly.internal.store;
 
 /** A shorthand for scripted campaigns: 0 is the canary, -1 a regression file, and any other number a planned run. */
 public final class Purposes {

@@ -1,4 +1,4 @@
-package io.schism.nightly.internal.report;
+package io.schism.nightly.internal.store;
 
 import shaded.schism.com.fasterxml.jackson.annotation.JsonSubTypes;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonTypeInfo;

@@ -1,4 +1,4 @@
-package io.schism.nightly.internal.report;
+package io.schism.nightly.internal.store;
 
 import io.schism.results.spi.result.Omission;
 import io.schism.results.spi.result.Scope;

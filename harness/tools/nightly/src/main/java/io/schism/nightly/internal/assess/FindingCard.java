@@ -1,7 +1,9 @@
-package io.schism.nightly.internal.report;
+package io.schism.nightly.internal.assess;
 
 import io.schism.base.spi.text.Formats;
 import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.ClientHarm;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.SideBySide;
 import io.schism.results.spi.page.Page;
@@ -41,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * @param basis what its status rests on: the reason of a baseline entry, or the comparison with the reference
  * @param expired whether the entry has expired
  */
-record FindingCard(
+public record FindingCard(
         Finding finding,
         CampaignRun representative,
         Occurrences occurrences,
@@ -73,7 +75,7 @@ record FindingCard(
      * @param before the first campaign that found this failure, or empty if it is new in this campaign
      * @param elsewhere the other targets that had it, each with its id there
      */
-    record Occurrences(
+    public record Occurrences(
             List<String> workloads,
             long times,
             long violations,
@@ -209,12 +211,12 @@ record FindingCard(
     }
 
     /** Returns the {@link Fingerprint}. */
-    String id() {
+    public String id() {
         return finding.id();
     }
 
     /** Returns the id of its card on the page. */
-    String anchor() {
+    public String anchor() {
         return "failure-" + (id() + "-" + status() + "-" + representative.target()).replaceAll("\\W+", "-");
     }
 
@@ -228,7 +230,7 @@ record FindingCard(
     }
 
     /** Returns the failure in the representative run. */
-    Failure failure() {
+    public Failure failure() {
         return finding.failures().stream().reduce(Failure::plus).orElseThrow();
     }
 
@@ -238,18 +240,18 @@ record FindingCard(
     }
 
     /** Returns whether it may be either old or new, so that it makes the campaign unknown. */
-    boolean undecided() {
+    public boolean undecided() {
         return finding.status() == Status.UNDECIDED;
     }
 
     /** Describes the comparison with the reference build; empty if there was none. */
-    String comparison() {
+    public String comparison() {
         return failure().comparison() instanceof ReferenceEvidence.NoReference
                 ? ""
                 : failure().comparison().describe();
     }
 
-    Optional<SideBySideCard> sideBySide() {
+    public Optional<SideBySideCard> sideBySide() {
         return Optional.ofNullable(builds).map(SideBySideCard::of);
     }
 
@@ -274,7 +276,7 @@ record FindingCard(
     }
 
     /** Returns the id of the matching known bug, or an empty string. */
-    String bug() {
+    public String bug() {
         return failure().bug();
     }
 
@@ -301,7 +303,7 @@ record FindingCard(
     }
 
     /** Returns {@code old}, {@code undecided}, {@code accepted}, {@code expired}, {@code new} or {@code ongoing}. */
-    String status() {
+    public String status() {
         if (old() || undecided()) {
             return old() ? "old" : "undecided";
         }
@@ -312,7 +314,7 @@ record FindingCard(
     }
 
     /** Returns the text, followed by the {@linkplain KnownBug#caveat caveat} of the entry in the baseline, if any. */
-    String withCaveat(String text) {
+    public String withCaveat(String text) {
         return entry == null
                 ? text
                 : entry.withCaveat(text, representative.explanation().version());
@@ -333,7 +335,7 @@ record FindingCard(
         return entry == null ? "" : entry.issue();
     }
 
-    String heading() {
+    public String heading() {
         String anomaly =
                 failure().kind().isEmpty() ? failure().checker() : failure().kind();
         return String.join(", ", occurrences.workloads()) + " on " + representative.target() + ": " + anomaly
@@ -341,23 +343,23 @@ record FindingCard(
     }
 
     /** Returns the line above the card. */
-    String title() {
+    public String title() {
         return status().toUpperCase(Locale.ROOT) + "  " + id() + "  " + heading();
     }
 
-    String frequency() {
+    public String frequency() {
         return occurrences.describe();
     }
 
-    String reason() {
+    public String reason() {
         return card.violation();
     }
 
-    String acceptCommand() {
+    public String acceptCommand() {
         return CommandLine.schism(List.of("nightly", "accept", id(), "--reason", "TEXT"));
     }
 
-    String report() {
+    public String report() {
         return card.report();
     }
 

@@ -1,6 +1,8 @@
-package io.schism.nightly.internal.report;
+package io.schism.nightly.internal.assess;
 
 import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.nightly.internal.store.CampaignDirectory;
+import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
@@ -98,8 +100,8 @@ public record EarlierCampaigns(List<Campaign> campaigns, List<String> warnings) 
      * @param lastBad the last build that had it
      * @param firstGood the build of that repeat
      */
-    record Fixed(String id, String failure, String lastBad, String firstGood) {
-        String describe() {
+    public record Fixed(String id, String failure, String lastBad, String firstGood) {
+        public String describe() {
             return id + "  " + failure + ": not seen in one repeat of its run on " + firstGood + "; last bad build "
                     + lastBad;
         }

@@ -1,4 +1,4 @@
-package io.schism.nightly.internal.report;
+package io.schism.nightly.internal.store;
 
 import io.schism.checkers.Verdict;
 import io.schism.results.spi.verdict.Failure;

@@ -1,5 +1,7 @@
-package io.schism.nightly.internal.report;
+package io.schism.nightly.internal.assess;
 
+import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.ClientHarm;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.verdict.Status;
 import java.nio.file.Path;
@@ -26,7 +28,7 @@ import java.util.stream.Stream;
  * @param firstOn the systems that no earlier campaign has tested, so that nothing about them is new
  * @param compared whether an earlier campaign has tested any of the systems
  */
-record Survey(
+public record Survey(
         List<CauseView> causes,
         long knownBugs,
         long documented,
@@ -130,12 +132,12 @@ record Survey(
     }
 
     /** Returns whether this campaign had an old failure. */
-    boolean hasOld() {
+    public boolean hasOld() {
         return knownBugs + unexplained > 0;
     }
 
     /** Returns the causes that have harmed a client as no earlier campaign saw, the most harmful first. */
-    List<CauseView> newHarm() {
+    public List<CauseView> newHarm() {
         return causes.stream()
                 .filter(CauseView::newHarm)
                 .sorted(Comparator.comparing(CauseView::harm))
