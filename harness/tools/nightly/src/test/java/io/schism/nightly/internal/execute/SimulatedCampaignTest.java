@@ -179,7 +179,7 @@ class SimulatedCampaignTest {
                 .contains("\"status\" : \"accepted\"", "\"status\" : \"old\"");
         assertThat(run.resolve("report.html"))
                 .content(StandardCharsets.UTF_8)
-                .contains("class=\"verdict accepted\"")
+                .contains("</span> ACCEPTED")
                 .doesNotContain("Worst new violation");
     }
 
