@@ -17,6 +17,7 @@ import io.schism.results.spi.report.Banner;
 import io.schism.results.spi.report.ScopeTable;
 import io.schism.results.spi.result.Opening;
 import io.schism.results.spi.result.Result;
+import io.schism.results.spi.result.ScopeText;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.Failure;
@@ -106,8 +107,13 @@ public final class CampaignReport {
 
     /** Returns the first facts of every output, with the largest gaps. The overview has more of them. */
     Opening opening() {
-        Opening whole = Opening.of(result());
-        return new Opening(whole.title(), whole.color(), whole.reason(), whole.finding(), gaps(OPENING_GAPS));
+        Result result = result();
+        Opening whole = Opening.of(result);
+        // A campaign whose failures are all in the user's baseline is called valid; only old ones make it accepted.
+        String title = status().equals(result.status())
+                ? whole.title()
+                : (status().toUpperCase(Locale.ROOT) + " " + ScopeText.without(result.scope())).strip();
+        return new Opening(title, whole.color(), whole.reason(), whole.finding(), gaps(OPENING_GAPS));
     }
 
     private List<String> gaps(int most) {
