@@ -15,6 +15,9 @@ import io.schism.core.spi.jvm.Heap;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.LockStepService;
 import io.schism.results.spi.store.RunStoreException;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.PrintStream;
@@ -107,7 +110,7 @@ public final class Main implements Runnable, Subcommand.Root {
                     .setErr(utf8(System.err))
                     .execute(arguments);
             out.flush();
-            if (standardOutput.checkError()) {
+            if (standardOutput.checkError() && outputIsFile()) {
                 printError(utf8(System.err), "cannot write to standard output, so the output is incomplete");
                 exit = exit == ExitCode.VALID.number() ? ExitCode.HARNESS.number() : exit;
             }
@@ -117,6 +120,15 @@ public final class Main implements Runnable, Subcommand.Root {
             // Always exit explicitly. An uncaught error would make the JVM exit with 1, the exit code of an invalid
             // verdict.
             System.exit(exit);
+        }
+    }
+
+    /** Tells a file from a pipe, whose reader may leave early on purpose, as {@code head} does. */
+    private static boolean outputIsFile() {
+        try {
+            return new FileOutputStream(FileDescriptor.out).getChannel().position() >= 0;
+        } catch (IOException noPosition) {
+            return false;
         }
     }
 

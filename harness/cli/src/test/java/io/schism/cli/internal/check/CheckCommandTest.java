@@ -475,18 +475,31 @@ class CheckCommandTest {
     @Test
     @EnabledOnOs(OS.LINUX)
     void doesNotPassIfItsOutputIsLost() throws Exception {
-        Process check = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Main.class.getName(),
-                        "check",
-                        "--json",
-                        validFile.toString())
-                .redirectOutput(new File("/dev/full"))
-                .start();
+        Process check =
+                checkInOwnProcess().redirectOutput(new File("/dev/full")).start();
 
         assertThat(check.getErrorStream()).asString(StandardCharsets.UTF_8).contains("cannot write to standard output");
         assertThat(check.waitFor()).isEqualTo(70);
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void keepsItsExitCodeIfTheReaderOfAPipeLeaves() throws Exception {
+        Process check = checkInOwnProcess().start();
+        check.getInputStream().close();
+
+        assertThat(check.getErrorStream()).asString(StandardCharsets.UTF_8).doesNotContain("standard output");
+        assertThat(check.waitFor()).isZero();
+    }
+
+    private ProcessBuilder checkInOwnProcess() {
+        return new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp",
+                System.getProperty("java.class.path"),
+                Main.class.getName(),
+                "check",
+                "--json",
+                validFile.toString());
     }
 }
