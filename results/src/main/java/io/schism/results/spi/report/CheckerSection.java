@@ -1,5 +1,6 @@
 package io.schism.results.spi.report;
 
+import io.schism.base.spi.text.TimeFormat;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.results.spi.page.Page;
@@ -27,13 +28,13 @@ record CheckerSection(String name, String verdict, String glyph, String reason, 
      * Returns at most {@value #MAX_SECTIONS} sections. An invalid or unknown result is followed by the results of its
      * nested checkers, worst verdict first. Those of a valid result are omitted, because its reason summarizes them.
      */
-    static List<CheckerSection> of(List<CheckResult> checkers) {
+    static List<CheckerSection> of(List<CheckResult> checkers, TimeFormat times) {
         List<CheckerSection> sections = new ArrayList<>();
-        checkers.forEach(checker -> add(sections, "", checker));
+        checkers.forEach(checker -> add(sections, "", checker, times));
         return sections;
     }
 
-    private static void add(List<CheckerSection> sections, String prefix, CheckResult result) {
+    private static void add(List<CheckerSection> sections, String prefix, CheckResult result, TimeFormat times) {
         if (sections.size() >= MAX_SECTIONS) {
             return;
         }
@@ -44,13 +45,13 @@ record CheckerSection(String name, String verdict, String glyph, String reason, 
                 status.orElse(result.verdict().id()),
                 status.isPresent() ? "–" : Page.glyph(result.verdict()),
                 result.reason(),
-                DetailTree.of(result.details())));
+                DetailTree.of(result.details(), times)));
         if (result.verdict() == Verdict.VALID) {
             return;
         }
         result.parts().stream()
                 .sorted((a, b) -> b.verdict().compareTo(a.verdict()))
-                .forEach(part -> add(sections, name + " / ", part));
+                .forEach(part -> add(sections, name + " / ", part, times));
     }
 
     /** Returns the results of the individual checkers. */

@@ -1,6 +1,7 @@
 package io.schism.results.spi.report;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.TimeFormat;
 import io.schism.results.internal.text.OperationText;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -27,11 +28,14 @@ record DetailTree(String text, List<Branch> branches, List<String> head, List<Li
     private static final int MAX_DEPTH = 6;
     private static final Pattern UNIT = Pattern.compile("(?<=.)(Nanos|Millis|Ms|[-_](nanos|millis|ms))$");
 
+    /** The keys of times on the run's clock. The other keys with a unit are those of durations. */
+    private static final Set<String> MOMENTS = Set.of("firstViolationNanos", "timeNanos", "fromNanos", "toNanos");
+
     /** A member of an object. */
     record Branch(String name, DetailTree tree) {}
 
-    static DetailTree of(Map<String, ? extends @Nullable Object> details) {
-        return tree(details, "", 0);
+    static DetailTree of(Map<String, ? extends @Nullable Object> details, TimeFormat times) {
+        return tree(details, "", 0, times);
     }
 
     /** Returns whether this node is a table. */
@@ -44,27 +48,27 @@ record DetailTree(String text, List<Branch> branches, List<String> head, List<Li
         return !branches.isEmpty();
     }
 
-    private static DetailTree tree(@Nullable Object value, String name, int depth) {
+    private static DetailTree tree(@Nullable Object value, String name, int depth, TimeFormat times) {
         if (value instanceof Map<?, ?> map && !map.isEmpty() && depth < MAX_DEPTH) {
             List<Branch> branches = new ArrayList<>();
-            map.forEach((key, member) ->
-                    branches.add(new Branch(label(String.valueOf(key)), tree(member, key + unit(name), depth + 1))));
+            map.forEach((key, member) -> branches.add(
+                    new Branch(label(String.valueOf(key)), tree(member, key + unit(name), depth + 1, times))));
             return new DetailTree("", branches, List.of(), List.of());
         }
         if (value instanceof List<?> list && !list.isEmpty() && list.stream().allMatch(Map.class::isInstance)) {
-            return table(list);
+            return table(list, times);
         }
-        return new DetailTree(formatScalar(name, value), List.of(), List.of(), List.of());
+        return new DetailTree(formatScalar(name, value, times), List.of(), List.of(), List.of());
     }
 
-    private static DetailTree table(List<?> objects) {
+    private static DetailTree table(List<?> objects, TimeFormat times) {
         Set<String> names = new LinkedHashSet<>();
         objects.forEach(object -> ((Map<?, ?>) object).keySet().forEach(key -> names.add(String.valueOf(key))));
         List<List<String>> lines = new ArrayList<>();
         for (Object object : objects.subList(0, Math.min(MAX_ROWS, objects.size()))) {
             lines.add(names.stream()
                     .map(name -> ((Map<?, ?>) object).containsKey(name)
-                            ? formatScalar(name, ((Map<?, ?>) object).get(name))
+                            ? formatScalar(name, ((Map<?, ?>) object).get(name), times)
                             : "")
                     .toList());
         }
@@ -72,7 +76,10 @@ record DetailTree(String text, List<Branch> branches, List<String> head, List<Li
                 "", List.of(), names.stream().map(DetailTree::label).toList(), lines);
     }
 
-    private static String formatScalar(String name, @Nullable Object value) {
+    private static String formatScalar(String name, @Nullable Object value, TimeFormat times) {
+        if (value instanceof Number number && MOMENTS.contains(name)) {
+            return times.moment(number.longValue());
+        }
         if (value instanceof Number number && (name.endsWith("Nanos") || name.endsWith("nanos"))) {
             return Formats.duration(number.longValue());
         }

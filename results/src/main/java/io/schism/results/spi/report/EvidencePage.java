@@ -44,7 +44,7 @@ final class EvidencePage {
                         false),
                 ScopeTable.of(RunScope.of(result)),
                 evidence,
-                CheckerSection.of(CheckerSection.checkers(result)),
+                CheckerSection.of(CheckerSection.checkers(result), TimeFormat.SECONDS),
                 Tables.Metrics.of(metrics.operations()),
                 CommandLine.of(command));
         record Data(Map<String, Timeline> timelines, ChartData.@Nullable Charts charts) {}

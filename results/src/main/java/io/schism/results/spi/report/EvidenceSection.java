@@ -146,7 +146,7 @@ record EvidenceSection(
                 (evidence.anomaly().systemFailure().isPresent() ? "System failure: " : "") + evidence.label(),
                 withoutTitle(evidence),
                 explanation(evidence),
-                DetailTree.of(details(evidence)),
+                DetailTree.of(details(evidence), context.times()),
                 new CheckerDiagram(
                         image,
                         svg != null && image.isEmpty()

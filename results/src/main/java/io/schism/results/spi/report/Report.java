@@ -252,7 +252,7 @@ public final class Report {
                                 .withHint(hint(run, verdict).orElse("")),
                         GuaranteeSummary.of(run.result(), info.timeFormat()),
                         ProtocolSection.of(CheckerSection.checkers(run.result()), info.timeFormat()),
-                        CheckerSection.of(CheckerSection.checkers(run.result()))),
+                        CheckerSection.of(CheckerSection.checkers(run.result()), info.timeFormat())),
                 repeatSection);
         Data data = new Data(
                 evidence.drawings(),

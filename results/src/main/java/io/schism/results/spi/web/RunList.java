@@ -122,7 +122,7 @@ final class RunList {
                 color.id(),
                 result.map(ended -> Page.glyph(color) + " " + ended.status()).orElse("… none"),
                 result.map(Result::qualifier).orElse(""),
-                verdict != null ? run.reason() : running ? "running" : "no verdict: still running, or killed",
+                result.map(Result::reason).orElse(running ? "running" : "no verdict: still running, or killed"),
                 Files.isRegularFile(run.directory().reportFile()));
     }
 
@@ -142,7 +142,8 @@ final class RunList {
                     .map(checked -> Result.of(RunVerdict.of(checked)))
                     .map(checked -> new Result(verdict, run.reason(), checked.findings(), checked.scope()));
         } catch (RunStoreException damaged) {
-            return Optional.of(new Result(Verdict.UNKNOWN, run.reason(), List.of(), Scope.EMPTY));
+            String reason = verdict == Verdict.VALID ? "verdict.json is damaged" : run.reason();
+            return Optional.of(new Result(Verdict.UNKNOWN, reason, List.of(), Scope.EMPTY));
         }
     }
 

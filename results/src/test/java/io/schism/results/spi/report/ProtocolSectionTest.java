@@ -54,7 +54,7 @@ final class ProtocolSectionTest {
                 .map(report -> report.result(ProtocolMode.ADVISORY))
                 .toList();
 
-        assertThat(CheckerSection.of(results))
+        assertThat(CheckerSection.of(results, TimeFormat.SECONDS))
                 .extracting(CheckerSection::verdict)
                 .containsExactly("advisory", "not checked");
     }

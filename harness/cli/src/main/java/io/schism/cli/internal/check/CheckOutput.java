@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
 import shaded.schism.com.fasterxml.jackson.core.JsonGenerator;
@@ -92,13 +91,12 @@ interface CheckOutput {
         @Override
         public void write(Checked checked) {
             Result result = Result.of(checked.verdict());
-            Opening opening = Opening.of(result);
             out.println((result.status() + " " + result.qualifier()).strip() + "  " + duration(checked.millis()) + "  "
                     + checked.path());
             checked.dropped().ifPresent(dropped -> detail("Ignored " + dropped));
             checked.notes().forEach(note -> detail(note));
             if (checked.result().verdict() != Verdict.VALID) {
-                explain(checked, opening);
+                explain(checked, result);
             }
             if (baseline) {
                 checked.verdict().decisions().forEach(decision -> detail(decision.describe()));
@@ -107,7 +105,7 @@ interface CheckOutput {
                     detail(checked.verdict().reason());
                 }
             }
-            opening.notTested().ifPresent(gaps -> detail("Not tested: " + gaps));
+            Opening.of(result).notTested().ifPresent(gaps -> detail("Not tested: " + gaps));
             out.flush();
         }
 
@@ -129,13 +127,16 @@ interface CheckOutput {
         }
 
         /** Prints the first violations, starting with the worst finding, or else the reason. */
-        private void explain(Checked checked, Opening opening) {
-            Predicate<Evidence> worst = found -> opening.finding().equals(Optional.of(found.message()));
+        private void explain(Checked checked, Result result) {
+            Optional<Evidence> worst = result.findings().stream()
+                    .findFirst()
+                    .flatMap(finding -> finding.lead().evidenceIn(checked.result()));
             List<Evidence> evidence = checked.result()
                     .allEvidence()
-                    .sorted(Comparator.comparing(found -> !worst.test(found)))
+                    .sorted(Comparator.comparing(found -> !worst.equals(Optional.of(found))))
                     .toList();
-            if (evidence.stream().noneMatch(worst)) {
+            if (worst.isEmpty()) {
+                Opening opening = Opening.of(result);
                 detail(opening.reason());
                 opening.furtherFinding().ifPresent(this::detail);
             }
