@@ -109,7 +109,7 @@ final class BackgroundLag implements FaultSource {
 
     /** Returns empty, because the user has not asked for lag. */
     @Override
-    public Optional<String> missing(NemesisSummary summary) {
+    public Optional<Missing> missing(NemesisSummary summary) {
         return Optional.empty();
     }
 }

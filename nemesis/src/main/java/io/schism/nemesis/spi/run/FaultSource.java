@@ -44,10 +44,24 @@ public interface FaultSource {
     void start(Nemesis nemesis, Feedback feedback);
 
     /**
-     * Describes something that the user asked for and the run did not exercise, which makes the verdict unknown. Empty
-     * if there is nothing. Call this after the nemesis has stopped.
+     * Returns the first thing that the user asked for and the run did not exercise; empty if there is none. Call this
+     * after the nemesis has stopped.
      */
-    Optional<String> missing(NemesisSummary summary);
+    Optional<Missing> missing(NemesisSummary summary);
+
+    /** Something that a run was to exercise, and has not. Its name holds nothing that varies between runs. */
+    sealed interface Missing {
+        /** A fault or a scenario that the user has named. */
+        record Named(String name, String reason) implements Missing {}
+
+        /** Things of which any one would have sufficed, by their plural noun. */
+        record Any(String noun, String reason) implements Missing {}
+
+        /** Returns the lack of any fault at all. */
+        static Missing anyFault(String reason) {
+            return new Any("faults", "no fault was injected: " + reason);
+        }
+    }
 
     /**
      * What a source knows about its run.

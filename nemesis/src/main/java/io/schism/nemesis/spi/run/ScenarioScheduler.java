@@ -130,7 +130,7 @@ final class ScenarioScheduler implements FaultSource {
 
     /** Each required scenario must have run completely at least once. Otherwise, any fault suffices. */
     @Override
-    public Optional<String> missing(NemesisSummary summary) {
+    public Optional<Missing> missing(NemesisSummary summary) {
         if (required) {
             Set<Integer> exercised =
                     summary.exercised().stream().map(PlannedFault::id).collect(Collectors.toSet());
@@ -139,17 +139,14 @@ final class ScenarioScheduler implements FaultSource {
             return scenarios.all().stream()
                     .filter(scenario -> withAlternatives(scenario).noneMatch(complete))
                     .findFirst()
-                    .map(scenario ->
-                            "scenario " + scenario.name() + " never ran completely: " + why(scenario, summary));
+                    .map(scenario -> new Missing.Named(
+                            "scenario " + scenario.name(), "never ran completely: " + why(scenario, summary)));
         }
         Predicate<PlannedFault> own = fault -> !fault.fault().equals(BackgroundLag.FAULT.fault());
         return summary.exercisedAny(own)
                 ? Optional.empty()
-                : Optional.of(
-                        "no fault was injected: "
-                                + summary.missedReason(own)
-                                        .orElse(
-                                                "no write succeeded, or no scenario is possible with this cluster and --time-limit"));
+                : Optional.of(Missing.anyFault(summary.missedReason(own)
+                        .orElse("no write succeeded, or no scenario is possible with this cluster and --time-limit")));
     }
 
     private static boolean isComplete(List<Step> steps, Set<Integer> exercised) {

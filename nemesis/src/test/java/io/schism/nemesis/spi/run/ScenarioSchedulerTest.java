@@ -120,8 +120,9 @@ class ScenarioSchedulerTest {
         nemesis.stop();
 
         assertThat(scheduler.missing(nemesis.summary()))
-                .isEqualTo(Optional.of(
-                                "scenario a never ran completely: kill@one: its trigger never fired (no matching file event)")
+                .isEqualTo(Optional.of(new FaultSource.Missing.Named(
+                                "scenario a",
+                                "never ran completely: kill@one: its trigger never fired (no matching file event)"))
                         .filter(reason -> named));
     }
 
@@ -143,11 +144,7 @@ class ScenarioSchedulerTest {
                 start(parse(TRIGGERED.formatted("1s").replace("file, operation: sync", "role")), true);
         nemesis.stop();
 
-        assertThat(scheduler.missing(nemesis.summary()))
-                .get()
-                .asString()
-                .startsWith("scenario a never ran")
-                .contains("role");
+        assertThat(scheduler.missing(nemesis.summary())).get().asString().contains("scenario a", "never ran", "role");
     }
 
     @Test

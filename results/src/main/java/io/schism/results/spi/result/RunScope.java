@@ -47,15 +47,12 @@ public final class RunScope {
                     omission.map(Omission::detail));
         }
 
-        ScopeItem item() {
-            return new ScopeItem(
-                    constant(Kind.class, kind),
-                    id,
-                    "",
-                    needed,
-                    checked,
-                    excused,
-                    leftOut.map(cause -> new Omission(constant(Omission.Cause.class, cause), reason.orElse(""))));
+        /** Returns empty for a kind that only another version knows. The stored verdict already accounts for it. */
+        Optional<ScopeItem> item() {
+            Optional<Omission> omission = leftOut.map(cause -> new Omission(
+                    constant(Omission.Cause.class, cause).orElse(Omission.Cause.NOT_REACHED), reason.orElse("")));
+            return constant(Kind.class, kind)
+                    .map(known -> new ScopeItem(known, id, "", needed, checked, excused, omission));
         }
     }
 
@@ -113,6 +110,16 @@ public final class RunScope {
                 : whole;
     }
 
+    /** Returns whether all that keeps a run from being complete is that some of its limits have no measurement. */
+    public static boolean lacksOnlyMeasurements(CheckResult run) {
+        List<String> obstacles = Assessment.obstacles(run);
+        List<ScopeItem> lacking =
+                of(run).items().stream().filter(ScopeItem::preventsValid).toList();
+        return !lacking.isEmpty()
+                && lacking.stream().allMatch(item -> item.kind() == Kind.LIMIT)
+                && obstacles.size() == lacking.size();
+    }
+
     /** Returns the check of Raft's rules. One that broke off, or left out a part of the trace, does not count. */
     public static ScopeItem raftRules(ProtocolReport report) {
         if (report.notChecked().isEmpty()) {
@@ -147,7 +154,7 @@ public final class RunScope {
     private static Scope stored(CheckResult run) {
         return new Scope(part(run).flatMap(part -> part.details(Details.class)).stream()
                 .flatMap(details -> details.items().stream())
-                .map(Entry::item)
+                .flatMap(entry -> entry.item().stream())
                 .toList());
     }
 
@@ -165,7 +172,9 @@ public final class RunScope {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    private static <E extends Enum<E>> E constant(Class<E> type, String id) {
-        return Enum.valueOf(type, id.toUpperCase(Locale.ROOT).replace('-', '_'));
+    private static <E extends Enum<E>> Optional<E> constant(Class<E> type, String id) {
+        return Stream.of(type.getEnumConstants())
+                .filter(constant -> idOf(constant).equals(id))
+                .findFirst();
     }
 }

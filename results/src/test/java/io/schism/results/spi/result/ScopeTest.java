@@ -6,7 +6,9 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.results.spi.result.Omission.Cause;
 import io.schism.results.spi.result.ScopeItem.Kind;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ScopeTest {
@@ -14,6 +16,18 @@ class ScopeTest {
 
     private static Result valid(ScopeItem... items) {
         return new Result(Verdict.VALID, "no violation", List.of(), Scope.of(items));
+    }
+
+    @Test
+    void readsAroundKindsAndCausesOfAnotherVersion() {
+        Map<String, Object> counts = Map.of("needed", 0, "checked", 0, "excused", 0);
+        List<Map<String, Object>> items = List.of(new HashMap<>(counts), new HashMap<>(counts));
+        items.get(0).putAll(Map.of("kind", "galaxy", "id", "far"));
+        items.get(1).putAll(Map.of("kind", "fault", "id", "kill", "leftOut", "weather", "reason", "rain"));
+        CheckResult part = CheckResult.of(RunScope.NAME, Verdict.VALID, "", Map.<String, Object>of("items", items));
+
+        assertThat(ScopeText.gaps(RunScope.of(CheckResult.compose("run", List.of(part)))))
+                .containsExactly("fault kill (rain)");
     }
 
     @Test

@@ -77,7 +77,7 @@ final class CrashPointRun implements FaultSource {
     }
 
     @Override
-    public Optional<String> missing(NemesisSummary summary) {
-        return CrashPointSweep.missing(entries);
+    public Optional<Missing> missing(NemesisSummary summary) {
+        return CrashPointSweep.missing(entries).map(reason -> new Missing.Any("crash points", reason));
     }
 }

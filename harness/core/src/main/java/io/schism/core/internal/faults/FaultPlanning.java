@@ -263,7 +263,7 @@ public final class FaultPlanning {
     }
 
     /** See {@link FaultSource#missing}. */
-    public Optional<String> missing(NemesisSummary summary) {
+    public Optional<FaultSource.Missing> missing(NemesisSummary summary) {
         return sources.stream()
                 .flatMap(source -> source.missing(summary).stream())
                 .findFirst();

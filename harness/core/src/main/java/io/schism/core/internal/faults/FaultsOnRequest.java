@@ -33,7 +33,7 @@ record FaultsOnRequest(FaultCatalog catalog, FaultSelection offered) implements 
 
     /** Returns empty, because the caller need not use what is offered. */
     @Override
-    public Optional<String> missing(NemesisSummary summary) {
+    public Optional<Missing> missing(NemesisSummary summary) {
         return Optional.empty();
     }
 

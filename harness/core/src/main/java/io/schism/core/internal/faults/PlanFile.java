@@ -126,20 +126,25 @@ public final class PlanFile implements FaultSource {
 
     /** Each fault must be exercised. For an optional one, any other of its family suffices. */
     @Override
-    public Optional<String> missing(NemesisSummary summary) {
+    public Optional<Missing> missing(NemesisSummary summary) {
         for (PlannedFault fault : plan.faults()) {
+            String name = fault.label() + " of the plan";
             if (fault.at().compareTo(timeLimit) >= 0) {
-                return Optional.of(fault.label() + " is scheduled at " + Durations.format(fault.at())
-                        + ", after the end of the run; increase --time-limit");
+                return Optional.of(new Missing.Named(
+                        name,
+                        "scheduled at " + Durations.format(fault.at())
+                                + ", after the end of the run; increase --time-limit"));
             }
             Predicate<PlannedFault> suffices = optional.contains(fault.id())
                     ? other -> other.fault().equals(fault.fault())
                     : other -> other.id() == fault.id();
             if (!summary.exercisedAny(suffices)) {
-                return Optional.of("fault " + fault.id() + " of the plan, " + fault.label() + ", was not exercised"
-                        + summary.missedReason(suffices)
-                                .map(reason -> ": " + reason)
-                                .orElse(""));
+                return Optional.of(new Missing.Named(
+                        name,
+                        "fault " + fault.id() + " was not exercised"
+                                + summary.missedReason(suffices)
+                                        .map(reason -> ": " + reason)
+                                        .orElse("")));
             }
         }
         return Optional.empty();

@@ -211,17 +211,19 @@ final class RandomFaults implements FaultSource {
 
     /** Each item of the selection must be exercised. If faults are optional, any one of them suffices. */
     @Override
-    public Optional<String> missing(NemesisSummary summary) {
+    public Optional<Missing> missing(NemesisSummary summary) {
         Predicate<PlannedFault> own = fault -> fault.id() <= plan.faults().size();
         if (faultsOptional()) {
-            return isEmpty() ? Optional.empty() : unlessExercised(own, summary, "no fault was injected");
+            return isEmpty() ? Optional.empty() : unlessExercised(own, summary).map(Missing::anyFault);
         }
         return selection.items().stream()
-                .flatMap(item -> unlessExercised(
-                        own.and(item::matches),
-                        summary,
-                        item + (injected(own.and(item::matches), summary) ? " met nothing" : " was never injected"))
-                        .stream())
+                .flatMap(item -> {
+                    Predicate<PlannedFault> named = own.and(item::matches);
+                    String what = injected(named, summary) ? "met nothing: " : "never injected: ";
+                    return unlessExercised(named, summary)
+                            .<Missing>map(why -> new Missing.Named(item.toString(), what + why))
+                            .stream();
+                })
                 .findFirst();
     }
 
@@ -229,13 +231,11 @@ final class RandomFaults implements FaultSource {
         return summary.missed().stream().anyMatch(missed -> missed.injected() && faults.test(missed.fault()));
     }
 
-    private static Optional<String> unlessExercised(
-            Predicate<PlannedFault> faults, NemesisSummary summary, String message) {
+    private static Optional<String> unlessExercised(Predicate<PlannedFault> faults, NemesisSummary summary) {
         return summary.exercisedAny(faults)
                 ? Optional.empty()
-                : Optional.of(message + ": "
-                        + summary.missedReason(faults)
-                                .orElse("the run was too short; increase --time-limit or decrease --fault-interval"));
+                : Optional.of(summary.missedReason(faults)
+                        .orElse("the run was too short; increase --time-limit or decrease --fault-interval"));
     }
 
     private boolean faultsOptional() {

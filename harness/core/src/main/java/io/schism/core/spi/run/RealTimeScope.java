@@ -10,6 +10,7 @@ import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.verdict.WorkDone;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.spi.Coverage;
+import io.schism.nemesis.spi.run.FaultSource.Missing;
 import io.schism.nemesis.spi.run.NemesisSummary;
 import io.schism.results.spi.ApplicationEvents;
 import io.schism.results.spi.result.CheckKind;
@@ -81,6 +82,19 @@ final class RealTimeScope {
         summary.missed()
                 .forEach(missed -> items.add(
                         ScopeItem.leftOut(Kind.FAULT, missed.fault().fault(), Cause.NOT_REACHED, missed.reason())));
+    }
+
+    /** Records what the faults were to exercise, and have not. Call this after {@link #healed}. */
+    void missed(Missing missing) {
+        if (missing instanceof Missing.Named named) {
+            // Faults of the same family that the user did not ask for, such as background lag, are no substitute.
+            items.removeIf(item -> item.kind() == Kind.FAULT && item.id().equals(named.name()));
+            items.add(ScopeItem.leftOut(Kind.FAULT, named.name(), Cause.NOT_REACHED, named.reason())
+                    .requested());
+        } else if (missing instanceof Missing.Any any) {
+            items.add(ScopeItem.leftOut(Kind.WORK, any.noun(), Cause.NOT_REACHED, any.reason())
+                    .requested());
+        }
     }
 
     /**

@@ -24,7 +24,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -119,10 +118,8 @@ public final class RunProblems implements ResultSource {
 
     /**
      * Records the nemesis result. An unhealed fault makes the verdict unknown, because it may affect later operations.
-     *
-     * @param missing describes a requested fault that was not injected, which also makes the verdict unknown
      */
-    public void faults(NemesisSummary summary, Optional<String> missing) {
+    public void faults(NemesisSummary summary) {
         Map<String, Double> medians = new LinkedHashMap<>();
         Map<String, Double> maxima = new LinkedHashMap<>();
         for (String family : summary.latencies().keySet()) {
@@ -140,29 +137,17 @@ public final class RunProblems implements ResultSource {
                 maxima,
                 summary.problems().stream().map(Problem::message).toList());
         faultRemains = summary.lastingProblem().isPresent();
-        boolean complete = summary.hasNoProblems() && missing.isEmpty();
-        String reason =
-                (summary.hasNoProblems() ? missing.map(what -> what + "; ").orElse("") : "") + summary.describe();
-        CheckResult result = CheckResult.of("nemesis", complete ? Verdict.VALID : Verdict.UNKNOWN, reason, details);
-        findings.add(complete ? result : result.withDetails(new Assessment.Obstacles(obstacles(summary))));
+        boolean sound = summary.hasNoProblems();
+        CheckResult result =
+                CheckResult.of("nemesis", sound ? Verdict.VALID : Verdict.UNKNOWN, summary.describe(), details);
+        findings.add(sound ? result : result.withDetails(new Assessment.Obstacles(List.of(obstacle(summary)))));
     }
 
-    /**
-     * Identifies the problem that may have caused the others or, without any, the families that were never exercised.
-     */
-    private List<String> obstacles(NemesisSummary summary) {
-        if (!summary.hasNoProblems()) {
-            Problem problem = summary.lastingProblem().orElse(summary.problems().get(0));
-            String family = familiesById.get(problem.fault());
-            return List.of(problem.kind().id() + (family == null ? "" : "/" + family));
-        }
-        List<String> families = summary.missed().stream()
-                .map(missed -> missed.fault().fault())
-                .distinct()
-                .filter(family -> !summary.exercisedAny(fault -> fault.fault().equals(family)))
-                .map(family -> "not-exercised/" + family)
-                .toList();
-        return families.isEmpty() ? List.of("not-exercised") : families;
+    /** Identifies the problem that may have caused the others. */
+    private String obstacle(NemesisSummary summary) {
+        Problem problem = summary.lastingProblem().orElse(summary.problems().get(0));
+        String family = familiesById.get(problem.fault());
+        return problem.kind().id() + (family == null ? "" : "/" + family);
     }
 
     /** The details of the result {@code nemesis}. Latencies are by fault family. */

@@ -251,12 +251,12 @@ public final class TestRun {
             nemesis.retryHealing(recovery::restartHalted);
         }
         NemesisSummary summary = nemesis.summary().plus(cluster().orElseThrow().faultsOnInstances());
-        run.problems()
-                .faults(summary, endsEarly() ? Optional.empty() : run.planning().missing(summary));
+        run.problems().faults(summary);
         scope.healed(
                 summary,
                 !endsEarly() && !progress().stopped() && !run.planning().interactive());
         if (!endsEarly()) {
+            run.planning().missing(summary).ifPresent(scope::missed);
             List<String> skipped = summary.describeSkipped();
             int shown = skipped.size() > MAX_SKIP_NOTES ? MAX_SKIP_NOTES - 1 : skipped.size();
             skipped.subList(0, shown).forEach(faults -> events().note("skipped " + faults));

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.schism.api.spi.event.RunEvent.FaultChanged;
-import io.schism.checkers.CheckResult;
-import io.schism.checkers.Verdict;
 import io.schism.core.internal.event.EventBus;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
@@ -21,6 +19,7 @@ import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.spi.lifecycle.FaultEvent;
 import io.schism.nemesis.spi.lifecycle.Problem;
 import io.schism.nemesis.spi.run.FaultSource;
+import io.schism.nemesis.spi.run.FaultSource.Missing;
 import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.nemesis.spi.run.NemesisSummary;
 import io.schism.nemesis.spi.run.NemesisSummary.Missed;
@@ -54,8 +53,8 @@ class MissingFaultsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            kill,pause           | pause       | pause was never injected: no luck
-            kill@leader,kill@all | kill@all    | kill@all was never injected: no luck
+            kill,pause           | pause       | pause (never injected: no luck)
+            kill@leader,kill@all | kill@all    | kill@all (never injected: no luck)
             kill,pause           | nothing     |
             kill@leader,kill@all | nothing     |
             none                 | nothing     |
@@ -65,23 +64,12 @@ class MissingFaultsTest {
                 .isEqualTo(Optional.ofNullable(missing));
     }
 
-    @ParameterizedTest
-    @CsvSource({"kill was never injected, UNKNOWN", ", VALID"})
-    void makesTheRunUnknownIfAnythingIsMissing(@Nullable String missing, Verdict verdict) {
-        RunProblems problems = new RunProblems(new EventBus(Duration.ZERO));
-        problems.faults(
-                new NemesisSummary(0, 0, 0, 0, List.of(), List.of(), List.of(), Map.of()),
-                Optional.ofNullable(missing));
-
-        assertThat(problems.results()).extracting(CheckResult::verdict).containsExactly(verdict);
-    }
-
     @Test
     void requiresAnyOneOfOptionalFaults() {
         for (RunOptions options :
                 List.of(run(), run().faults("all"), run().faults("kill,pause").with(TestKey.OPTIONAL_FAULTS, true))) {
             assertThat(missing(options, fault -> fault.id() > 1)).isEmpty();
-            assertThat(missing(options, fault -> true)).hasValue("no fault was injected: no luck");
+            assertThat(missing(options, fault -> true)).hasValue("faults (no fault was injected: no luck)");
         }
     }
 
@@ -90,7 +78,7 @@ class MissingFaultsTest {
         RunOptions options = run().plan(plan(KILL.formatted(1, 5, "") + KILL.formatted(2, 9, "")));
 
         assertThat(missing(options, fault -> fault.id() == 2))
-                .hasValue("fault 2 of the plan, kill@one, was not exercised: no luck");
+                .hasValue("kill@one of the plan (fault 2 was not exercised: no luck)");
         assertThat(missing(options, fault -> false)).isEmpty();
     }
 
@@ -108,7 +96,7 @@ class MissingFaultsTest {
         Path plan = plan(KILL.formatted(1, 5, "") + KILL.formatted(2, 40, ""));
 
         assertThat(missing(run().plan(plan), fault -> fault.id() == 2))
-                .hasValue("kill@one is scheduled at 40s, after the end of the run; increase --time-limit");
+                .hasValue("kill@one of the plan (scheduled at 40s, after the end of the run; increase --time-limit)");
         assertThat(missing(run().plan(plan).timeLimit(Duration.ofSeconds(50)), fault -> false))
                 .isEmpty();
     }
@@ -138,19 +126,18 @@ class MissingFaultsTest {
                 .withMessageEndingWith("line 2: event must be planned");
     }
 
-    @ParameterizedTest
-    @CsvSource({"true, nemesis/not-injected/kill", "false, nemesis/not-exercised/kill"})
-    void identifiesAnObstacleByItsKindAndFaultFamily(boolean failed, String obstacle) {
+    @Test
+    void identifiesAnObstacleByItsKindAndFaultFamily() {
         EventBus events = new EventBus(Duration.ZERO);
         RunProblems problems = new RunProblems(events);
         PlannedFault kill = new PlannedFault(7, Duration.ZERO, Duration.ZERO, "kill", "one", 1, Map.of());
         events.publish(new FaultChanged(new FaultEvent(kill, 0, "kill n2", List.of(), new FaultEvent.Planned(kill))));
         List<NemesisSummary.Missed> missed = List.of(new NemesisSummary.Missed(kill, "kill n2", false, "no luck"));
-        List<Problem> errors = failed ? List.of(new Problem(7, Problem.Kind.NOT_INJECTED, "n2 is gone")) : List.of();
+        List<Problem> errors = List.of(new Problem(7, Problem.Kind.NOT_INJECTED, "n2 is gone"));
 
-        problems.faults(new NemesisSummary(1, 0, 0, 0, missed, List.of(), errors, Map.of()), Optional.of("no kill"));
+        problems.faults(new NemesisSummary(1, 0, 0, 0, missed, List.of(), errors, Map.of()));
 
-        assertThat(problems.results()).flatMap(Assessment::obstacles).containsExactly(obstacle);
+        assertThat(problems.results()).flatMap(Assessment::obstacles).containsExactly("nemesis/not-injected/kill");
     }
 
     private static RunOptions run() {
@@ -200,6 +187,15 @@ class MissingFaultsTest {
                 .map(fault -> new Missed(fault, fault.label(), false, "no luck"))
                 .toList();
         List<PlannedFault> exercised = planned.stream().filter(skipped.negate()).toList();
-        return planning.missing(new NemesisSummary(0, 0, 0, 0, missed, exercised, List.of(), Map.of()));
+        return planning.missing(new NemesisSummary(0, 0, 0, 0, missed, exercised, List.of(), Map.of()))
+                .map(MissingFaultsTest::describe);
+    }
+
+    private static String describe(Missing missing) {
+        if (missing instanceof Missing.Named named) {
+            return named.name() + " (" + named.reason() + ")";
+        }
+        Missing.Any any = (Missing.Any) missing;
+        return any.noun() + " (" + any.reason() + ")";
     }
 }

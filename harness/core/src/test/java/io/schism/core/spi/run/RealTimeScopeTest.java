@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.environment.Environment;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.Checker;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.ExemptionRule;
@@ -27,6 +28,7 @@ import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.spi.Coverage;
 import io.schism.nemesis.spi.run.FaultSource;
+import io.schism.nemesis.spi.run.FaultSource.Missing;
 import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.nemesis.spi.run.NemesisSummary;
 import io.schism.results.spi.CoverageSummary;
@@ -35,6 +37,7 @@ import io.schism.results.spi.result.RunScope;
 import io.schism.results.spi.result.ScopeHint;
 import io.schism.results.spi.result.ScopeText;
 import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.verdict.Assessment;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,6 +57,8 @@ class RealTimeScopeTest {
     private Optional<String> noDisks = Optional.empty();
     private Optional<String> noMessages = Optional.empty();
     private Optional<String> noRoles = Optional.empty();
+    private Optional<Missing> missing = Optional.empty();
+    private List<Checker> checkers = List.of();
 
     @Test
     void rulesOutNothingOnACapableMachine() {
@@ -126,6 +131,43 @@ class RealTimeScopeTest {
     }
 
     @Test
+    void needsANamedFaultEvenIfOthersOfItsFamilyWereExercised() {
+        missing = Optional.of(new Missing.Named("kill", "never injected: no luck"));
+
+        CheckResult result = conclude(run(), calls(100, 0, 0, 0));
+
+        assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(result.reason()).isEqualTo("not checked: fault kill (never injected: no luck)");
+        assertThat(Assessment.obstacles(result)).containsExactly("scope/kill");
+    }
+
+    @Test
+    void needsOneOfTheOptionalFaults() {
+        missing = Optional.of(Missing.anyFault("no luck"));
+
+        CheckResult result = conclude(run(), calls(100, 0, 0, 0));
+
+        assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(Assessment.obstacles(result)).containsExactly("scope/too-few-faults");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, UNKNOWN", "1, VALID"})
+    void needsACaseOfTheWorkloadThatWasNotExcused(long checked, Verdict verdict) {
+        CheckResult leases = CheckResult.valid("leases", "fine")
+                .withGuarantees(List.of(
+                        Guarantee.of("order", checked),
+                        Guarantee.skipped("expiry", new ExemptionRule("clock-skew", ""))));
+        checkers = List.of((Checker) Proxy.newProxyInstance(
+                Checker.class.getClassLoader(), new Class<?>[] {Checker.class}, (proxy, method, none) -> "leases"));
+
+        CheckResult result = conclude(run(), leases);
+
+        assertThat(result.verdict()).isEqualTo(verdict);
+        assertThat(result.reason()).contains(checked == 0 ? "every case was excused by clock-skew" : "fine");
+    }
+
+    @Test
     void advisesNoFaultThatIsRuledOut() {
         CheckResult coverage =
                 CoverageSummary.result(Map.of(Coverage.STALE_LEADER_READ, 0L, Coverage.WRITE_BEFORE_POWER_FAILURE, 0L));
@@ -181,8 +223,8 @@ class RealTimeScopeTest {
         scope.started(planning(configuration).capabilities(environment, controls()));
         PlannedFault kill = new PlannedFault(1, Duration.ZERO, Duration.ZERO, "kill", "one", 1, Map.of());
         scope.healed(new NemesisSummary(1, 1, 1, 1, List.of(), List.of(kill), List.of(), Map.of()), true);
-        return scope.addTo(
-                CheckResult.compose("run", part.parts().isEmpty() ? List.of(part) : part.parts()), List.of());
+        missing.ifPresent(scope::missed);
+        return scope.addTo(CheckResult.compose("run", part.parts().isEmpty() ? List.of(part) : part.parts()), checkers);
     }
 
     private Controls controls() {

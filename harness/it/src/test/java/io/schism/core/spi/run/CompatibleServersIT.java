@@ -3,7 +3,6 @@ package io.schism.core.spi.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Anomaly;
-import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.Operation;
@@ -109,7 +108,7 @@ class CompatibleServersIT {
 
         assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
         assertThat(outcome.record().notes()).noneMatch(note -> note.startsWith("not tested"));
-        assertThat(outcome.result().parts()).extracting(CheckResult::checker).doesNotContain("scope");
+        assertThat(outcome.result().find("scope").orElseThrow().guarantees()).isEmpty();
     }
 
     @Test

@@ -8,11 +8,12 @@ import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.linux.Requires;
+import io.schism.results.spi.result.RunScope;
+import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.verdict.Assessment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Tag;
@@ -75,7 +76,11 @@ class SeededBugDetectionIT {
      */
     private static boolean onlySkippedAFault(CheckResult result) {
         return result.verdict() == Verdict.UNKNOWN
-                && Assessment.obstacles(result).equals(List.of("nemesis/not-exercised"));
+                && Assessment.obstacles(result).size() == 1
+                && RunScope.of(result)
+                        .obstacle()
+                        .filter(item -> item.kind() == ScopeItem.Kind.FAULT)
+                        .isPresent();
     }
 
     private static void assertDetected(IntFunction<RunOptions> configuration) throws Exception {

@@ -18,6 +18,7 @@ import io.schism.nightly.internal.store.RunFindings;
 import io.schism.nightly.internal.store.RunRequest;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.report.CommandLine;
+import io.schism.results.spi.result.RunScope;
 import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestSpec;
@@ -182,6 +183,9 @@ record FinishedRun(
     private Optional<String> incomplete(Optional<CheckResult> result, List<Failure> failures) {
         if (result.isEmpty()) {
             return Optional.of("the run stored no verdict");
+        }
+        if (RunScope.lacksOnlyMeasurements(result.get())) {
+            return Optional.empty(); // another run of the campaign can measure the limit
         }
         // Doubts about accepted failures depend on the baseline, so the gate derives them anew.
         boolean dependsOnBaseline = replay.isEmpty() && !failures.isEmpty();

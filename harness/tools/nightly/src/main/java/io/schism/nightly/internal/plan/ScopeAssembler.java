@@ -119,7 +119,7 @@ public final class ScopeAssembler {
                 List.of());
     }
 
-    /** Returns what the matrix names and no target has checked. */
+    /** Returns what the matrix names and no target has checked, and the limits that no run of a target has measured. */
     private Scope requested(Scope scope, List<CampaignTarget> targets, List<CampaignRun> runs) {
         List<ScopeItem> items = new ArrayList<>();
         if (!matrix.targets().isEmpty()) {
@@ -150,6 +150,10 @@ public final class ScopeAssembler {
                         runs.stream()
                                 .anyMatch(run -> run.inconclusive()
                                         && Matrix.selectsAny(name, run.request().faults())))));
+        scope.gaps().stream()
+                .filter(item -> item.kind() == Kind.LIMIT)
+                .map(ScopeItem::requested)
+                .forEach(items::add);
         if (matrix.explore().orElse(false)) {
             items.addAll(unchecked(
                     scope, Kind.CHECK, CheckKind.LOCK_STEP.id(), runs.stream().anyMatch(CampaignRun::exploration)));

@@ -50,8 +50,17 @@ public final class CampaignMetrics {
     private static final String COVERAGE = "coverage.";
 
     /** The prefixes of the metrics that count the checked cases of an item of the scope. Its id follows them. */
-    private static final Map<Kind, String> CHECKED = new EnumMap<>(
-            Map.of(Kind.CHECK, "check.", Kind.GUARANTEE, "checked.", Kind.CONDITION, COVERAGE, Kind.RULE, "rule."));
+    private static final Map<Kind, String> CHECKED = new EnumMap<>(Map.of(
+            Kind.CHECK,
+            "check.",
+            Kind.GUARANTEE,
+            "checked.",
+            Kind.CONDITION,
+            COVERAGE,
+            Kind.RULE,
+            "rule.",
+            Kind.LIMIT,
+            "limit."));
 
     /** The prefix of the metrics that count the excused cases of a guarantee. The guarantee's id follows it. */
     private static final String EXCUSED = "excused.";

@@ -269,7 +269,9 @@ public final class ReferenceTrials {
         if (open.stream().anyMatch(suspect -> shows(replay, suspect))) {
             return Replayer.Finding.FAILED;
         }
-        return replay.incomplete().isEmpty() ? Replayer.Finding.PASSED : Replayer.Finding.INCONCLUSIVE;
+        return open.stream().anyMatch(suspect -> replay.couldShow(suspect.sought.failure()))
+                ? Replayer.Finding.PASSED
+                : Replayer.Finding.INCONCLUSIVE;
     }
 
     /** A reference that is known to have the failure needs no trial until the tested build repeats it. */
@@ -327,7 +329,7 @@ public final class ReferenceTrials {
     /** A replay that differs from the recording still counts, because both builds have the same chance of that. */
     private void count(Suspect suspect, ReplayedRun replay, boolean onReference) {
         boolean failed = shows(replay, suspect);
-        if (failed || replay.incomplete().isEmpty()) {
+        if (failed || replay.couldShow(suspect.sought.failure())) {
             ReferenceEvidence.Sampled before = suspect.evidence;
             suspect.evidence = before.withTrials(
                     onReference ? before.build() : before.build().plus(failed),

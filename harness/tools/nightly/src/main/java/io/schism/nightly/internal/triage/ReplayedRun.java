@@ -9,6 +9,7 @@ import io.schism.nightly.internal.plan.PinnedBuilds;
 import io.schism.nightly.internal.process.RunProcess;
 import io.schism.nightly.internal.process.Runner;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.results.spi.result.RunScope;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.RunDirectory;
@@ -27,13 +28,15 @@ import java.util.function.Predicate;
  * @param excused the broken rules of Raft that were excused as known bugs of a release
  * @param incomplete why the absence of a failure proves nothing; empty if the whole run was checked
  * @param obstacles the {@linkplain Assessment#obstacles ids} of what kept its checkers from deciding
+ * @param unmeasured whether it is incomplete only because a limit has no measurement
  */
 record ReplayedRun(
         Optional<Path> directory,
         List<Failure> failures,
         List<Failure> excused,
         Optional<String> incomplete,
-        List<String> obstacles) {
+        List<String> obstacles,
+        boolean unmeasured) {
     /**
      * Runs a test to its end, so that it counts for every failure.
      *
@@ -63,7 +66,8 @@ record ReplayedRun(
                 announced,
                 List.of(),
                 Optional.of(outcome.reason()),
-                List.of());
+                List.of(),
+                false);
     }
 
     private static ReplayedRun of(RunDirectory run, CheckResult result) {
@@ -85,7 +89,13 @@ record ReplayedRun(
                 Failure.chronological(run.readFailures()),
                 excused,
                 Assessment.of(result).incompleteReason(),
-                Assessment.obstacles(result));
+                Assessment.obstacles(result),
+                RunScope.lacksOnlyMeasurements(result));
+    }
+
+    /** Returns whether it has checked enough to show such a failure. */
+    boolean couldShow(Failure failure) {
+        return incomplete.isEmpty() || (unmeasured && !failure.exceedsLimit());
     }
 
     /** Returns whether it has a matching failure, excused or not. */

@@ -90,6 +90,21 @@ class CampaignScopeTest {
     }
 
     @Test
+    void needsAMeasurementOfALimitFromOnlyOneRun() {
+        runsHave(ScopeItem.leftOut(Kind.LIMIT, "max-errors", Cause.NOT_REACHED, "too few")
+                .requested());
+        CampaignReport unmeasured = runHealthy();
+        assertThat(unmeasured.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(unmeasured.reason())
+                .startsWith("not checked: limit max-errors")
+                .doesNotContain("inconclusive");
+
+        campaign.plannedRuns = 2;
+        runsHave(ScopeItem.checked(Kind.LIMIT, "max-errors", 1).requested());
+        assertThat(runHealthy().verdict()).isEqualTo(Verdict.VALID);
+    }
+
+    @Test
     void aShardNeedsOnlyItsShareOfTheMatrix() throws IOException {
         matrix("workloads: [register, set]");
         campaign.workloads = List.of("register", "set");
