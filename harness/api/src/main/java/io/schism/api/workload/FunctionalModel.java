@@ -7,19 +7,17 @@ import io.schism.checkers.model.Action;
 import io.schism.checkers.model.Call;
 import io.schism.checkers.model.Model;
 import io.schism.checkers.model.NotInModelException;
+import io.schism.workloads.generate.Task;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Presents the functions of a {@link ModelWorkload} to the linearizability checker. Immutable. */
@@ -27,9 +25,6 @@ final class FunctionalModel<C, S> implements Model {
 
     private static final int TRIALS = 20;
     private static final int CALLS_PER_TRIAL = 50;
-
-    private static final int PROBE_ARGUMENTS = 40;
-    private static final int STEPS_PER_PROBE = 10;
 
     private final String name;
     private final S initial;
@@ -100,48 +95,13 @@ final class FunctionalModel<C, S> implements Model {
         }
     }
 
-    /**
-     * Returns the names of the writes that a working system cannot keep declining. In every probed state of a random
-     * walk, at least a quarter of their calls change the state. That holds for an increment or a put, but not for a
-     * compare-and-set, or for a lock that can be held.
-     */
-    Set<String> unconditionalWrites(long steps) {
-        RandomGenerator random = new SplittableRandom(0);
-        Map<String, List<UnaryOperator<S>>> candidates = new HashMap<>();
-        try {
-            for (ModelOperation<C, S, ?> operation : operations) {
-                candidates.put(
-                        operation.name(),
-                        Stream.generate(() -> anyCall(operation, random))
-                                .limit(PROBE_ARGUMENTS)
-                                .toList());
-            }
-            S state = initial;
-            for (long step = 0; step < steps && !candidates.isEmpty(); step++) {
-                S probed = state;
-                if (step % STEPS_PER_PROBE == 0) {
-                    candidates.values().removeIf(calls -> !oftenChange(calls, probed));
-                }
-                state = anyCall(operations.get(random.nextInt(operations.size())), random)
-                        .apply(state);
-            }
-            return Set.copyOf(candidates.keySet());
-        } catch (InputException e) {
-            return Set.of(); // The checker reports this mistake if the run reaches such a state.
-        }
+    S initialState() {
+        return initial;
     }
 
-    private boolean oftenChange(List<UnaryOperator<S>> calls, S state) {
-        int needed = calls.size() / 4;
-        return calls.stream()
-                        .filter(call -> !state.equals(call.apply(state)))
-                        .limit(needed)
-                        .count()
-                == needed;
-    }
-
-    private <A> UnaryOperator<S> anyCall(ModelOperation<C, S, A> operation, RandomGenerator random) {
-        A argument = operation.argumentOf(operation.generate(random).value());
+    /** Returns what a generated call does to a state. The function throws a usage error if the model fails. */
+    <A> UnaryOperator<S> transition(ModelOperation<C, S, A> operation, Task call) {
+        A argument = operation.argumentOf(call.value());
         return state -> {
             S next = evaluate(operation, state, argument).next();
             requireValue(next);

@@ -37,17 +37,11 @@ record ModelOperation<C, S, A>(
      * @throws UsageException if the generator fails
      */
     Task generate(RandomGenerator random) {
-        return generate(random, false);
-    }
-
-    /** Generates an invocation, and records whether it is {@linkplain GeneratedCall#unconditional unconditional}. */
-    Task generate(RandomGenerator random, boolean unconditional) {
         for (int i = 0; i < MAX_DRAWS; i++) {
             long seed = random.nextInt(Integer.MAX_VALUE);
             Optional<A> argument = draw(seed);
             if (argument.isPresent()) {
-                return Task.of(
-                        name, new GeneratedCall(readOnly(), unconditional, recorded(argument.get()), seed).toJson());
+                return Task.of(name, new GeneratedCall(readOnly(), false, recorded(argument.get()), seed).toJson());
             }
         }
         throw new UsageException(

@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -36,7 +35,7 @@ record ModelRun<C, S>(ClientSource<C> clients, FunctionalModel<C, S> model, bool
     /** How many arguments are drawn for the final calls of each read; duplicates are dropped. */
     private static final int FINAL_DRAWS = 20;
 
-    /** How many calls deep the model is explored to find its unconditional writes. */
+    /** How many writes deep the model is explored for preconditions before the run. */
     private static final long MAX_PROBED_CALLS = 1_000;
 
     @Override
@@ -81,8 +80,8 @@ record ModelRun<C, S>(ClientSource<C> clients, FunctionalModel<C, S> model, bool
     @Override
     public Generator generator(WorkloadOptions options) {
         model.validate();
-        Set<String> unconditional = model.unconditionalWrites(
-                independentKeys ? Math.min(options.operationsPerKey(), MAX_PROBED_CALLS) : MAX_PROBED_CALLS);
+        UnconditionalWrites<C, S> unconditional = UnconditionalWrites.of(
+                model, independentKeys ? Math.min(options.operationsPerKey(), MAX_PROBED_CALLS) : MAX_PROBED_CALLS);
         if (!independentKeys) {
             return instance(options.concurrency(), options.nodes(), unconditional);
         }
@@ -94,7 +93,7 @@ record ModelRun<C, S>(ClientSource<C> clients, FunctionalModel<C, S> model, bool
     }
 
     /** Reserves a reader on each node if it can, so that an isolated node is still read while its writes block. */
-    private Generator instance(int threads, int nodes, Set<String> unconditional) {
+    private Generator instance(int threads, int nodes, UnconditionalWrites<C, S> unconditional) {
         List<ModelOperation<C, S, ?>> reads = operations(true);
         List<ModelOperation<C, S, ?>> writes = operations(false);
         return reads.isEmpty() || writes.isEmpty() || threads < 2 * nodes
@@ -102,11 +101,8 @@ record ModelRun<C, S>(ClientSource<C> clients, FunctionalModel<C, S> model, bool
                 : Generators.reserve(threads / 2, anyOf(reads, unconditional), anyOf(writes, unconditional));
     }
 
-    private Generator anyOf(List<ModelOperation<C, S, ?>> operations, Set<String> unconditional) {
-        return Generators.repeat(random -> {
-            ModelOperation<C, S, ?> operation = operations.get(random.nextInt(operations.size()));
-            return operation.generate(random, unconditional.contains(operation.name()));
-        });
+    private Generator anyOf(List<ModelOperation<C, S, ?>> operations, UnconditionalWrites<C, S> unconditional) {
+        return Generators.unfold(unconditional, (writes, random) -> writes.generate(operations, random));
     }
 
     @Override

@@ -136,20 +136,42 @@ class ModelWorkloadTest {
                 .write("increment", (client, key) -> null, n -> n + 1)
                 .write("put", any -> any.upTo(4), (client, key, value) -> null, (n, value) -> value)
                 .write("cas", any -> any.upTo(4), (client, key, from) -> null, (n, from) -> n.equals(from) ? 9 : n)
+                .write("flip", any -> any.upTo(1), (client, key, from) -> null, (n, from) -> n % 2 == from ? n + 1 : n)
                 .write("take", (client, key) -> null, n -> Math.max(0, n - 1));
-        var names = constant(Set.<Integer>of())
-                .write(
-                        "register",
-                        any -> any.upTo(99),
-                        (client, key, name) -> null,
-                        (taken, name) ->
-                                Stream.concat(taken.stream(), Stream.of(name)).collect(Collectors.toSet()));
 
         assertThat(run(workload, 200, Duration.ofMinutes(1)))
                 .filteredOn(ModelWorkloadTest::isUnconditional)
                 .extracting(Operation::f)
                 .containsOnly("increment", "put");
-        assertThat(run(names, 20, Duration.ofMinutes(1))).noneMatch(ModelWorkloadTest::isUnconditional);
+    }
+
+    @Test
+    void marksNoWriteThatFindsTheStockSold() {
+        var shop = constant(1_500).write("sell", (client, key) -> null, stock -> Math.max(0, stock - 1));
+
+        List<Operation> sales = run(shop, 4_000, Duration.ofMinutes(1)).stream()
+                .filter(call -> call.type() == Operation.Type.INVOKE && call.f().equals("sell"))
+                .toList();
+
+        assertThat(sales.subList(0, 1_500)).allMatch(ModelWorkloadTest::isUnconditional);
+        assertThat(sales.subList(1_500, sales.size())).isNotEmpty().noneMatch(ModelWorkloadTest::isUnconditional);
+    }
+
+    @Test
+    void marksNoClaimOfATakenName() {
+        var names = constant(Set.<Integer>of())
+                .write(
+                        "register",
+                        any -> any.upTo(2_999),
+                        (client, key, name) -> null,
+                        (taken, name) ->
+                                Stream.concat(taken.stream(), Stream.of(name)).collect(Collectors.toSet()));
+
+        assertThat(run(names, 1_000, Duration.ofMinutes(1)))
+                .filteredOn(ModelWorkloadTest::isUnconditional)
+                .extracting(call -> GeneratedCall.of(call.value()).orElseThrow().argument())
+                .isNotEmpty()
+                .doesNotHaveDuplicates();
     }
 
     private static boolean isUnconditional(Operation call) {
