@@ -40,15 +40,25 @@ public record MeasuredComparison(Evaluator evaluator, double margin) {
      * @param decision empty if the evidence supports none, or if consistency was violated
      * @param chosen the setting to use; empty unless the verdict is valid
      * @param reason sentences on why
+     * @param quoted the findings of the rows that the reason includes
      */
-    public record Outcome(Verdict verdict, Optional<Advice.Decision> decision, Optional<Row> chosen, String reason) {
+    public record Outcome(
+            Verdict verdict,
+            Optional<Advice.Decision> decision,
+            Optional<Row> chosen,
+            String reason,
+            List<String> quoted) {
         private static Outcome use(Advice.Decision decision, Row chosen, String reason) {
-            return new Outcome(Verdict.VALID, Optional.of(decision), Optional.of(chosen), reason);
+            return new Outcome(Verdict.VALID, Optional.of(decision), Optional.of(chosen), reason, List.of());
         }
 
         /** Returns an outcome without a decision. */
         public static Outcome undecided(Verdict verdict, String reason) {
-            return new Outcome(verdict, Optional.empty(), Optional.empty(), reason);
+            return new Outcome(verdict, Optional.empty(), Optional.empty(), reason, List.of());
+        }
+
+        private Outcome quoting(String... findings) {
+            return new Outcome(verdict, decision, chosen, reason, List.of(findings));
         }
     }
 
@@ -134,7 +144,8 @@ public record MeasuredComparison(Evaluator evaluator, double margin) {
         return switch (current.result.verdict()) {
             case VALID -> keepOrShorten(current, others);
             case INVALID -> replace(current, others);
-            case UNKNOWN -> Outcome.undecided(Verdict.UNKNOWN, finding(current));
+            case UNKNOWN ->
+                Outcome.undecided(Verdict.UNKNOWN, noVerdict(current)).quoting(finding(current));
         };
     }
 
@@ -184,8 +195,8 @@ public record MeasuredComparison(Evaluator evaluator, double margin) {
 
     private Outcome replace(Row current, List<Row> others) {
         List<Row> passing = passing(others);
-        String failure =
-                "The current setting fails. " + current.result.findings().get(0);
+        String unmet = current.result.findings().get(0);
+        String failure = "The current setting fails. " + unmet;
         Optional<Row> safe = passing.stream().filter(row -> risk(row).isEmpty()).findFirst();
         // If the limits force a risky timeout, take the longest that meets them.
         Optional<Row> best = safe.or(() -> passing.stream().max(Comparator.comparing(row -> row.setting.election())));
@@ -194,14 +205,16 @@ public record MeasuredComparison(Evaluator evaluator, double margin) {
                     .map(risk -> " " + best.get().setting + " is the longest measured timeout that passes, but " + risk
                             + ".")
                     .orElse("");
-            return Outcome.use(Advice.Decision.CHANGE, best.get(), failure + caveat);
+            return Outcome.use(Advice.Decision.CHANGE, best.get(), failure + caveat)
+                    .quoting(unmet);
         }
         return others.stream()
                 .filter(row -> row.result.verdict() == Verdict.UNKNOWN)
                 .findFirst()
-                .map(row -> Outcome.undecided(Verdict.UNKNOWN, failure + " " + finding(row)))
-                .orElseGet(() ->
-                        new Outcome(Verdict.INVALID, Optional.of(Advice.Decision.FIX), Optional.empty(), failure));
+                .map(row -> Outcome.undecided(Verdict.UNKNOWN, failure + " " + noVerdict(row))
+                        .quoting(unmet, finding(row)))
+                .orElseGet(() -> new Outcome(
+                        Verdict.INVALID, Optional.of(Advice.Decision.FIX), Optional.empty(), failure, List.of(unmet)));
     }
 
     /** Returns the settings that meet the requirements, the fastest first. */
@@ -212,12 +225,15 @@ public record MeasuredComparison(Evaluator evaluator, double margin) {
                 .toList();
     }
 
+    private static String noVerdict(Row row) {
+        return "No verdict on " + row.setting + ". " + finding(row);
+    }
+
     private static String finding(Row row) {
-        return "No verdict on " + row.setting + ". "
-                + row.measured
-                        .problem()
-                        .map(problem -> "The measurement was aborted: " + problem + ".")
-                        .orElseGet(() -> row.result.findings().get(0));
+        return row.measured
+                .problem()
+                .map(problem -> "The measurement was aborted: " + problem + ".")
+                .orElseGet(() -> row.result.findings().get(0));
     }
 
     /**

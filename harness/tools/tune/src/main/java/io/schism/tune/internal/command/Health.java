@@ -20,6 +20,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonIgnore;
 
 /**
  * Says whether a cluster is healthy. Unlike the advice on timeouts, this needs no simulation and no long period.
@@ -46,6 +47,7 @@ record Health(String status, String summary, List<Problem> problems) {
      */
     record Problem(
             String id,
+            @JsonIgnore String title,
             boolean tolerable,
             boolean inconclusive,
             List<String> members,
@@ -145,6 +147,7 @@ record Health(String status, String summary, List<Problem> problems) {
                 findings.stream().map(ObservedProblem::subject).distinct().toList();
         return new Problem(
                 TuneJson.id(kind),
+                kind.title,
                 minor && !inconclusive && findings.get(0).longest().compareTo(ObservedProblem.OUTAGE) < 0,
                 inconclusive,
                 findings.stream()
@@ -249,8 +252,7 @@ record Health(String status, String summary, List<Problem> problems) {
             if (problem.message.length() <= MAX_MESSAGE_LENGTH || problem.subjects.size() == 1) {
                 lines.add("  " + (problem.tolerable ? "(Tolerable) " : "") + problem.message + " " + problem.action);
             } else {
-                lines.add("  " + (problem.tolerable ? "(Tolerable) " : "")
-                        + problem.message.substring(0, problem.message.indexOf(':')) + ". " + problem.action);
+                lines.add("  " + (problem.tolerable ? "(Tolerable) " : "") + problem.title + ". " + problem.action);
                 problem.subjects.stream().limit(MAX_SUBJECTS).forEach(subject -> lines.add("    - " + subject));
                 if (problem.subjects.size() > MAX_SUBJECTS) {
                     lines.add("    - and " + (problem.subjects.size() - MAX_SUBJECTS) + " more; see --json");

@@ -141,7 +141,7 @@ record TuneComparison(TunedDeployment deployment, List<Row> rows, Outcome outcom
             lines.add(table().text());
             for (Row row : rows) {
                 row.result().findings().stream()
-                        .filter(finding -> !outcome.reason().contains(finding))
+                        .filter(finding -> !outcome.quoted().contains(finding))
                         .forEach(finding -> lines.add(row.setting() + ": " + finding));
             }
             lines.add("A failover ends with the first acknowledged write, and includes your client's retries. Nothing"

@@ -205,8 +205,9 @@ final class TuneReport {
                 .ifPresent(
                         current -> reasons.add((provenance.current().assumed() ? "The default" : "The current setting")
                                 + " fails. " + current.findings().get(0)));
-        reasons.addAll(conclusion.evaluation().findings());
-        reasons.remove(headline());
+        // Without a decision, the first finding is the headline.
+        boolean headed = conclusion.decided().isEmpty() && conclusion.verdict() != Verdict.VALID;
+        conclusion.evaluation().findings().stream().skip(headed ? 1 : 0).forEach(reasons::add);
         if (conclusion.decided().isPresent()) {
             reasons.addAll(adviceText.orElseThrow().reasons(provenance.command()));
         }
@@ -319,7 +320,7 @@ final class TuneReport {
         snippets().stream()
                 .findFirst()
                 .ifPresent(snippet -> blocks.add(block(
-                        snippet.title() + (others.contains("|") ? " (--deployment " + others + ")" : ""),
+                        snippet.title() + (snippets().size() > 1 ? " (--deployment " + others + ")" : ""),
                         List.of(snippet.text()))));
         if (changes()) {
             blocks.add(block("What it costs", costs()));
