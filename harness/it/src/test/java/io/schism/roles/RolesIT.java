@@ -101,9 +101,13 @@ class RolesIT {
     }
 
     @Tag("smoke")
+    @Test
+    void detectsTheSeededBugOfALockAndPassesTheCorrectOne() throws Exception {
+        detectsTheSeededBugAndPassesTheCorrectRecipe("lock", "holder-not-notified", "its lease ended");
+    }
+
     @ParameterizedTest
     @CsvSource({
-        "lock, holder-not-notified, its lease ended",
         "election, deposed-leader-works, its lease ended",
         "registry, not-registered, its lease ended",
         "value, stale-value, wrote value"
