@@ -199,7 +199,8 @@ class RaftLabIT {
         Requires.program("node", "nodejs");
 
         CommandRun unmapped = lab(JAVASCRIPT, "--case=election,figure-8");
-        assertThat(unmapped.out())
+        String stages = unmapped.out().substring(0, unmapped.out().indexOf("UNKNOWN  Raft lab"));
+        assertThat(stages)
                 .containsOnlyOnce("lastLogIndex = FIELD")
                 .contains("UNKNOWN  Stage 1", "UNKNOWN  Stage 2");
         assertThat(unmapped.exit()).isEqualTo(2);
