@@ -200,9 +200,7 @@ class RaftLabIT {
 
         CommandRun unmapped = lab(JAVASCRIPT, "--case=election,figure-8");
         String stages = unmapped.out().substring(0, unmapped.out().indexOf("UNKNOWN  Raft lab"));
-        assertThat(stages)
-                .containsOnlyOnce("lastLogIndex = FIELD")
-                .contains("UNKNOWN  Stage 1", "UNKNOWN  Stage 2");
+        assertThat(stages).containsOnlyOnce("lastLogIndex = FIELD").contains("UNKNOWN  Stage 1", "UNKNOWN  Stage 2");
         assertThat(unmapped.exit()).isEqualTo(2);
 
         CommandRun correct = lab(JAVASCRIPT, MAPPING, "--case=conflicting-logs,figure-8,log-after-restart");
