@@ -29,9 +29,6 @@ public final class MalformedHistoryException extends RuntimeException {
 
     /** Creates an exception whose message starts with the location. Line and column are 1-based. */
     static MalformedHistoryException at(String name, long line, long column, @Nullable String message) {
-        if (message != null && message.startsWith(name + " ")) {
-            return new MalformedHistoryException(message); // The message concerns the whole file.
-        }
         return new MalformedHistoryException(name + ":" + line + ":" + column + ": " + message);
     }
 }

@@ -127,8 +127,9 @@ public final class OperationJson {
         try (JsonParser parser = JsonSource.JSON.createParser(HistoryReader.open(in, name))) {
             while (parser.nextToken() != null) {
                 JsonLocation start = parser.currentTokenLocation();
+                Object value = values.read(parser);
                 try {
-                    consumer.accept(values.read(parser));
+                    consumer.accept(value);
                 } catch (IllegalArgumentException e) {
                     throw MalformedHistoryException.at(name, start.getLineNr(), start.getColumnNr(), e.getMessage());
                 }

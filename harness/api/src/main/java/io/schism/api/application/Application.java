@@ -53,8 +53,6 @@ public final class Application<S> implements Serializable {
     private static final long serialVersionUID = 1L;
     private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_-]*");
 
-    private static final String BYTES = " bytes";
-
     private final RaftLibrary<S> library;
     private final StateMachineFactory<S> factory;
     private final Map<String, String> settings = new LinkedHashMap<>();
@@ -369,6 +367,7 @@ public final class Application<S> implements Serializable {
         Payload payload = encode(name, message);
         RequestDescriber describe = describer;
         String description;
+        boolean opaque = false;
         if (describe != null) {
             description = StateFields.label(call("describeRequests", () -> describe.describe(name, payload.bytes())));
         } else if (message instanceof CharSequence || payload.isPrintable()) {
@@ -376,16 +375,11 @@ public final class Application<S> implements Serializable {
         } else if (FieldReader.isProtobufMessage(message)) {
             description = String.valueOf(message).strip().replaceAll("\\s+", " ");
         } else {
-            description =
-                    payload.bytes().length + BYTES + (drawn.isEmpty() ? "" : " drawn from " + String.join(", ", drawn));
+            description = payload.bytes().length + " bytes"
+                    + (drawn.isEmpty() ? "" : " drawn from " + String.join(", ", drawn));
+            opaque = true;
         }
-        return new ApplicationRequest(name, StateFields.abbreviate(description), payload);
-    }
-
-    /** Returns whether a trace cannot show what a request holds. */
-    boolean isOpaque(ApplicationRequest request) {
-        return describer == null
-                && request.description().startsWith(request.payload().bytes().length + BYTES);
+        return new ApplicationRequest(name, StateFields.abbreviate(description), payload, opaque);
     }
 
     private Payload encode(String request, @Nullable Object message) {

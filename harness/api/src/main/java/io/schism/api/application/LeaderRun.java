@@ -69,7 +69,7 @@ final class LeaderRun {
                 if (request.isEmpty()) {
                     return Optional.empty();
                 }
-                checker.counts().opaqueRequests |= application.isOpaque(request.get());
+                checker.counts().opaqueRequests |= request.get().opaque();
                 query = send(step.withChoices(any.drawn()), request.get());
             }
             case NEW_TERM -> {
