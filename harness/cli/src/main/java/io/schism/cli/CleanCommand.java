@@ -65,9 +65,7 @@ final class CleanCommand extends Subcommand {
             }
         }
         messages.addAll(nodeData());
-        if (run.isEmpty()) {
-            messages.addAll(ScratchFiles.removeOrphans()); // file names do not identify the run
-        }
+        messages.addAll(run.map(ScratchFiles::removeOrphansOf).orElseGet(ScratchFiles::removeOrphans));
         messages.forEach(out::println);
         skipped.forEach(out::println);
         if (messages.isEmpty() && failures.isEmpty()) {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Predicate;
 
 /**
  * Creates and removes temporary files, each in a {@link TemporaryDirectory} of its own. A process removes its own; the
@@ -104,6 +105,21 @@ public final class ScratchFiles {
 
     /** Like {@link #removeOrphans()}, for another parent directory. */
     public static List<String> removeOrphans(Path parent) {
+        return removeOrphans(parent, any -> true);
+    }
+
+    /** Like {@link #removeOrphans()}, for those that hold only the directory of one run, with its mount points. */
+    public static List<String> removeOrphansOf(String run) {
+        return removeOrphans(temporaryFiles(), orphan -> holds(orphan, run));
+    }
+
+    /** Ignores case, because the names of containers are lowercase. */
+    private static boolean holds(TemporaryDirectory directory, String name) {
+        String[] entries = directory.content().toFile().list();
+        return entries != null && entries.length == 1 && entries[0].equalsIgnoreCase(name);
+    }
+
+    private static List<String> removeOrphans(Path parent, Predicate<TemporaryDirectory> selected) {
         List<String> lines = new ArrayList<>();
         try {
             for (Path entry : DirectoryTree.entries(parent)) {
@@ -111,6 +127,7 @@ public final class ScratchFiles {
                 if (String.valueOf(entry.getFileName()).startsWith("schism-")) {
                     TemporaryDirectory.at(entry)
                             .filter(directory -> directory.owner().isGone(false))
+                            .filter(selected)
                             .flatMap(ScratchFiles::removeOrphan)
                             .ifPresent(lines::add);
                 }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,18 @@ final class ScratchFilesTest {
         assertThat(ScratchFiles.removeOrphans(parent)).containsExactly("removed " + orphan);
 
         assertThat(DirectoryTree.entries(parent)).containsExactlyInAnyOrder(inUse, inAContainer);
+    }
+
+    @Test
+    void removesTheMountPointsOfOneRun() throws IOException {
+        Path content = Orphans.directory(Path.of(System.getProperty("java.io.tmpdir")), "disks", Orphans.DEAD);
+        String run = "Run-" + parent.getFileName();
+        Files.createDirectories(content.resolve(run).resolve("disks/n1"));
+
+        assertThat(ScratchFiles.removeOrphansOf(run + "-2")).isEmpty();
+        var unused = ScratchFiles.removeOrphansOf(run.toLowerCase(Locale.ROOT));
+
+        assertThat(content.getParent()).doesNotExist();
     }
 
     @Test
