@@ -70,8 +70,7 @@ class LockStepIT {
     @Tag("smoke")
     void findsNothingNewInARelease() throws IOException {
         NeedsEtcd.version("3.7");
-        JsonNode result =
-                run(0, "explore --system etcd --binary 3.7 --against 3.7 --seed 1 --time-limit 10 --shrink-limit 0s");
+        JsonNode result = run(0, "explore --system etcd --binary 3.7 --against 3.7 --seed 1 --time-limit 10");
 
         assertThat(result.get("steps").asInt()).isPositive();
         assertThat(result.has("reproducer")).isFalse();

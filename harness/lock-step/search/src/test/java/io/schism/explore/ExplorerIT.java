@@ -40,7 +40,10 @@ class ExplorerIT {
         assertThatThrownBy(oneEpisode(NodeIsolation.ON_FAILURE, "static")::explore)
                 .hasMessageStartingWith("UNKNOWN")
                 .hasMessageContainingAll("unconfirmed-1.schedule", "NodeIsolation.ALWAYS");
-        assertThat(oneEpisode(NodeIsolation.ALWAYS, "static").explore()).isDirectory();
+        assertThat(oneEpisode(NodeIsolation.ALWAYS, "static")
+                        .shrinkLimit(Duration.ofMinutes(5))
+                        .explore())
+                .isDirectory();
     }
 
     @Test

@@ -1,9 +1,11 @@
 package io.schism.sofajraftdriver.internal;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.schism.api.application.Application;
 import io.schism.explore.Explorer;
+import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.sofajraft.bank.JraftBanks;
 import io.schism.sofajraft.spi.JraftStore;
 import java.io.IOException;
@@ -19,7 +21,10 @@ class JraftLockStepIT {
 
     @Test
     void correctBankPasses() {
-        explorer(JraftBanks.correct()).timeLimit(Duration.ofSeconds(30)).explore();
+        explorer(JraftBanks.correct())
+                .timeLimit(Duration.ofSeconds(30))
+                .shrinkLimit(Duration.ofMinutes(2))
+                .explore();
     }
 
     @Test
@@ -29,6 +34,7 @@ class JraftLockStepIT {
 
     @Test
     void namesTheSnapshotFileThatWasNotSynced() throws IOException {
+        assumeTrue(NodeDisks.probe().isEmpty(), "RocksDB needs FUSE to lose power");
         Path schedule = powerFailureAfterSnapshot();
 
         assertThatThrownBy(() -> explorer(JraftBanks.unsynced()).replay(schedule))

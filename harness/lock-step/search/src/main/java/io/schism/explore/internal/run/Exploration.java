@@ -20,6 +20,7 @@ import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.ScenarioGuide;
 import io.schism.explore.internal.search.SearchFocus;
 import io.schism.explore.internal.search.SearchTotals;
+import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Tolerance;
@@ -173,7 +174,12 @@ public final class Exploration {
         }
         SettingSpace variants = pool.settingSpace();
         options.focus().requireSupport(pool.servers(variants.usual()));
-        SearchScope scope = new SearchScope(target, options, progress.totals(), pool.servers(variants.usual()));
+        SearchScope scope = new SearchScope(
+                target,
+                options,
+                progress.totals(),
+                pool.servers(variants.usual()),
+                () -> NodeDisks.probe().isEmpty());
         if (keepsSettings) {
             scope.skip(
                     Kind.DATA,

@@ -15,6 +15,7 @@ import io.schism.explore.internal.compare.Attribution;
 import io.schism.explore.internal.compare.Catalog;
 import io.schism.explore.internal.compare.Reference;
 import io.schism.explore.internal.search.RandomSearch.Hit;
+import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.SetupOptions;
@@ -25,7 +26,6 @@ import io.schism.lockstep.spi.schedule.Occurrence;
 import io.schism.lockstep.spi.schedule.ScheduleFile;
 import io.schism.lockstep.spi.schedule.ScheduleFile.Line;
 import io.schism.results.spi.result.CheckKind;
-import io.schism.results.spi.result.Omission;
 import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.run.RecordedCall;
@@ -123,7 +123,7 @@ public final class ScheduleReplay {
             try {
                 pool.open(shape.disks() ? Optional.of(servers) : Optional.empty());
                 played = Optional.of(play(pool, shape));
-                run.declare(scopeOf(pool));
+                run.declare(scopeOf(pool, servers));
                 old.addAll(ofLibrary(pool, played.get().episode()));
             } catch (IOException e) {
                 problem = Optional.of(String.valueOf(e.getMessage()));
@@ -133,10 +133,9 @@ public final class ScheduleReplay {
     }
 
     /** A schedule asks for each of its power failures, so one that has spared a file leaves it unchecked. */
-    private static Scope scopeOf(EpisodePool pool) {
-        return new Scope(pool.unmodeledFile().stream()
-                .map(file -> ScopeItem.leftOut(
-                                CheckKind.DISK_FAULTS, Omission.Cause.TARGET, SearchScope.describeBypass(file))
+    private static Scope scopeOf(EpisodePool pool, LockStep.Servers servers) {
+        return new Scope(SearchScope.bypassOf(pool, servers).stream()
+                .map(why -> ScopeItem.leftOut(CheckKind.DISK_FAULTS, why.cause(), why.detail())
                         .requested())
                 .toList());
     }

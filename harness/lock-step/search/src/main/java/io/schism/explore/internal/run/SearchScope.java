@@ -2,7 +2,6 @@ package io.schism.explore.internal.run;
 
 import io.schism.api.spi.process.CrashReport;
 import io.schism.explore.internal.search.SearchTotals;
-import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.lockstep.EmbeddedServers;
 import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.engine.EpisodePool;
@@ -11,6 +10,7 @@ import io.schism.lockstep.spi.schedule.EpisodeWorkload;
 import io.schism.lockstep.spi.schedule.ExtraSteps;
 import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.results.spi.result.CheckKind;
+import io.schism.results.spi.result.Omission;
 import io.schism.results.spi.result.Omission.Cause;
 import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.result.ScopeItem;
@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /**
  * What a search needs to pass, and what it has checked and left out. {@link #needsEpisodes} is thread-safe once the
@@ -43,12 +44,24 @@ final class SearchScope {
     private final Exploration.Options options;
     private final SearchTotals totals;
     private final LockStep.Servers servers;
+    private final BooleanSupplier canMount;
     private final List<ScopeItem> skipped = new ArrayList<>();
     private Optional<ScopeItem> missingDisks = Optional.empty();
     private volatile int minEpisodes = MIN_EPISODES;
     private boolean comparesChange;
 
-    SearchScope(LockStepTarget target, Exploration.Options options, SearchTotals totals, LockStep.Servers servers) {
+    /**
+     * Creates the scope of a search that has not started.
+     *
+     * @param canMount tells whether this machine can mount a disk
+     */
+    SearchScope(
+            LockStepTarget target,
+            Exploration.Options options,
+            SearchTotals totals,
+            LockStep.Servers servers,
+            BooleanSupplier canMount) {
+        this.canMount = canMount;
         this.target = target;
         this.options = options;
         this.totals = totals;
@@ -75,25 +88,30 @@ final class SearchScope {
 
     /** Records whether the episodes had disks, and used them. Call this after the last, while the pool is open. */
     void inspectDisks(EpisodePool pool) {
-        Optional<String> bypass = pool.unmodeledFile().map(SearchScope::describeBypass);
-        bypass.ifPresent(reason -> skip(Kind.DATA, "power failures", Cause.TARGET, reason));
-        boolean needsMounts = !(servers instanceof EmbeddedServers embedded && embedded.pureJavaStorage());
+        Optional<Omission> bypass = bypassOf(pool, servers);
+        bypass.ifPresent(why -> skip(Kind.DATA, "power failures", why.cause(), why.detail()));
         missingDisks = pool.disksUnsupportedReason()
+                .map(reason -> new Omission(Cause.MACHINE, reason))
                 .or(() -> bypass)
-                .map(reason -> ScopeItem.leftOut(
-                        CheckKind.DISK_FAULTS,
-                        needsMounts || bypass.isEmpty() ? causeOfMissingMounts() : Cause.TARGET,
-                        reason));
+                .map(why -> ScopeItem.leftOut(
+                        CheckKind.DISK_FAULTS, hasBroken(why) ? Cause.BROKEN : why.cause(), why.detail()));
     }
 
-    private Cause causeOfMissingMounts() {
-        return comparesChange && NodeDisks.probe().isEmpty() ? Cause.BROKEN : Cause.MACHINE;
+    /** Returns whether a comparison has lost its disks on a machine that can mount them. */
+    private boolean hasBroken(Omission disks) {
+        return comparesChange && disks.cause() == Cause.MACHINE && canMount.getAsBoolean();
     }
 
-    /** Says that power failures have spared a file, and what to do about it. */
-    static String describeBypass(String file) {
-        return CrashReport.printable(file) + " bypasses the simulated disk, and survives every power failure;"
-                + " write it with a stream, a writer or a FileChannel, and do not map it";
+    /** Says that power failures have spared a file, and what to do about it; empty if they have spared none. */
+    static Optional<Omission> bypassOf(EpisodePool pool, LockStep.Servers servers) {
+        boolean pureJava = servers instanceof EmbeddedServers embedded && embedded.pureJavaStorage();
+        return pool.unmodeledFile()
+                .map(file -> new Omission(
+                        pureJava ? Cause.TARGET : Cause.MACHINE,
+                        CrashReport.printable(file) + " bypasses the simulated disk, and survives every power failure; "
+                                + (pureJava
+                                        ? "write it with a stream, a writer or a FileChannel, and do not map it"
+                                        : "native code needs a disk that is mounted with FUSE, see schism doctor")));
     }
 
     /** Returns whether more episodes could turn an unknown result into a valid one. */
@@ -127,7 +145,7 @@ final class SearchScope {
         items.add(missingDisks.orElseGet(() -> ScopeItem.checked(
                 Kind.CHECK,
                 CheckKind.DISK_FAULTS.id(),
-                totals.steps(StepKind.POWER, StepKind.HOLD_SYNC, StepKind.CRASH_AT, StepKind.FAIL_AT))));
+                totals.steps(StepKind.POWER, StepKind.HOLD_SYNC) + totals.fileFaults())));
         if (target.application().isPresent()) {
             items.add(ScopeItem.leftOut(Kind.DATA, "membership changes", Cause.TARGET, ""));
         } else {
@@ -177,7 +195,7 @@ final class SearchScope {
         long cases =
                 switch (extra) {
                     case OUTAGES -> totals.steps(StepKind.STOP, StepKind.CUT, StepKind.BREAK, StepKind.DROP);
-                    case CRASH_POINTS -> totals.steps(StepKind.CRASH_AT, StepKind.FAIL_AT);
+                    case CRASH_POINTS -> totals.fileFaults();
                     case PREEMPTION -> totals.parked();
                 };
         return ScopeItem.checked(Kind.FAULT, extra.id(), cases).because(Cause.NOT_REACHED, MORE_TIME);

@@ -27,6 +27,7 @@ public final class SearchTotals {
     private final Map<Tolerance, Long> tolerated = new EnumMap<>(Tolerance.class);
     private long served;
     private long parked;
+    private long fileFaults;
     private RequestOutcomes requestOutcomes = RequestOutcomes.NONE;
     private long installs;
     private long episodes;
@@ -54,6 +55,9 @@ public final class SearchTotals {
         served += counts.served();
         counts.tolerated().forEach((tolerance, count) -> tolerated.merge(tolerance, count, Long::sum));
         parked += episode.parks().size();
+        fileFaults += episode.steps().stream()
+                .filter(step -> step.kind() == StepKind.CRASH_AT || step.kind() == StepKind.FAIL_AT)
+                .count();
         counts.firstRequests().forEach((id, count) -> firstRequests.merge(id, count, Long::sum));
         operations += episode.history().invocations();
         if (episode.shape().kind().application()) {
@@ -142,6 +146,11 @@ public final class SearchTotals {
     /** Returns the sums of {@link EpisodeCounts#firstRequests}. */
     public synchronized Map<String, Long> firstRequests() {
         return new TreeMap<>(firstRequests);
+    }
+
+    /** Returns the crashes and errors at file operations. Most are chosen within a step, so {@link #steps} lacks them. */
+    public synchronized long fileFaults() {
+        return fileFaults;
     }
 
     /** Returns how often a thread was parked. */

@@ -6,17 +6,23 @@ import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.explore.RacyStore;
 import io.schism.explore.internal.search.SearchFocus;
+import io.schism.explore.internal.search.SearchTotals;
+import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.schedule.ClusterShape;
+import io.schism.lockstep.spi.schedule.ExtraSteps;
 import io.schism.lockstep.spi.schedule.ScheduleFile;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.results.spi.comparison.ReferenceComparison;
+import io.schism.results.spi.result.CheckKind;
 import io.schism.results.spi.result.RunScope;
+import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.result.ScopeText;
 import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.RunVerdict;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +31,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SearchScopeTest {
     @TempDir
@@ -64,6 +72,57 @@ class SearchScopeTest {
         assertThat(run.reason()).contains("state bypasses the simulated disk");
     }
 
+    @Test
+    void aGroupOfExtraStepsNeedsACase() throws IOException {
+        Set<ExtraSteps> all = EnumSet.allOf(ExtraSteps.class);
+        try (EpisodePool pool = new EpisodePool(new RacyStore(), Optional.empty(), 1)) {
+            assertThat(scopeOf(pool, all, true).whole().items())
+                    .filteredOn(item -> item.kind() == ScopeItem.Kind.FAULT && item.preventsValid())
+                    .hasSameSizeAs(all);
+        }
+    }
+
+    @Test
+    void aShortSearchGoesOnUntilEachGroupHasACase() throws IOException {
+        RunVerdict run = search("none", Duration.ofMinutes(5), EnumSet.allOf(ExtraSteps.class));
+
+        assertThat(run.verdict()).as(run.reason()).isEqualTo(Verdict.VALID);
+    }
+
+    @Test
+    void crashPointsThatBypassTheDiskAreNoCases() throws IOException {
+        RunVerdict run = search("bypass", Duration.ofMinutes(5), Set.of(ExtraSteps.CRASH_POINTS));
+
+        assertThat(run.verdict()).as(run.reason()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(run.reason()).contains("crash-points", "bypasses the simulated disk");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true, true", "true, false, false", "false, true, false"})
+    void missingDisksAreAnObstacleOnlyForAComparisonThatCouldMountThem(
+            boolean compares, boolean canMount, boolean unknown) throws IOException {
+        try (EpisodePool pool = new EpisodePool(new RacyStore(), Optional.empty(), 1)) {
+            pool.open(Optional.empty());
+            SearchScope scope = scopeOf(pool, Set.of(), canMount);
+            if (compares) {
+                scope.compareChange(0);
+            }
+            scope.inspectDisks(pool);
+
+            assertThat(scope.whole().ruledOut()).containsExactly(CheckKind.DISK_FAULTS);
+            assertThat(scope.whole().items().get(0).preventsValid()).isEqualTo(unknown);
+        }
+    }
+
+    private SearchScope scopeOf(EpisodePool pool, Set<ExtraSteps> extras, boolean canMount) {
+        return new SearchScope(
+                target("none"),
+                options(Duration.ZERO, extras),
+                new SearchTotals(),
+                pool.servers(Map.of()),
+                () -> canMount);
+    }
+
     private RunVerdict replay(String flaw) throws IOException {
         List<ScheduleFile.Line> lines = Stream.of("write n1", "power n1", "heal")
                 .map(step -> new ScheduleFile.Line(ScheduleStep.parse(step), Optional.empty()))
@@ -74,18 +133,25 @@ class SearchScopeTest {
     }
 
     private RunVerdict search(String flaw, Duration shrinkLimit) throws IOException {
-        Exploration.Options options = new Exploration.Options(
+        return search(flaw, shrinkLimit, Set.of());
+    }
+
+    private RunVerdict search(String flaw, Duration shrinkLimit, Set<ExtraSteps> extras) throws IOException {
+        return new Exploration(target(flaw), options(shrinkLimit, extras), line -> {})
+                .execute()
+                .outcome()
+                .verdict();
+    }
+
+    private static Exploration.Options options(Duration shrinkLimit, Set<ExtraSteps> extras) {
+        return new Exploration.Options(
                 OptionalInt.of(1),
                 Duration.ZERO,
                 shrinkLimit,
                 1,
                 SearchFocus.of(Optional.of("append")),
                 ReferenceOptions.of(Optional.empty(), false),
-                Optional.of(Set.of()));
-        return new Exploration(target(flaw), options, line -> {})
-                .execute()
-                .outcome()
-                .verdict();
+                Optional.of(extras));
     }
 
     private LockStepTarget target(String flaw) {

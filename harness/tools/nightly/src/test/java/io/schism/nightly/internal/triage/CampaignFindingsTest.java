@@ -208,6 +208,16 @@ class CampaignFindingsTest {
     }
 
     @Test
+    void searchesWithoutAReferenceAddUpOnlyTheirEpisodes() {
+        String tooFew = "scope/" + ReferenceComparison.TOO_FEW_EPISODES;
+
+        assertThat(conclusive(alone(1, 0.6, tooFew), alone(2, 0.4, tooFew))).containsExactly(true, true);
+        assertThat(conclusive(alone(1, 0.6, tooFew), alone(2, 0.2, tooFew))).containsExactly(false, false);
+        assertThat(conclusive(alone(1, 2, ""), alone(2, 2, "scope/disk-faults")))
+                .containsExactly(true, false);
+    }
+
+    @Test
     void searchLearnsFromAnotherThatTheReferenceHasItsFailure() {
         String open = "search/" + ReferenceComparison.UNDECIDED_FAILURE;
         Sampled rare = new Sampled(new Trials(0, 8), new Trials(0, 8), false, 2);
@@ -233,15 +243,19 @@ class CampaignFindingsTest {
         return new ListedFailure(anomaly, 1, "", "", 1, List.of(), "", "", evidence, diagnosis);
     }
 
-    private static CampaignRun search(int number, double sufficiency, String obstacle, ListedFailure... findings) {
+    private static CampaignRun alone(int number, double sufficiency, String obstacle) {
         boolean complete = obstacle.isEmpty();
         return new CampaignRun(
-                        new Purpose.Planned(number),
-                        new RunRequest(
-                                "etcd, lock-step", CampaignRun.EXPLORE, List.of(), List.of(), "", TestSpec.EMPTY),
-                        new RunExecution(Instant.EPOCH, 1, false, "", Map.of("sufficiency", sufficiency), List.of()),
-                        new RunFindings(complete ? Verdict.VALID : Verdict.UNKNOWN, obstacle, List.of(), ""),
-                        CampaignRun.Explanation.NONE.withObstacles(complete ? List.of() : List.of(obstacle)))
+                new Purpose.Planned(number),
+                new RunRequest("etcd, lock-step", CampaignRun.EXPLORE, List.of(), List.of(), "", TestSpec.EMPTY),
+                new RunExecution(Instant.EPOCH, 1, false, "", Map.of("sufficiency", sufficiency), List.of()),
+                new RunFindings(complete ? Verdict.VALID : Verdict.UNKNOWN, obstacle, List.of(), ""),
+                CampaignRun.Explanation.NONE.withObstacles(complete ? List.of() : List.of(obstacle)));
+    }
+
+    private static CampaignRun search(int number, double sufficiency, String obstacle, ListedFailure... findings) {
+        boolean complete = obstacle.isEmpty();
+        return alone(number, sufficiency, obstacle)
                 .withSearch(new ReferenceComparison(
                         new ReferenceComparison.Build("etcd", "", false, ""),
                         1,
