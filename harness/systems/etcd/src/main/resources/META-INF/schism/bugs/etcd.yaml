@@ -520,6 +520,7 @@
     - anomaly: "*"
       cause: local-read
   workaround: leave out --set read=serializable
+  workaround-by: client
   reproducer:
     nodes: 3
     workload: register
@@ -538,6 +539,7 @@
   issue: https://github.com/etcd-io/etcd/issues/11457
   settings: {workload: lock}
   workaround: run with --workload lock-fenced
+  workaround-by: client
   reproducer: {nodes: 3, workload: lock, faults: pause@follower, intensity: low, fault-interval: 4s, time-limit: 15s}
   control: {workload: lock-fenced}
   reproduced: 5 of 5

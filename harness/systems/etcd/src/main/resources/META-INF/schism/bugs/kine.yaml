@@ -3,6 +3,8 @@
 
 - id: kine-lost-put
   reason: A put that races with another write reports success and leaves no trace
+  needs: []
+  workaround-by: client
   versions: [0.17.8]
   match:
     - anomaly: [lost-write, wrong-response, write-out-of-order, revision-used-twice]
@@ -15,6 +17,8 @@
 
 - id: kine-unguarded-delete
   reason: A transaction that reads and deletes a key returns one response for its two steps
+  needs: []
+  workaround-by: client
   description: See [the report](../found/kine-transactions.md).
   versions: [0.17.8]
   match:
@@ -28,6 +32,8 @@
 
 - id: kine-txn-wrong-key
   reason: A transaction that names different keys is executed on one of them
+  needs: []
+  workaround-by: client
   description: See [the report](../found/kine-transactions.md).
   versions: [0.17.8]
   match:
@@ -41,6 +47,7 @@
 
 - id: kine-stale-revision
   reason: Some responses report an old revision
+  workaround-by: client
   versions: [0.17.8]
   match:
     - anomaly: stale-read
@@ -52,6 +59,8 @@
 
 - id: kine-txn-prev-kv
   reason: A guarded write that asks for prev_kv returns none, or the wrong revision
+  needs: []
+  workaround-by: client
   description: See [the report](../found/kine-transactions.md).
   versions: [0.17.8]
   match:
@@ -66,6 +75,8 @@
 
 - id: kine-delete-missing-key
   reason: A guarded delete has the wrong outcome if its key is missing
+  needs: []
+  workaround-by: client
   description: See [the report](../found/kine-transactions.md).
   versions: [0.17.8]
   match:
@@ -83,6 +94,8 @@
 
 - id: kine-stuck-progress
   reason: Progress notifications keep reporting an old revision
+  needs: []
+  workaround-by: client
   versions: [0.17.8]
   match:
     - anomaly: progress-stuck
@@ -90,6 +103,8 @@
 
 - id: kine-watch-filters-ignored
   reason: A watch with the NOPUT or NODELETE filter delivers both types of events
+  needs: []
+  workaround-by: client
   versions: [0.17.8]
   match:
     - anomaly: wrong-event

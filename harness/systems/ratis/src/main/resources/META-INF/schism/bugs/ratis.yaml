@@ -28,6 +28,7 @@
       cause: stale-leader
       after: {fault: any, within: 19s, node: any}
   workaround: send reads through the log like writes, as --set read=logged does
+  workaround-by: client
   standalone: docs/found/ratis
   reproducer: {nodes: 3, rate: 300, concurrency: 20n, time-limit: 23s, plan: builtin:drop-inbound-then-partition-leader}
   control: {set: {read: logged}}
@@ -40,6 +41,7 @@
     - anomaly: [read-index-current, read-index-confirmed]
       evidence: {firstEntry: true, staleLeader: absent}
   workaround: send reads through the log like writes, as --set read=logged does
+  workaround-by: client
 
 - id: ratis-unwritten-acks
   reason: After a truncation, a follower acknowledges entries that it has not written
@@ -223,6 +225,7 @@
       settings: {build: release}
       evidence: {onlySnapshot: true, votedFirst: absent, neverSynced: absent}
   workaround: override getLatestSnapshot() in the state machine to read the snapshot directory
+  workaround-by: state-machine
   standalone: findings/ratis-votes-during-snapshot-reload.sh
 
 - id: ratis-stale-entries-after-snapshot
@@ -240,6 +243,7 @@
     - anomaly: [write-applied-twice, duplicate-elements]
       needs: [retry, snapshot]
   workaround: detect duplicates in the state machine, by client ID and call ID, and keep those in its snapshots
+  workaround-by: state-machine
   reproducer:
     nodes: 3
     set: {client: ratis}

@@ -53,7 +53,9 @@ public final class KnownBug {
             Map.entry("corrupts", ValueTypes.SWITCH),
             Map.entry("leads-to", ValueTypes.matching("[\\w-]+", "must be an anomaly such as lost-write")),
             Map.entry("workaround", ValueTypes.TEXT),
-            Map.entry("workaround-by", ValueTypes.matching("operator|client", "must be operator or client")),
+            Map.entry(
+                    "workaround-by",
+                    ValueTypes.matching("operator|client|state-machine", "must be operator, client or state-machine")),
             Map.entry("standalone", ValueTypes.TEXT),
             Map.entry("reproduced", ValueTypes.matching("\\d{1,6} of [1-9]\\d{0,5}", "must be a rate such as 4 of 5")),
             Map.entry("canary", ValueTypes.SWITCH),
@@ -276,10 +278,13 @@ public final class KnownBug {
         return versions().firstFixAfter(version).map(fix -> "upgrade to " + fix).orElse(workaround());
     }
 
-    /** Returns whether the {@link #advice} is for the author of a client, and not for the operator of the cluster. */
-    public boolean advisesClient(String version) {
-        return text("workaround-by").equals("client")
-                && versions().firstFixAfter(version).isEmpty();
+    /** Returns who can follow the {@link #advice}, as the start of a sentence. An upgrade is up to the operator. */
+    public String actor(String version) {
+        return switch (versions().firstFixAfter(version).isPresent() ? "" : text("workaround-by")) {
+            case "client" -> "Author of a client";
+            case "state-machine" -> "Author of the state machine";
+            default -> "Operator";
+        };
     }
 
     /** Returns the path of a reproduction that does not need Schism; may be empty. */

@@ -28,6 +28,6 @@ public record ListedBug(KnownBug bug, String version) {
         if (advice.isEmpty()) {
             return "Operator: no fix or workaround is known.";
         }
-        return (bug.advisesClient(version) ? "Author of a client: " : "Operator: ") + advice + ".";
+        return bug.actor(version) + ": " + advice + ".";
     }
 }
