@@ -113,7 +113,8 @@ class TwoNodeCampaignIT {
 
         assertThat(callers.output())
                 .contains("node node2 does not respond", "replaces " + pod, "the release that it derives from")
-                .contains("Lost during the campaign: node node2", "Not available on some targets: power");
+                .contains("Lost during the campaign: node node2")
+                .containsPattern("VALID without .*disk faults");
         assertThat(runsOf("cut"))
                 .filteredOn(run -> !run.canary() && !run.inconclusive())
                 .extracting(CampaignRun::exploration)

@@ -156,7 +156,7 @@ class CampaignIT {
             }
         });
 
-        assertThat(page.get()).contains("unknown", "this campaign has not finished");
+        assertThat(page.get()).contains("UNKNOWN", "this campaign has not finished");
     }
 
     @Test
@@ -533,7 +533,7 @@ class CampaignIT {
         CampaignReport report = fullCampaign(pauseHasNoEffect.formatted("valid", "invalid"), BUDGET);
 
         assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(report.reason()).contains("but not tested: pause (increase --budget");
+        assertThat(report.reason()).contains("not checked: fault pause", "(increase --budget)");
     }
 
     @Test
