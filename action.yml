@@ -97,6 +97,8 @@ runs:
       with:
         path: |
           ${{ runner.temp }}/${{ inputs.id }}-runs/campaigns/*/campaign.jsonl
+          ${{ runner.temp }}/${{ inputs.id }}-runs/campaigns/*/targets.jsonl
+          ${{ runner.temp }}/${{ inputs.id }}-runs/campaigns/*/nightly.yaml
           ${{ runner.temp }}/${{ inputs.id }}-runs/campaigns/crash-points-*.jsonl
         key: ${{ inputs.id }}-history-${{ github.run_id }}-${{ github.run_attempt }}
         restore-keys: ${{ inputs.id }}-history-
@@ -128,7 +130,7 @@ runs:
             shopt -s nullglob
             earlier=("$runs"/campaigns/????-??-??.*.*/campaign.jsonl)
             for ((i = 0; i < ${#earlier[@]} - 60; i++)); do
-              rm -- "${earlier[i]}"
+              rm -f -- "${earlier[i]%/*}"/{campaign.jsonl,targets.jsonl,nightly.yaml}
               rmdir -- "${earlier[i]%/*}" 2>/dev/null || true
             done
             name=$(date -u +%F).$GITHUB_RUN_NUMBER.$GITHUB_RUN_ATTEMPT
@@ -209,6 +211,8 @@ runs:
       with:
         path: |
           ${{ runner.temp }}/${{ inputs.id }}-runs/campaigns/*/campaign.jsonl
+          ${{ runner.temp }}/${{ inputs.id }}-runs/campaigns/*/targets.jsonl
+          ${{ runner.temp }}/${{ inputs.id }}-runs/campaigns/*/nightly.yaml
           ${{ runner.temp }}/${{ inputs.id }}-runs/campaigns/crash-points-*.jsonl
         key: ${{ inputs.id }}-history-${{ github.run_id }}-${{ github.run_attempt }}
 

@@ -184,6 +184,8 @@ class GitHubActionIT {
             Files.createFile(Files.createDirectories(campaigns.resolve(year + "-01-01.1.1"))
                     .resolve("campaign.jsonl"));
         }
+        Files.createFile(campaigns.resolve("1900-01-01.1.1/targets.jsonl"));
+        Files.createFile(campaigns.resolve("1900-01-01.1.1/nightly.yaml"));
         Path notes = Files.createFile(campaigns.resolve("1901-01-01.1.1/NOTES.md"));
         Path foreign = Files.createFile(campaigns.resolve("0-plan.txt"));
 
@@ -193,7 +195,7 @@ class GitHubActionIT {
         assertThat(notes.resolveSibling("campaign.jsonl")).doesNotExist();
         assertThat(List.of(notes, foreign, campaigns.resolve("1902-01-01.1.1/campaign.jsonl")))
                 .allMatch(Files::exists);
-        assertThat(context).containsKey("cached");
+        assertThat(context.get("cached")).contains("/campaign.jsonl", "/targets.jsonl", "/nightly.yaml");
     }
 
     @ParameterizedTest

@@ -1,7 +1,5 @@
 package io.schism.nightly.internal.plan;
 
-import io.schism.base.InputException;
-import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nightly.internal.assess.CampaignScope;
 import io.schism.nightly.internal.assess.Gate;
 import io.schism.nightly.internal.store.CampaignDirectory;
@@ -13,69 +11,25 @@ import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.result.ScopeItem.Kind;
 import io.schism.results.spi.result.ScopeText;
-import io.schism.results.spi.store.RunStoreException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * Adds up the scope of a campaign from its {@linkplain TargetScope targets}, and marks what the verdict depends on: what
- * the matrix names, the {@link Requirements}, and the kinds of check that the previous campaign had. It reads only the
- * records of the runs, so a resumed or merged campaign has the same scope. Immutable.
+ * the matrix names, the {@link Requirements}, and the kinds of check that an earlier campaign had. It reads only the
+ * records of the runs, so a resumed or merged campaign has the same scope. Thread-safe.
  */
 public final class ScopeAssembler {
     private final Matrix matrix;
     private final Gate gate;
+    private final EarlierChecks earlier;
 
-    /** The name of the previous campaign with the same matrix, by the {@link #keyOf keys} of its kinds of check. */
-    private final Map<List<String>, String> hadBefore;
-
-    /** Prepares to assess a campaign, and reads the previous one that had the same matrix. */
     public ScopeAssembler(Matrix matrix, Gate gate, CampaignDirectory campaign) {
         this.matrix = matrix;
         this.gate = gate;
-        this.hadBefore = checksBefore(matrix, campaign);
-    }
-
-    private static Map<List<String>, String> checksBefore(Matrix matrix, CampaignDirectory campaign) {
-        for (CampaignDirectory earlier : campaign.earlier()) {
-            try {
-                List<CampaignRun> runs = earlier.runs();
-                if (runs.stream().anyMatch(CampaignRun::plannedTest)
-                        && MatrixFile.of(matrix.plugins(), earlier).definesSameCampaign(matrix)) {
-                    return sum(CampaignTarget.read(earlier.path()), runs, List.of()).items().stream()
-                            .filter(item -> item.kind() == Kind.CHECK && !item.isRuledOut())
-                            // Only a search shows that lock-step works.
-                            .filter(item -> !item.isGap() || !item.id().equals(CheckKind.LOCK_STEP.id()))
-                            .collect(Collectors.toMap(ScopeAssembler::keyOf, item -> earlier.name(), (a, b) -> a));
-                }
-            } catch (RunStoreException | InputException unreadable) {
-                // EarlierCampaigns reports damaged runs. A matrix that this installation rejects is not the same.
-            }
-        }
-        return Map.of();
-    }
-
-    /** A patch release continues its predecessor. */
-    private static List<String> keyOf(ScopeItem check) {
-        return List.of(Fingerprint.series(check.target()), check.id());
-    }
-
-    private static Scope sum(List<CampaignTarget> targets, List<CampaignRun> runs, List<String> namedFaults) {
-        Set<String> planned = targets.stream().map(CampaignTarget::name).collect(Collectors.toSet());
-        Stream<Scope> others = runs.stream()
-                .filter(run -> !run.canary() && !planned.contains(run.target()))
-                .map(run -> run.execution().scope().on(run.target()));
-        return new Scope(Stream.concat(
-                        targets.stream()
-                                .filter(CampaignTarget::usable)
-                                .map(target -> new TargetScope(target, runs).scope(namedFaults)),
-                        others)
-                .flatMap(scope -> scope.items().stream())
-                .toList());
+        this.earlier = new EarlierChecks(matrix, campaign);
     }
 
     /**
@@ -95,7 +49,7 @@ public final class ScopeAssembler {
                 recorded.stream().filter(run -> !run.canary()).map(gate::assess).toList();
         List<CampaignTarget> usable =
                 targets.stream().filter(CampaignTarget::usable).toList();
-        Scope scope = sum(targets, runs, matrix.faults());
+        Scope scope = TargetScope.sum(targets, runs, matrix.faults());
         List<ScopeItem> unmet = usable.stream()
                 .flatMap(target -> matrix.requirements().unmet(matrix.plugins(), target, runs).stream())
                 .toList();
@@ -188,7 +142,7 @@ public final class ScopeAssembler {
                 .because(Cause.NOT_REACHED, Requirements.MORE_TIME));
     }
 
-    /** A kind of check that broke, or that the previous campaign had, must be waived. */
+    /** A kind of check that broke, or that an earlier campaign had, must be waived. */
     private ScopeItem judged(ScopeItem item) {
         if (!item.isRuledOut()) {
             return item;
@@ -197,14 +151,15 @@ public final class ScopeAssembler {
         if (matrix.requirements().waived().contains(item.id())) {
             return item.because(Cause.WAIVED, why);
         }
-        String previous = hadBefore.get(keyOf(item));
-        if (previous == null && item.cause() != Cause.BROKEN) {
+        Optional<String> previous = earlier.lastWith(item);
+        if (previous.isEmpty() && item.cause() != Cause.BROKEN) {
             return item;
         }
         return item.because(
                 Cause.BROKEN,
-                why + (previous == null ? "" : "; campaign " + previous + " had this check") + "; to accept this, "
-                        + Requirements.howToWaive(List.of(item.id())));
+                why
+                        + previous.map(name -> "; campaign " + name + " had this check")
+                                .orElse("") + "; to accept this, " + Requirements.howToWaive(List.of(item.id())));
     }
 
     /** Names the unmet requirements of a short campaign, and the searches that did not fit. */

@@ -13,7 +13,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The scope of one target of a campaign: what its runs have checked, and what its plan held. Immutable. */
@@ -23,7 +25,7 @@ final class TargetScope {
     private final long searches;
 
     /** Selects the runs of a target among those of its campaign. */
-    TargetScope(CampaignTarget target, List<CampaignRun> all) {
+    private TargetScope(CampaignTarget target, List<CampaignRun> all) {
         this.target = target;
         this.runs = all.stream()
                 .filter(run -> !run.canary() && run.target().equals(target.name()))
@@ -33,8 +35,23 @@ final class TargetScope {
                 .count();
     }
 
+    /** Adds up the scopes of all targets, and of the runs on others, such as searches. */
+    static Scope sum(List<CampaignTarget> targets, List<CampaignRun> runs, List<String> namedFaults) {
+        Set<String> planned = targets.stream().map(CampaignTarget::name).collect(Collectors.toSet());
+        Stream<Scope> others = runs.stream()
+                .filter(run -> !run.canary() && !planned.contains(run.target()))
+                .map(run -> run.execution().scope().on(run.target()));
+        return new Scope(Stream.concat(
+                        targets.stream()
+                                .filter(CampaignTarget::usable)
+                                .map(target -> new TargetScope(target, runs).scope(namedFaults)),
+                        others)
+                .flatMap(scope -> scope.items().stream())
+                .toList());
+    }
+
     /** Returns the scope, with an item for each family of faults and for each of these faults that the target has. */
-    Scope scope(List<String> namedFaults) {
+    private Scope scope(List<String> namedFaults) {
         Scope ofRuns = new Scope(runs.stream()
                 .flatMap(run -> run.execution().scope().items().stream())
                 .toList());

@@ -6,6 +6,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.nightly.internal.plan.CampaignTarget;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.shard.MergedCampaign;
 import io.schism.nightly.internal.store.CampaignDirectory;
@@ -25,6 +26,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks what a campaign says about the things that it has not tested, and when they make it unknown. */
 class CampaignScopeTest {
@@ -142,7 +145,7 @@ class CampaignScopeTest {
     }
 
     @Test
-    void isUnknownWithoutACheckThatThePreviousNightHadWithTheSameMatrix() throws IOException {
+    void staysUnknownWithoutACheckThatAnEarlierNightHadWithTheSameMatrix() throws IOException {
         campaign.name = "2027-01-01";
         campaign.faults = List.of("kill@one", "power@all");
         assertThat(runHealthy().verdict()).isEqualTo(Verdict.VALID);
@@ -154,8 +157,42 @@ class CampaignScopeTest {
         assertThat(second.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(second.reason()).contains("disk faults", "no FUSE", "2027-01-01", "waive: [disk-faults]");
 
+        campaign.name = "2027-01-03";
+        CampaignReport third = runHealthy();
+        assertThat(third.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(third.reason()).contains("disk faults", "2027-01-01");
+
         matrix("waive: [disk-faults]");
         campaign.plannedRuns = 2;
+        assertThat(runHealthy().consoleLines()).last().asString().startsWith("VALID without disk faults");
+    }
+
+    @Test
+    void aKindThatTheMatrixDidNotSelectIsNoPrecedent() {
+        campaign.name = "2027-01-01";
+        campaign.leftOut = Map.of("power@all", CampaignTarget.NOT_SELECTED);
+        assertThat(runHealthy().verdict()).isEqualTo(Verdict.VALID);
+
+        campaign.name = "2027-01-02";
+        campaign.leftOut = Map.of("power@all", "no FUSE");
+
+        assertThat(runHealthy().verdict()).isEqualTo(Verdict.VALID);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMachineThatNeverHadDisksStaysValid(boolean onlyRunsAreKept) throws IOException {
+        campaign.leftOut = Map.of("power@all", "no FUSE");
+        // A run that needs no disks does not probe for them.
+        runsHave(ScopeItem.checked(Kind.CHECK, CheckKind.DISK_FAULTS.id(), 0));
+        campaign.name = "2027-01-01";
+        assertThat(runHealthy().verdict()).isEqualTo(Verdict.VALID);
+        if (onlyRunsAreKept) {
+            Files.delete(campaign.directory().path().resolve("targets.jsonl"));
+        }
+
+        campaign.name = "2027-01-02";
+
         assertThat(runHealthy().consoleLines()).last().asString().startsWith("VALID without disk faults");
     }
 
