@@ -55,8 +55,9 @@ class LockStepIT {
 
         assertThat(found.get("confirmedReplays").asInt()).isEqualTo(3);
         assertThat(run(1, "replay " + reproducer).get("diverged").asInt()).isZero();
-        assertThat(CommandRun.of("check", found.get("directory").asText()).exit())
-                .isEqualTo(1);
+        CommandRun check = CommandRun.of("check", found.get("directory").asText());
+        assertThat(check.exit()).isEqualTo(1);
+        assertThat(check.out()).contains(" in step ");
 
         // Whether every later step still applies depends on how far the schedule was shrunk.
         CommandRun fixed = execute("replay " + reproducer + " --set read=linearizable");

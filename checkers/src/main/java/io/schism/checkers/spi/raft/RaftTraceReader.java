@@ -2,6 +2,7 @@ package io.schism.checkers.spi.raft;
 
 import io.schism.base.spi.json.JsonLimits;
 import io.schism.base.spi.text.TextFiles;
+import io.schism.base.spi.text.TimeFormat;
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.Quorums.Changes;
 import io.schism.checkers.raft.RaftEvent;
@@ -61,13 +62,13 @@ public final class RaftTraceReader {
     }
 
     /** Checks the traces of all groups in a run directory. Returns empty if it has none. */
-    public static Optional<ProtocolReport> checkRun(Path directory) {
+    public static Optional<ProtocolReport> checkRun(Path directory, TimeFormat times) {
         Map<String, ProtocolReport> groups = new LinkedHashMap<>();
         try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.sorted().toList()) {
                 Matcher name = GROUP_FILE.matcher(file.getFileName().toString());
                 if (name.matches()) {
-                    groups.put(groups.containsKey(name.group(1)) ? name.group() : name.group(1), check(file));
+                    groups.put(groups.containsKey(name.group(1)) ? name.group() : name.group(1), check(file, times));
                 }
             }
         } catch (IOException e) {
@@ -80,12 +81,16 @@ public final class RaftTraceReader {
                 .map(directory::resolve)
                 .filter(Files::exists)
                 .findFirst()
-                .map(RaftTraceReader::check);
+                .map(file -> check(file, times));
     }
 
     /** Checks a stored trace. */
     public static ProtocolReport check(Path file) {
-        RaftChecker checker = new RaftChecker();
+        return check(file, TimeFormat.SECONDS);
+    }
+
+    private static ProtocolReport check(Path file, TimeFormat times) {
+        RaftChecker checker = new RaftChecker(times);
         read(file, checker);
         return checker.report();
     }

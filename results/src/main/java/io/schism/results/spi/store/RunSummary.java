@@ -1,11 +1,9 @@
 package io.schism.results.spi.store;
 
 import io.schism.checkers.Verdict;
-import io.schism.results.spi.format.FormatException;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.format.StoredVerdict;
 import io.schism.results.spi.run.RunInfo;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,9 +47,7 @@ public record RunSummary(
                     run,
                     null,
                     Verdict.UNKNOWN,
-                    e.getCause() instanceof FormatException
-                            ? String.valueOf(e.getMessage()).replace(run.path() + File.separator, "")
-                            : StoredJson.parserFailure(e).orElse("test.yaml or run.json is damaged"),
+                    e.refusal().or(() -> StoredJson.parserFailure(e)).orElse("test.yaml or run.json is damaged"),
                     lastModified(run.path()));
         }
         Verdict verdict = null;

@@ -134,7 +134,7 @@ public final class StoredJson {
      */
     static RunStoreException unparsable(Path file, String damage, IOException failure) {
         if (failure instanceof FormatException refusal) {
-            return new RunStoreException(file + " " + refusal.getOriginalMessage(), failure);
+            return new RunStoreException(file, refusal);
         }
         return new RunStoreException(
                 parserFailure(failure)

@@ -78,7 +78,7 @@ public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseP
     private CheckResult recheck(CheckResult original) {
         return original.details(ProtocolReport.class)
                 .flatMap(before -> checkTrace().map(now -> {
-                    CheckResult result = now.result(ProtocolReport.modeOf(original));
+                    CheckResult result = now.result(ProtocolReport.modeOf(original), info.timeFormat());
                     boolean newlyFails = result.verdict() == Verdict.INVALID && original.verdict() != Verdict.INVALID;
                     return now.messages() >= before.messages() || newlyFails ? result : original;
                 }))
@@ -94,7 +94,7 @@ public record StoredRun(RunDirectory directory, RunInfo info, Optional<DatabaseP
         ApplicableBugs excusable = suspect()
                 .map(provider -> ApplicableBugs.excusable(provider, info.versions()))
                 .orElse(ApplicableBugs.NONE);
-        return RaftTraceReader.checkRun(directory.path()).map(excusable::excuse);
+        return RaftTraceReader.checkRun(directory.path(), info.timeFormat()).map(excusable::excuse);
     }
 
     /**

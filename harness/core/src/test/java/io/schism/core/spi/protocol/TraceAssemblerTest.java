@@ -7,6 +7,7 @@ import io.schism.api.spi.event.RunEvent.RoleChanged;
 import io.schism.api.spi.tap.FrameBuffer;
 import io.schism.api.spi.tap.Tappable.NodeChange;
 import io.schism.api.spi.tap.WireProtocol;
+import io.schism.base.spi.text.TimeFormat;
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftEvent.Bootstrapped;
@@ -193,7 +194,7 @@ final class TraceAssemblerTest {
             assertThat(finding.rule()).isEqualTo("one-vote-per-term");
             assertThat(finding.message()).startsWith("in group two, ");
         });
-        assertThat(RaftTraceReader.checkRun(directory)).contains(groups.report());
+        assertThat(RaftTraceReader.checkRun(directory, TimeFormat.SECONDS)).contains(groups.report());
         assertThat(RaftTraceReader.check(directory.resolve(RaftTraceReader.COMPRESSED_FILE))
                         .findings())
                 .hasSize(1);
@@ -209,7 +210,9 @@ final class TraceAssemblerTest {
         ProtocolReport report = groups.report();
         assertThat(report.elections()).isEqualTo(RaftGroups.MAX_GROUPS);
         assertThat(report.notChecked()).containsExactly("the groups after the first " + RaftGroups.MAX_GROUPS);
-        assertThat(RaftTraceReader.checkRun(directory).orElseThrow().notChecked())
+        assertThat(RaftTraceReader.checkRun(directory, TimeFormat.SECONDS)
+                        .orElseThrow()
+                        .notChecked())
                 .singleElement()
                 .asString()
                 .endsWith(report.notChecked().get(0));
