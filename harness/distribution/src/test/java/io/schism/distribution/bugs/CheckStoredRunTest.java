@@ -253,7 +253,7 @@ class CheckStoredRunTest extends RecognitionFixture {
 
     private String assertCheck(int exit, String status, String... options) {
         CommandRun check = check(options);
-        assertThat(check.out()).as(check.err()).startsWith(status + "  ");
+        assertThat(check.out()).as(check.err()).startsWith(status + " ");
         assertThat(check.exit()).as(check.out()).isEqualTo(exit);
         return check.out();
     }
