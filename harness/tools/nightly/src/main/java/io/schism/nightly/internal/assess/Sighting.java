@@ -151,12 +151,10 @@ public record Sighting(Path campaign, CampaignRun run, Finding finding) {
     /**
      * Returns whether an earlier sighting has told the user of this harm. An earlier known bug never covers an
      * unexplained failure, which may be another bug with the same anomaly. Nor does harm that needed other settings
-     * cover harm with the user's own, nor an unexplained regression that of another build.
+     * cover harm with the user's own.
      */
     boolean repeats(Sighting earlier) {
-        boolean sameBuild = !run.build().isEmpty() && run.build().equals(earlier.run.build());
         if (!system().equals(earlier.system())
-                || !(earlier.passes() || earlier.explained() || sameBuild)
                 || (needs().ownSettings() && earlier.exposure() == Exposure.OTHER_SETTINGS)) {
             return false;
         }

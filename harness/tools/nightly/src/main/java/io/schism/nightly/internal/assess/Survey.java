@@ -40,10 +40,10 @@ public record Survey(
         Collection<Sighting> before = earlier.campaigns().stream()
                 .flatMap(campaign -> campaign.runs().stream()
                         .flatMap(run -> Sighting.in(directory.resolveSibling(campaign.name()), run, gate)))
-                .filter(old -> !old.finding().lead().exceedsLimit()
-                        && (old.passes() || !old.run().canary()))
+                // A regression or an undecided failure has not told the user that the reference does such harm.
+                .filter(Sighting::passes)
                 .collect(Collectors.toMap(
-                        old -> List.of(old.gist(), old.run().build(), old.passes()),
+                        old -> List.of(old.gist(), old.run().build()),
                         old -> old,
                         BinaryOperator.maxBy(
                                 Comparator.comparing(old -> old.run().started())),
@@ -72,7 +72,7 @@ public record Survey(
         List<Sighting> counting = passing.getOrDefault(false, List.of());
         // An unshrunk failure that nothing explains would linger after a later campaign has found its cause.
         Stream<Sighting> remembered = before.stream()
-                .filter(old -> old.passes() && builds.contains(buildOf(old.run())))
+                .filter(old -> builds.contains(buildOf(old.run())))
                 .filter(old -> old.explained() || old.needs().shrunk() || old.realTime())
                 .filter(old -> counting.stream().noneMatch(old::sharesCauseWith));
         List<List<Sighting>> groups = Finding.group(

@@ -341,12 +341,16 @@ class SurveyTest {
     }
 
     @Test
-    void harmThatFailedAnEarlierCampaignIsNotNew() {
+    void harmThatFailedAnEarlierCampaignDoesNotPassOnceTheReferenceHasIt() {
+        failsOnNewHarm = true;
         staleRead("local", new ReferenceEvidence.NoReference());
         startNight();
         staleRead("local", OLD);
 
-        assertThat(report().assessed().survey().newHarm()).isEmpty();
+        assertThat(report().assessed().survey().newHarm())
+                .extracting(CauseView::id)
+                .containsExactly("reads");
+        assertThat(report().verdict()).isEqualTo(Verdict.INVALID);
     }
 
     @Test
