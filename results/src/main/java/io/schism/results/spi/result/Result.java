@@ -12,8 +12,9 @@ import java.util.Optional;
  * @param verdict never valid if the scope has an {@linkplain Scope#obstacle obstacle}
  * @param reason the reason for the verdict, in one line
  * @param findings in the order of {@link Finding#WORST_FIRST}; those of equal rank keep their order
+ * @param accepted whether a valid verdict is called {@code accepted}
  */
-public record Result(Verdict verdict, String reason, List<Finding> findings, Scope scope) {
+public record Result(Verdict verdict, String reason, List<Finding> findings, Scope scope, boolean accepted) {
     public Result {
         findings = findings.stream().sorted(Finding.WORST_FIRST).toList();
         Optional<ScopeItem> obstacle = scope.obstacle();
@@ -21,6 +22,11 @@ public record Result(Verdict verdict, String reason, List<Finding> findings, Sco
             verdict = Verdict.UNKNOWN;
             reason = ScopeText.obstacle(obstacle.get());
         }
+    }
+
+    /** Creates a result that is called {@code accepted} if it is valid although there are findings. */
+    public Result(Verdict verdict, String reason, List<Finding> findings, Scope scope) {
+        this(verdict, reason, findings, scope, !findings.isEmpty());
     }
 
     /** Returns the result of one run. Failures that have not been decided count as new, and have no id. */
@@ -46,9 +52,9 @@ public record Result(Verdict verdict, String reason, List<Finding> findings, Sco
         return of(run, new TestTarget("", "", "", false));
     }
 
-    /** Returns the id of the verdict, or {@code accepted} if it is valid although there are findings. */
+    /** Returns the id of the verdict, or {@code accepted}. */
     public String status() {
-        return verdict == Verdict.VALID && !findings.isEmpty() ? "accepted" : verdict.id();
+        return verdict == Verdict.VALID && accepted ? "accepted" : verdict.id();
     }
 
     /** Returns what follows the status, such as {@code without disk faults}; may be empty. */

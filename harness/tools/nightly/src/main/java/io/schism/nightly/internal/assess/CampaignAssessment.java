@@ -78,13 +78,6 @@ public final class CampaignAssessment {
         return assessment().verdict();
     }
 
-    /** Returns the id of the verdict, but {@code accepted} if the campaign passes although it found old failures. */
-    public String status() {
-        return verdict() == Verdict.VALID && survey.hasOld()
-                ? "accepted"
-                : verdict().id();
-    }
-
     /** Returns the reason for the verdict, in one line. */
     public String reason() {
         List<FindingCard> regressions = regressions();
@@ -136,10 +129,11 @@ public final class CampaignAssessment {
 
     /**
      * Returns the campaign's result, with one finding for each id, target and status of its runs' failures, and for each
-     * cause that a search has continued past. What only earlier campaigns saw is not among them.
+     * cause that a search has continued past. What only earlier campaigns saw is not among them. Only old
+     * failures make it {@code accepted}; one whose failures are all in the baseline is valid.
      */
     public Result result() {
-        return new Result(verdict(), reason(), findings(), scope.tested());
+        return new Result(verdict(), reason(), findings(), scope.tested(), survey.hasOld());
     }
 
     private List<Finding> findings() {

@@ -64,9 +64,9 @@ public final class CampaignReport {
         return assessed.verdict();
     }
 
-    /** Returns {@link CampaignAssessment#status()}. */
+    /** Returns the {@link Result#status()} of the campaign. */
     public String status() {
-        return assessed.status();
+        return result().status();
     }
 
     /** Returns {@link CampaignAssessment#reason()}. */
@@ -107,13 +107,8 @@ public final class CampaignReport {
 
     /** Returns the first facts of every output, with the largest gaps. The overview has more of them. */
     Opening opening() {
-        Result result = result();
-        Opening whole = Opening.of(result);
-        // A campaign whose failures are all in the user's baseline is called valid; only old ones make it accepted.
-        String title = status().equals(result.status())
-                ? whole.title()
-                : (status().toUpperCase(Locale.ROOT) + " " + ScopeText.without(result.scope())).strip();
-        return new Opening(title, whole.color(), whole.reason(), whole.finding(), gaps(OPENING_GAPS));
+        Opening whole = Opening.of(result());
+        return new Opening(whole.title(), whole.color(), whole.reason(), whole.finding(), gaps(OPENING_GAPS));
     }
 
     private List<String> gaps(int most) {

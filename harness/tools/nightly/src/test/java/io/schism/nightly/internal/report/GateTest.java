@@ -88,6 +88,24 @@ class GateTest {
     }
 
     @Test
+    void campaignWhoseFailuresAreAllInTheBaselineIsValidInEveryOutput() {
+        accept("lease-bug", "");
+        campaign.add(SampleRuns.run(1, "", LEASE));
+
+        CampaignReport report = report();
+
+        assertThat(report.result().findings()).hasSize(1);
+        assertThat(report.result().status()).isEqualTo("valid");
+        assertThat(CampaignExports.json(report)).contains("\n  \"verdict\" : \"valid\"");
+        assertThat(List.of(
+                        report.html(),
+                        CampaignExports.markdown(report),
+                        CampaignJunit.of(report),
+                        String.join("\n", report.consoleLines())))
+                .allSatisfy(text -> assertThat(text).containsPattern("\\bVALID\\b").doesNotContain("ACCEPTED"));
+    }
+
+    @Test
     void acceptedBugDoesNotHideALostWriteInTheSameRun() {
         accept("lease-bug", "");
         add(1, "", LEASE);
