@@ -42,16 +42,22 @@ public record Finding(
         List<Anomaly> anomalies,
         long episodes,
         Diagnosis diagnosis) {
-    /** The last step of {@link #WORST_FIRST}: by {@link #risk}, and then by the harm that was seen. */
+    /** The step of {@link #WORST_FIRST} that ranks by {@link #risk}, and then by the harm that was seen. */
     public static final Comparator<Finding> MOST_HARMFUL =
             Comparator.comparing(Finding::risk).thenComparing(Finding::harm);
 
-    /** The one ranking: new first, violations before limits, unexplained before known, and then the most harmful. */
-    public static final Comparator<Finding> WORST_FIRST = Comparator.comparing(Finding::status)
+    /**
+     * The one ranking: new, then undecided, then passing; violations before limits; and then the most harmful. An
+     * unexplained finding precedes a known one whatever its harm, unless both pass.
+     */
+    public static final Comparator<Finding> WORST_FIRST = Comparator.comparing(
+                    (Finding finding) -> finding.status.passes() ? Status.OLD : finding.status)
             .reversed()
             .thenComparing(finding -> finding.lead().exceedsLimit())
-            .thenComparing(Finding::explained)
-            .thenComparing(MOST_HARMFUL);
+            .thenComparing(finding -> finding.explained() && !finding.status.passes())
+            .thenComparing(MOST_HARMFUL)
+            .thenComparing(Finding::status, Comparator.reverseOrder())
+            .thenComparing(Finding::explained);
 
     public Finding {
         failures = List.copyOf(failures);

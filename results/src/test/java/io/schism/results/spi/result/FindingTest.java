@@ -42,6 +42,17 @@ class FindingTest {
         assertThat(rule.risk()).isEqualTo(Harm.DATA_LOSS);
     }
 
+    @Test
+    void onlyHarmRanksTheFindingsThatPass() {
+        Finding known = found(ETCD, Status.NEW, "loss", Anomaly.LOST_WRITE, "");
+        Finding fresh = found(ETCD, Status.NEW, "", RULE, "");
+        Finding rule = found(ETCD, Status.OLD, "", RULE, "");
+        Finding loss = found(ETCD, Status.ACCEPTED, "loss", Anomaly.LOST_WRITE, "");
+
+        assertThat(Stream.of(rule, loss, known, fresh).sorted(Finding.WORST_FIRST))
+                .containsExactly(fresh, known, loss, rule);
+    }
+
     private static Finding found(TestTarget target, Status status, String bug, Anomaly anomaly, String cause) {
         Anomaly leadsTo = bug.equals("acks") ? Anomaly.LOST_WRITE : anomaly;
         return new Finding(

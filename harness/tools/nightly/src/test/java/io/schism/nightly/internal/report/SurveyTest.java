@@ -176,6 +176,14 @@ class SurveyTest {
     }
 
     @Test
+    void worstFindingIsThatOfTheFirstRow() {
+        search(found("", BROKEN_RULE, needs()), found("loss", Anomaly.LOST_WRITE, needs()));
+
+        assertThat(report().result().findings().get(0))
+                .isEqualTo(report().overview().risks().rows().get(0).causes().get(0).finding());
+    }
+
+    @Test
     void allOutputsAskTheThreeQuestionsInOrder() {
         search(found("<b>bug</b>", Anomaly.STALE_READ, needs()));
         CampaignReport report = report();
