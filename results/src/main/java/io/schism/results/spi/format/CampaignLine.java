@@ -23,6 +23,7 @@ public record CampaignLine(
         List<String> arguments,
         @Omissible String plugin,
         Map<String, Object> test,
+        @Omissible @Nullable Tested tested,
         Instant started,
         long durationMs,
         boolean failedFast,
@@ -42,6 +43,9 @@ public record CampaignLine(
                     StoredComparison.amend(search);
                 }
             });
+
+    /** The parts of the target. */
+    public record Tested(String system, String software, boolean inLockStep) {}
 
     /** The items of one kind that a run has left out for the same reason. */
     public record Gap(String kind, List<String> ids, String leftOut, String reason) {}

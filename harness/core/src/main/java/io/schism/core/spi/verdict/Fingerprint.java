@@ -130,21 +130,27 @@ public final class Fingerprint {
         return guarantee(failure) + cause(failure) + " on " + series(target).replaceFirst(", \\d+ nodes?$", "");
     }
 
+    /** Returns the name of a target, such as {@code ratis 3.3.0 read=stale, local}. */
+    public static String target(
+            String system, String version, Optional<String> binary, Map<String, String> settings, String environment) {
+        return software(system, version, binary, settings) + ", " + environment;
+    }
+
     /**
-     * Returns the name of a target, such as {@code ratis 3.3.0 read=stale, local}.
+     * Returns the name of a target without its environment.
      *
      * @param binary the value of {@code --binary}; a path becomes {@code custom}, because it may change with every
      *     build
      * @param settings the {@linkplain Settings#canonical canonical} values of {@code --set}
      */
-    public static String target(
-            String system, String version, Optional<String> binary, Map<String, String> settings, String environment) {
+    public static String software(
+            String system, String version, Optional<String> binary, Map<String, String> settings) {
         StringBuilder name = new StringBuilder((system + " " + version).strip());
         binary.filter(value -> value.contains("/")).ifPresent(path -> name.append(" custom"));
         new TreeMap<>(settings)
                 .forEach(
                         (key, value) -> name.append(' ').append(key).append('=').append(value.replace('\n', ' ')));
-        return Secrets.anonymize(name.toString()) + ", " + environment;
+        return Secrets.anonymize(name.toString());
     }
 
     /**

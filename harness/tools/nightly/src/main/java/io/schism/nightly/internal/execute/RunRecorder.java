@@ -147,8 +147,11 @@ final class RunRecorder {
                 outcome,
                 replay,
                 searched);
-        CampaignRun run = finished.read(
+        CampaignRun read = finished.read(
                 campaignDirectory, plugins, target.map(CampaignTarget::builds).orElse(PinnedBuilds.UNKNOWN));
+        CampaignRun run = target.flatMap(found -> found.testedAs(planned.target()))
+                .map(read::with)
+                .orElse(read);
         if (planned.exploration()) {
             return run; // a search has compared its own failures
         }

@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.format;
 
+import io.schism.results.spi.format.Omissible;
 import io.schism.results.spi.format.StoredFormat;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +14,8 @@ public record TargetLine(
         int weight,
         Map<String, String> leftOut,
         String exploredAs,
-        Builds builds) {
+        Builds builds,
+        @Omissible String software) {
     public static final StoredFormat<TargetLine> FORMAT = StoredFormat.of(TargetLine.class);
 
     /** The tested build and its reference. */

@@ -5,8 +5,8 @@ import io.schism.results.spi.run.RunInfo;
 import java.util.Optional;
 
 /**
- * Reads the target of a line of {@code campaign.jsonl}, which stores only its name: the software, and after a comma the
- * environment and other details. {@code target-name} cannot contain a comma.
+ * Reads the targets that early builds have stored only as a name: the software, and after a comma the environment and
+ * other details.
  */
 public final class TargetNames {
     private TargetNames() {}
@@ -20,7 +20,11 @@ public final class TargetNames {
      */
     public static TestTarget read(String name, Optional<String> system, boolean search, boolean canary) {
         String named = system.orElseGet(() -> name.split("[ ,]", 2)[0]);
-        return new TestTarget(
-                name, named, canary ? named : name.split(", ", 2)[0], search || name.endsWith(RunInfo.LOCK_STEP));
+        return new TestTarget(name, named, canary ? named : software(name), search || name.endsWith(RunInfo.LOCK_STEP));
+    }
+
+    /** Returns the software in a stored name. */
+    public static String software(String name) {
+        return name.split(", ", 2)[0];
     }
 }

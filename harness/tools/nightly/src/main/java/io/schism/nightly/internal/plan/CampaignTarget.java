@@ -12,8 +12,10 @@ import io.schism.nemesis.spi.crash.CrashPointSweep;
 import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.nightly.internal.assess.CampaignScope;
 import io.schism.nightly.internal.assess.ListedBug;
+import io.schism.nightly.internal.format.TargetNames;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.nightly.internal.store.RunRequest;
 import io.schism.results.spi.result.CheckKind;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
@@ -44,6 +46,7 @@ import java.util.stream.Stream;
  * @param exploredAs the name of the target in lock-step, such as {@code etcd 3.4.23, lock-step}; empty if it is not
  *     explored
  * @param builds the tested build and its reference
+ * @param software its name without the environment, such as {@code etcd 3.4.23}
  */
 public record CampaignTarget(
         String name,
@@ -53,7 +56,8 @@ public record CampaignTarget(
         int weight,
         Map<String, String> leftOut,
         String exploredAs,
-        PinnedBuilds builds) {
+        PinnedBuilds builds,
+        String software) {
     /** The reason for leaving out a fault that is available, but that the matrix does not select. */
     public static final String NOT_SELECTED = "not selected in nightly.yaml";
 
@@ -66,6 +70,7 @@ public record CampaignTarget(
 
     public CampaignTarget {
         name = Secrets.anonymize(name);
+        software = software.isEmpty() ? TargetNames.software(name) : Secrets.anonymize(software);
         exploredAs = Secrets.anonymize(exploredAs);
         workloads = List.copyOf(workloads);
         faults = List.copyOf(faults);
@@ -81,13 +86,21 @@ public record CampaignTarget(
             int weight,
             Map<String, String> leftOut,
             String exploredAs) {
-        this(name, options, workloads, faults, weight, leftOut, exploredAs, PinnedBuilds.UNKNOWN);
+        this(name, options, workloads, faults, weight, leftOut, exploredAs, PinnedBuilds.UNKNOWN, "");
     }
 
     /** Returns a copy with the builds that are now on this machine. */
     public CampaignTarget pinned(Plugins plugins) {
         return new CampaignTarget(
-                name, options, workloads, faults, weight, leftOut, exploredAs, PinnedBuilds.of(plugins, options));
+                name,
+                options,
+                workloads,
+                faults,
+                weight,
+                leftOut,
+                exploredAs,
+                PinnedBuilds.of(plugins, options),
+                software);
     }
 
     /** Returns the target that has a name, in real time or in lock-step. */
@@ -95,6 +108,12 @@ public record CampaignTarget(
         return targets.stream()
                 .filter(target -> target.name.equals(name) || target.exploredAs.equals(name))
                 .findFirst();
+    }
+
+    /** Returns what a run tests, given the one of the target's names that it has. */
+    public Optional<RunRequest.Tested> testedAs(String runsName) {
+        return options.find(TestKey.SYSTEM)
+                .map(system -> new RunRequest.Tested(system, software, runsName.equals(exploredAs)));
     }
 
     /** Returns whether this is its own reference, so that none of its failures can be a regression. */
@@ -129,7 +148,8 @@ public record CampaignTarget(
                 weight,
                 byBoth,
                 explores() ? exploredAs : other.exploredAs,
-                builds);
+                builds,
+                software);
     }
 
     private static List<String> union(Collection<String> some, Collection<String> others) {
@@ -224,7 +244,7 @@ public record CampaignTarget(
     private CampaignTarget leavingOut(String what, String reason, String explored) {
         Map<String, String> reasons = new TreeMap<>(leftOut);
         reasons.put(what, reason);
-        return new CampaignTarget(name, options, workloads, faults, weight, reasons, explored, builds);
+        return new CampaignTarget(name, options, workloads, faults, weight, reasons, explored, builds, software);
     }
 
     /**

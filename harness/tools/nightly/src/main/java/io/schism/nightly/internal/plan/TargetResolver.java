@@ -36,7 +36,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Resolves a matrix into {@linkplain CampaignTarget targets}, by probing what this machine supports. */
@@ -283,16 +282,11 @@ public final class TargetResolver {
                 entry.environment(),
                 entry.test().find(TestKey.COMPOSE),
                 entry.test().find(TestKey.IMAGE));
-        UnaryOperator<String> nameIn = place -> entry.test()
+        String software = entry.test()
                 .find(TestKey.TARGET_NAME)
-                .map(own -> own + ", " + place)
-                .orElseGet(() -> Fingerprint.target(
-                        type.name(),
-                        release,
-                        entry.version(),
-                        Settings.canonical(type.parameters(), entry.set()),
-                        place));
-        String name = nameIn.apply(environment)
+                .orElseGet(() -> Fingerprint.software(
+                        type.name(), release, entry.version(), Settings.canonical(type.parameters(), entry.set())));
+        String name = software + ", " + environment
                 + entry.test()
                         .find(TestKey.NODES)
                         .map(count -> ", " + Formats.count(count, "node"))
@@ -330,7 +324,9 @@ public final class TargetResolver {
                 available.stream().filter(matrix::allows).toList(),
                 entry.weight(),
                 leftOut,
-                explores ? nameIn.apply(RunInfo.LOCK_STEP) : "");
+                explores ? software + ", " + RunInfo.LOCK_STEP : "",
+                PinnedBuilds.UNKNOWN,
+                software);
     }
 
     /**

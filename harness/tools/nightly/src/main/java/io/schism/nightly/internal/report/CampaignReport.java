@@ -17,7 +17,6 @@ import io.schism.results.spi.report.Banner;
 import io.schism.results.spi.report.ScopeTable;
 import io.schism.results.spi.result.Opening;
 import io.schism.results.spi.result.Result;
-import io.schism.results.spi.result.ScopeText;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.Failure;

@@ -218,7 +218,15 @@ public record CampaignRun(
 
     /** Returns what was tested. */
     public TestTarget tested() {
-        return TargetNames.read(target(), request.test().find(TestKey.SYSTEM), exploration(), canary());
+        RunRequest.Tested parts = request.tested();
+        return parts == null
+                ? TargetNames.read(target(), request.test().find(TestKey.SYSTEM), exploration(), canary())
+                : new TestTarget(target(), parts.system(), parts.software(), parts.inLockStep());
+    }
+
+    /** Returns a copy that knows the parts of its target. */
+    public CampaignRun with(RunRequest.Tested parts) {
+        return new CampaignRun(purpose, request.with(parts), execution, findings, explanation);
     }
 
     /** Returns the finding of those of its failures that share an id. */

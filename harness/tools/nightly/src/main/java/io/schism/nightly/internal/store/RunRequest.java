@@ -2,9 +2,11 @@ package io.schism.nightly.internal.store;
 
 import io.schism.base.spi.secret.Secrets;
 import io.schism.results.spi.report.PathAliases;
+import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.spec.TestSpec;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 
 /**
@@ -16,6 +18,7 @@ import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
  * @param arguments the command line that repeats the run, starting at the subcommand; untrusted, so never execute it
  * @param plugin the value of {@code --plugin} among those arguments, or an empty string; equally untrusted
  * @param test the test that those arguments describe; equally untrusted
+ * @param tested the parts of the target; null for a canary, and in the records of early builds
  */
 public record RunRequest(
         String target,
@@ -23,7 +26,17 @@ public record RunRequest(
         List<String> faults,
         List<String> arguments,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) String plugin,
-        TestSpec test) {
+        TestSpec test,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Tested tested) {
+    /** The parts of a {@link TestTarget} besides its name. */
+    public record Tested(String system, String software, boolean inLockStep) {}
+
+    /** Creates a request whose target is known only by its name. */
+    public RunRequest(
+            String target, String workload, List<String> faults, List<String> arguments, String plugin, TestSpec test) {
+        this(target, workload, faults, arguments, plugin, test, null);
+    }
+
     public RunRequest {
         target = Secrets.anonymize(target);
         faults = List.copyOf(faults);
@@ -38,10 +51,15 @@ public record RunRequest(
                 faults,
                 arguments.stream().map(paths::apply).toList(),
                 paths.apply(plugin),
-                paths.apply(test));
+                paths.apply(test),
+                tested);
     }
 
     RunRequest withTarget(String other) {
-        return new RunRequest(other, workload, faults, arguments, plugin, test);
+        return new RunRequest(other, workload, faults, arguments, plugin, test, tested);
+    }
+
+    RunRequest with(Tested parts) {
+        return new RunRequest(target, workload, faults, arguments, plugin, test, parts);
     }
 }

@@ -136,7 +136,7 @@ public final class SimulatedCampaign {
                         REFERENCE,
                         false,
                         false,
-                        ""));
+                        ""), "");
         Campaign campaign = new Campaign(
                 PLUGINS,
                 List.of(),

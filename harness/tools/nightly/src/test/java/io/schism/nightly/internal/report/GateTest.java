@@ -102,7 +102,8 @@ class GateTest {
                         CampaignExports.markdown(report),
                         CampaignJunit.of(report),
                         String.join("\n", report.consoleLines())))
-                .allSatisfy(text -> assertThat(text).containsPattern("\\bVALID\\b").doesNotContain("ACCEPTED"));
+                .allSatisfy(
+                        text -> assertThat(text).containsPattern("\\bVALID\\b").doesNotContain("ACCEPTED"));
     }
 
     @Test

@@ -180,7 +180,13 @@ class SurveyTest {
         search(found("", BROKEN_RULE, needs()), found("loss", Anomaly.LOST_WRITE, needs()));
 
         assertThat(report().result().findings().get(0))
-                .isEqualTo(report().overview().risks().rows().get(0).causes().get(0).finding());
+                .isEqualTo(report().overview()
+                        .risks()
+                        .rows()
+                        .get(0)
+                        .causes()
+                        .get(0)
+                        .finding());
     }
 
     @Test
@@ -405,6 +411,19 @@ class SurveyTest {
                 .containsExactly(
                         List.of("reads", Status.NEW, new TestTarget(software + ", local", "etcd", software, false)),
                         List.of("loss", Status.OLD, new TestTarget(software + ", lock-step", "etcd", software, true)));
+    }
+
+    @Test
+    void storedTargetIsNotCutOutOfItsName() {
+        String flags = "etcd 3.7.5 flags=a, b";
+        campaign.add(SampleRuns.run(++number, "", SampleRuns.LOST)
+                .at(flags + ", local", "")
+                .with(new RunRequest.Tested("etcd", flags, false)));
+
+        assertThat(CampaignDirectory.at(campaign.path()).runs())
+                .last()
+                .extracting(CampaignRun::tested)
+                .isEqualTo(new TestTarget(flags + ", local", "etcd", flags, false));
     }
 
     /** Adds a real-time run whose history is not linearizable, because of a bug that causes stale reads. */
