@@ -38,7 +38,7 @@ public final class RunLinks {
     }
 
     /** Returns the command that describes a bug of the catalog. Unlike a path of the manual, it works anywhere. */
-    static String detailsCommand(String bug) {
+    public static String detailsCommand(String bug) {
         return CommandLine.schism(List.of("replay", "--list", bug));
     }
 

@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.report;
 
+import io.schism.nightly.internal.assess.RunLinks;
 import io.schism.nightly.internal.assess.CampaignAssessment;
 import io.schism.nightly.internal.assess.CauseView;
 import io.schism.nightly.internal.assess.FindingCard;
@@ -58,7 +59,7 @@ final class CatalogRows {
                         row.needs(),
                         listed.action(),
                         row.anchor(),
-                        row.causes()))
+                        row.causes(), row.details()))
                 .orElse(row);
     }
 
@@ -77,6 +78,6 @@ final class CatalogRows {
                         + ".",
                 first.action(),
                 "",
-                List.of());
+                List.of(), RunLinks.detailsCommand(bug.id()));
     }
 }

@@ -52,6 +52,7 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
      * @param needs a sentence about its faults and settings, and whether it was seen in real time
      * @param action a sentence about what to do
      * @param anchor the id of its card on the page; empty if it lists causes instead
+     * @param details the command that describes a bug that only the catalog lists; else empty
      */
     record Row(
             String tag,
@@ -61,13 +62,17 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
             String needs,
             String action,
             String anchor,
-            List<CauseView> causes) {
+            List<CauseView> causes,
+            String details) {
         boolean grouped() {
             return causes.size() > 1;
         }
 
-        /** Returns the class of the tag on the page. Only a failure that counts is red. */
+        /** Returns the class of the tag on the page. Only a failure that counts is red, and what no run has shown is grey. */
         String chip() {
+            if (!details.isEmpty()) {
+                return "";
+            }
             return anchor.isEmpty() || tag.equals("undecided") ? "unknown" : "invalid";
         }
     }
@@ -208,7 +213,7 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
                 describeNeeds(first.harm(), lead.anomaly(), lead.describeNeeds() + "; " + lead.seen()),
                 tag.equals("undecided") ? "Replay it on both builds." : actionOn(first),
                 "",
-                causes);
+                causes, "");
     }
 
     /**
@@ -273,7 +278,7 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
                         ? "Replay it as the card " + kind.id() + " shows."
                         : sentence(diagnosis.advice()),
                 kind.anchor(),
-                List.of());
+                List.of(), "");
     }
 
     static String sentence(String clause) {
