@@ -20,11 +20,7 @@ public final class TargetNames {
      */
     public static TestTarget read(String name, Optional<String> system, boolean search, boolean canary) {
         String named = system.orElseGet(() -> name.split("[ ,]", 2)[0]);
-        return new TestTarget(name, named, canary ? named : software(name), search || name.endsWith(RunInfo.LOCK_STEP));
-    }
-
-    /** Returns the software in a stored name. */
-    public static String software(String name) {
-        return name.split(", ", 2)[0];
+        return new TestTarget(
+                name, named, canary ? named : name.split(", ", 2)[0], search || name.endsWith(RunInfo.LOCK_STEP));
     }
 }

@@ -12,7 +12,6 @@ import io.schism.nemesis.spi.crash.CrashPointSweep;
 import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.nightly.internal.assess.CampaignScope;
 import io.schism.nightly.internal.assess.ListedBug;
-import io.schism.nightly.internal.format.TargetNames;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.RunRequest;
@@ -33,6 +32,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 
 /**
  * A campaign target: one version of a system in one environment. Immutable.
@@ -46,7 +46,7 @@ import java.util.stream.Stream;
  * @param exploredAs the name of the target in lock-step, such as {@code etcd 3.4.23, lock-step}; empty if it is not
  *     explored
  * @param builds the tested build and its reference
- * @param software its name without the environment, such as {@code etcd 3.4.23}
+ * @param software its name without the environment, such as {@code etcd 3.4.23}; empty in the files of early builds
  */
 public record CampaignTarget(
         String name,
@@ -57,7 +57,7 @@ public record CampaignTarget(
         Map<String, String> leftOut,
         String exploredAs,
         PinnedBuilds builds,
-        String software) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) String software) {
     /** The reason for leaving out a fault that is available, but that the matrix does not select. */
     public static final String NOT_SELECTED = "not selected in nightly.yaml";
 
@@ -70,7 +70,7 @@ public record CampaignTarget(
 
     public CampaignTarget {
         name = Secrets.anonymize(name);
-        software = software.isEmpty() ? TargetNames.software(name) : Secrets.anonymize(software);
+        software = Secrets.anonymize(software);
         exploredAs = Secrets.anonymize(exploredAs);
         workloads = List.copyOf(workloads);
         faults = List.copyOf(faults);
@@ -113,6 +113,7 @@ public record CampaignTarget(
     /** Returns what a run tests, given the one of the target's names that it has. */
     public Optional<RunRequest.Tested> testedAs(String runsName) {
         return options.find(TestKey.SYSTEM)
+                .filter(system -> !software.isEmpty())
                 .map(system -> new RunRequest.Tested(system, software, runsName.equals(exploredAs)));
     }
 

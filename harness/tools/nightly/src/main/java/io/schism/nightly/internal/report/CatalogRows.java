@@ -1,10 +1,10 @@
 package io.schism.nightly.internal.report;
 
-import io.schism.nightly.internal.assess.RunLinks;
 import io.schism.nightly.internal.assess.CampaignAssessment;
 import io.schism.nightly.internal.assess.CauseView;
 import io.schism.nightly.internal.assess.FindingCard;
 import io.schism.nightly.internal.assess.ListedBug;
+import io.schism.nightly.internal.assess.RunLinks;
 import io.schism.nightly.internal.assess.Sighting;
 import io.schism.nightly.internal.store.ClientHarm;
 import io.schism.results.spi.spec.KnownBug;
@@ -59,7 +59,8 @@ final class CatalogRows {
                         row.needs(),
                         listed.action(),
                         row.anchor(),
-                        row.causes(), row.details()))
+                        row.causes(),
+                        row.details()))
                 .orElse(row);
     }
 
@@ -78,6 +79,7 @@ final class CatalogRows {
                         + ".",
                 first.action(),
                 "",
-                List.of(), RunLinks.detailsCommand(bug.id()));
+                List.of(),
+                RunLinks.detailsCommand(bug.id()));
     }
 }

@@ -213,7 +213,8 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
                 describeNeeds(first.harm(), lead.anomaly(), lead.describeNeeds() + "; " + lead.seen()),
                 tag.equals("undecided") ? "Replay it on both builds." : actionOn(first),
                 "",
-                causes, "");
+                causes,
+                "");
     }
 
     /**
@@ -278,7 +279,8 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
                         ? "Replay it as the card " + kind.id() + " shows."
                         : sentence(diagnosis.advice()),
                 kind.anchor(),
-                List.of(), "");
+                List.of(),
+                "");
     }
 
     static String sentence(String clause) {

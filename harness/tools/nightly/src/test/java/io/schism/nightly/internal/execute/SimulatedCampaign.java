@@ -136,7 +136,8 @@ public final class SimulatedCampaign {
                         REFERENCE,
                         false,
                         false,
-                        ""), "");
+                        ""),
+                "");
         Campaign campaign = new Campaign(
                 PLUGINS,
                 List.of(),
