@@ -117,7 +117,7 @@ public final class Diagnoser {
             }
         }
         return causes.values().stream()
-                .sorted(Comparator.comparing(this::findingOf, Finding.WORST_FIRST))
+                .sorted(Comparator.comparing(this::findingOf, FailureGroup.LISTED))
                 .toList();
     }
 

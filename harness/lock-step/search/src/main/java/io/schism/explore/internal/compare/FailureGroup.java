@@ -17,6 +17,10 @@ import java.util.stream.Stream;
  * @param members the failures, starting with the one that has the best example
  */
 public record FailureGroup(List<Suspect> members) {
+    /** A search lists the possible new bugs before the known ones. */
+    static final Comparator<Finding> LISTED =
+            Comparator.comparing(Finding::explained).thenComparing(Finding.WORST_FIRST);
+
     public FailureGroup {
         members = members.stream()
                 .sorted(Comparator.comparing(Suspect::example, Suspect.CLARITY))
@@ -36,7 +40,7 @@ public record FailureGroup(List<Suspect> members) {
                         failure -> List.of(episodesOf(Stream.of(failure))))
                 .stream()
                 .map(FailureGroup::new)
-                .sorted(Comparator.comparing(finding, Finding.WORST_FIRST)
+                .sorted(Comparator.comparing(finding, LISTED)
                         .thenComparing(group -> -group.episodes().size()))
                 .toList();
     }
