@@ -1,6 +1,5 @@
 package io.schism.results.spi.report;
 
-import io.schism.results.spi.page.Page;
 import io.schism.results.spi.result.Opening;
 import java.util.List;
 
@@ -42,7 +41,7 @@ public record Banner(
     }
 
     String glyph() {
-        return Page.glyph(opening.color());
+        return OpeningText.glyph(opening);
     }
 
     String finding() {

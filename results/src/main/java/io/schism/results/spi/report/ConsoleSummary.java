@@ -131,6 +131,7 @@ public final class ConsoleSummary {
         CheckerSection.checkers(verdict.result()).stream()
                 .filter(checker -> checker.verdict() == Verdict.UNKNOWN)
                 .skip(verdict.result().verdict() == Verdict.UNKNOWN ? 1 : 0) // the reason is that of the first
+                .filter(checker -> !checker.checker().equals(Assessment.LIMITS)) // they have a row of their own
                 .forEach(checker -> paragraph("", "also unknown, " + checker.checker() + ": " + checker.reason()));
         if (verdict.result().verdict() == Verdict.INVALID) {
             violation(verdict.result(), ledByReason);

@@ -52,10 +52,15 @@ public final class OpeningText {
                 .orElse(List.of());
     }
 
+    /** Returns the symbol before the title. A passing result in a warning color is not unknown, and has its own. */
+    public static String glyph(Opening opening) {
+        return opening.color() == opening.verdict() ? Page.glyph(opening.verdict()) : "!";
+    }
+
     /** Returns a heading of the second level and some paragraphs, without a final newline. */
     public static String markdown(Opening opening, String subject) {
         List<String> blocks = new ArrayList<>();
-        blocks.add("## " + Page.glyph(opening.color()) + " " + escape(opening.title())
+        blocks.add("## " + glyph(opening) + " " + escape(opening.title())
                 + (subject.isEmpty() ? "" : ": " + escape(subject)));
         blocks.add("**Result:** " + escape(Abridged.line(opening.reason())));
         opening.furtherFinding()

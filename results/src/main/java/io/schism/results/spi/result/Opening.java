@@ -14,11 +14,13 @@ import java.util.stream.Stream;
  * plain text, which each format escapes. Immutable.
  *
  * @param title such as {@code VALID without disk faults and Raft's rules}
+ * @param verdict that of the result
  * @param color the verdict whose color the title has: never valid above a finding that harms a client
  * @param finding describes the worst finding; empty if there is none
  * @param gaps what was not tested, one clause each
  */
-public record Opening(String title, Verdict color, String reason, Optional<String> finding, List<String> gaps) {
+public record Opening(
+        String title, Verdict verdict, Verdict color, String reason, Optional<String> finding, List<String> gaps) {
     public Opening {
         gaps = List.copyOf(gaps);
     }
@@ -26,6 +28,7 @@ public record Opening(String title, Verdict color, String reason, Optional<Strin
     public static Opening of(Result result) {
         return new Opening(
                 (result.status().toUpperCase(Locale.ROOT) + " " + result.qualifier()).strip(),
+                result.verdict(),
                 color(result.verdict(), result.findings().stream().map(Finding::harm)),
                 result.reason(),
                 result.findings().stream().findFirst().map(found -> found.lead().message()),
@@ -46,6 +49,7 @@ public record Opening(String title, Verdict color, String reason, Optional<Strin
     public Opening map(UnaryOperator<String> change) {
         return new Opening(
                 title,
+                verdict,
                 color,
                 change.apply(reason),
                 finding.map(change),
@@ -54,7 +58,7 @@ public record Opening(String title, Verdict color, String reason, Optional<Strin
 
     /** Returns a copy with a reason that says more, such as a violation with its likely remedy. */
     public Opening withReason(String other) {
-        return new Opening(title, color, other, finding, gaps);
+        return new Opening(title, verdict, color, other, finding, gaps);
     }
 
     /** Returns the finding that follows the reason; empty if there is none, or the reason quotes it. */

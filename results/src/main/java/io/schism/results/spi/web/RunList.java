@@ -2,6 +2,7 @@ package io.schism.results.spi.web;
 
 import io.schism.checkers.Verdict;
 import io.schism.results.spi.page.Page;
+import io.schism.results.spi.report.OpeningText;
 import io.schism.results.spi.result.Opening;
 import io.schism.results.spi.result.Result;
 import io.schism.results.spi.result.Scope;
@@ -120,7 +121,8 @@ final class RunList {
                 info == null ? "" : info.describeSettings(),
                 info == null ? "?" : String.valueOf(info.seed()),
                 color.id(),
-                result.map(ended -> Page.glyph(color) + " " + ended.status()).orElse("… none"),
+                result.map(ended -> OpeningText.glyph(Opening.of(ended)) + " " + ended.status())
+                        .orElse("… none"),
                 result.map(Result::qualifier).orElse(""),
                 result.map(Result::reason).orElse(running ? "running" : "no verdict: still running, or killed"),
                 Files.isRegularFile(run.directory().reportFile()));

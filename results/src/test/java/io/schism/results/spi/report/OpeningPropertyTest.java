@@ -20,11 +20,15 @@ import io.schism.results.spi.result.ScopeItem.Kind;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
+import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.results.spi.verdict.Status;
+import io.schism.results.spi.web.LoopbackServer;
+import java.io.InputStream;
 import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,7 +74,9 @@ class OpeningPropertyTest {
             for (Map.Entry<String, String> output : outputs(verdict, directory).entrySet()) {
                 String where = output.getKey() + ", seed " + seed;
                 String text = output.getValue().replaceAll("\\s+", " ").strip();
-                assertThat(text).as(where).matches("(?s)([✓✗?] )?" + Pattern.quote(opening.title()) + "(?! without).*");
+                assertThat(text)
+                        .as(where)
+                        .matches("(?s)([✓✗?!] )?" + Pattern.quote(opening.title()) + "(?! without).*");
                 assertThat(text).as(where).contains(Texts.oneLine(opening.reason()));
                 opening.finding()
                         .ifPresent(finding -> assertThat(text).as(where).contains(Texts.oneLine(finding)));
@@ -83,6 +89,48 @@ class OpeningPropertyTest {
         assertThat(seen).containsExactlyInAnyOrder("valid", "accepted", "unknown", "invalid");
     }
 
+    /** The list has one line for each run, without its findings and gaps. */
+    @Test
+    void theListOfRunsHasTheSameVerdictAndReason() throws Exception {
+        RunStore store = RunStore.at(runs);
+        RunDirectory directory = store.create(SampleRuns.info());
+        try (LoopbackServer server = LoopbackServer.ofRuns(store, 0)) {
+            for (int seed = 0; seed < SEEDS; seed++) {
+                RunVerdict verdict = generate(new Random(seed * 7919L));
+                Opening opening = Opening.of(verdict);
+                directory.writeVerdict(verdict, List.of());
+
+                String html;
+                try (InputStream page = server.address().toURL().openStream()) {
+                    html = new String(page.readAllBytes(), StandardCharsets.UTF_8);
+                }
+
+                String status = between(html, "<td class=\"status\">", "</td>");
+                assertThat(html).doesNotContain("<x-evil");
+                assertThat(status)
+                        .as("seed " + seed)
+                        .contains("chip " + opening.color().id());
+                assertThat(entities(status.replaceAll("(<[^>]*>)+", " ")).strip())
+                        .as("seed " + seed)
+                        .isEqualToIgnoringCase(OpeningText.glyph(opening) + " " + opening.title());
+                assertThat(Texts.oneLine(entities(between(html, "<td class=\"reason\">", "</td>"))))
+                        .as("seed " + seed)
+                        .isEqualTo(Texts.oneLine(opening.reason()));
+            }
+        }
+    }
+
+    @Test
+    void theConsoleGivesTheResultOfAnUnmeasuredLimitOnce() {
+        CheckResult result = CheckResult.compose(
+                "run",
+                List.of(
+                        CheckResult.unknown("scope", "not checked: limit max-p99"),
+                        CheckResult.unknown(Assessment.LIMITS, "no latency was measured")));
+
+        assertThat(ConsoleSummary.of(record(result), "r", false)).containsOnlyOnce("no latency was measured");
+    }
+
     @Test
     void noPageIsGreenAboveAcceptedDataLoss() {
         CheckResult result = CheckResult.compose("run", List.of(violation("set", "lost-write", "3 was lost")));
@@ -91,7 +139,7 @@ class OpeningPropertyTest {
         RunDirectory directory = RunStore.at(runs).create(SampleRuns.info());
 
         assertThat(banner(Report.html(record(result), verdict, directory, LogFormat.TEXT)))
-                .contains("class=\"verdict unknown\"", "ACCEPTED", "3 was lost");
+                .contains("class=\"verdict unknown\"", "!</span> ACCEPTED", "3 was lost");
     }
 
     @Test

@@ -149,7 +149,7 @@ class RunServerTest {
                 .create(run.info())
                 .writeVerdict(RunVerdict.of(run.result(), List.of(accepted), false), List.of());
 
-        assertThat(get("/")).contains("chip unknown\">? accepted<");
+        assertThat(get("/")).contains("chip unknown\">! accepted<");
     }
 
     @Test

@@ -107,7 +107,8 @@ public final class CampaignReport {
     /** Returns the first facts of every output, with the largest gaps. The overview has more of them. */
     Opening opening() {
         Opening whole = Opening.of(result());
-        return new Opening(whole.title(), whole.color(), whole.reason(), whole.finding(), gaps(OPENING_GAPS));
+        return new Opening(
+                whole.title(), whole.verdict(), whole.color(), whole.reason(), whole.finding(), gaps(OPENING_GAPS));
     }
 
     private List<String> gaps(int most) {
@@ -247,7 +248,7 @@ public final class CampaignReport {
         boolean harmful = assessed.survey().causes().stream().anyMatch(cause -> cause.harm() != ClientHarm.NONE);
         Verdict color = first.color().and(harmful ? Verdict.UNKNOWN : Verdict.VALID);
         return new Banner(
-                new Opening(first.title(), color, first.reason(), first.finding(), first.gaps()),
+                new Opening(first.title(), first.verdict(), color, first.reason(), first.finding(), first.gaps()),
                 "Nightly campaign " + assessed.name(),
                 List.of(),
                 "",

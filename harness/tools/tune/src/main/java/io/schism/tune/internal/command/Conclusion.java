@@ -1,19 +1,10 @@
 package io.schism.tune.internal.command;
 
 import io.schism.base.spi.json.Json;
-import io.schism.checkers.Anomaly;
 import io.schism.checkers.Verdict;
-import io.schism.checkers.spi.check.Harm;
 import io.schism.results.spi.report.JunitXml;
 import io.schism.results.spi.report.OpeningText;
-import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.result.Opening;
-import io.schism.results.spi.result.Result;
-import io.schism.results.spi.result.Scope;
-import io.schism.results.spi.result.TestTarget;
-import io.schism.results.spi.verdict.Assessment;
-import io.schism.results.spi.verdict.Failure;
-import io.schism.results.spi.verdict.Status;
 import io.schism.tune.internal.Advice;
 import io.schism.tune.internal.Advisor;
 import io.schism.tune.internal.Evaluation;
@@ -92,26 +83,6 @@ record Conclusion(Evaluation evaluation, Optional<Advice> decided, Optional<Obje
 
     Verdict verdict() {
         return evaluation.verdict();
-    }
-
-    /**
-     * Returns the result. Its findings are the unmet requirements and the problems of the user's cluster, which rank
-     * above a limit, but do not change the verdict on a setting.
-     */
-    Result result(String reason, List<Health.Problem> problems, Scope scope, TestTarget target) {
-        Stream<Finding> unmet = evaluation.rows().stream()
-                .filter(row -> row.verdict() == Verdict.INVALID)
-                .map(row -> violated
-                        ? finding("consistency", row.name(), row.finding(), Harm.WRONG_RESULT, target)
-                        : finding(Assessment.LIMITS, row.name(), row.finding(), Harm.OUTAGE, target));
-        Stream<Finding> unhealthy = problems.stream()
-                .map(problem -> finding("health", problem.id(), problem.message(), Harm.OUTAGE, target));
-        return new Result(verdict(), reason, Stream.concat(unmet, unhealthy).toList(), scope);
-    }
-
-    private static Finding finding(String checker, String id, String message, Harm harm, TestTarget target) {
-        Failure failure = new Failure(checker, Anomaly.of(id), "", 1, message);
-        return new Finding(id, target, Status.NEW, harm, List.of(failure), Optional.empty());
     }
 
     boolean decides(Advice.Decision decision) {

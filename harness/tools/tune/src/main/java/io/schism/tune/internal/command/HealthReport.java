@@ -2,6 +2,7 @@ package io.schism.tune.internal.command;
 
 import io.schism.base.spi.json.Json;
 import io.schism.checkers.Verdict;
+import io.schism.results.spi.result.Result;
 import io.schism.tune.internal.StallProfile;
 import io.schism.tune.internal.observation.ClusterLogs;
 import io.schism.tune.internal.observation.Observations;
@@ -59,14 +60,21 @@ record HealthReport(Verdict verdict, String json, String text) {
                 ? "No setting can be approved: " + objections.get(0).text()
                 : "A single member, or a pair, cannot fail over, so no timeout helps"
                         + (stalled ? ": fix the " + (stalls.disk() ? "disk." : "pauses.") : ".");
+        Result result =
+                TuneResults.of(verdict, reason, List.of(), diagnosis.observed(), DataScope.of(diagnosis.observed()));
         List<String> lines = Stream.concat(diagnosis.input().stream(), diagnosis.sentences().stream())
                 .toList();
         record Decision(
                 Health health, @Nullable String decision, List<String> diagnosis, String reason, Verdict verdict) {}
         Decision data = new Decision(
-                Health.of(diagnosis.observed()), unknown ? null : stalled ? "fix" : "keep", lines, reason, verdict);
-        String text =
-                (unknown ? "UNKNOWN  " : stalled ? "FIX  " : "KEEP  ") + reason + "\n  " + String.join("\n  ", lines);
-        return new HealthReport(verdict, Json.line(data), text);
+                Health.of(diagnosis.observed()),
+                unknown ? null : stalled ? "fix" : "keep",
+                lines,
+                result.reason(),
+                result.verdict());
+        String text = (unknown ? "UNKNOWN  " : stalled ? "FIX  " : "KEEP  ") + result.reason()
+                + TuneResults.caveat(result).map(caveat -> "\n  " + caveat).orElse("") + "\n  "
+                + String.join("\n  ", lines);
+        return new HealthReport(result.verdict(), Json.line(data), text);
     }
 }

@@ -7,6 +7,8 @@ import io.schism.base.spi.json.Json;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.Verdict;
 import io.schism.cli.spi.console.Interrupts;
+import io.schism.results.spi.result.Finding;
+import io.schism.results.spi.result.Result;
 import io.schism.tune.internal.Advice;
 import io.schism.tune.internal.Conditions;
 import io.schism.tune.internal.MeasuredComparison;
@@ -35,6 +37,26 @@ import shaded.schism.com.fasterxml.jackson.annotation.JsonUnwrapped;
  * @param machine a note about the test machine, or empty
  */
 record TuneComparison(TunedDeployment deployment, List<Row> rows, Outcome outcome, String machine) {
+    TuneComparison {
+        Result result = result(deployment, rows, outcome);
+        if (result.verdict() != outcome.verdict()) {
+            outcome = Outcome.undecided(result.verdict(), result.reason());
+        }
+    }
+
+    /** The findings are those of the setting that violated consistency, or else of the chosen or the current one. */
+    private static Result result(TunedDeployment deployment, List<Row> rows, Outcome outcome) {
+        Observations observed = deployment.stalls().observed();
+        List<Finding> unmet = rows.stream()
+                .filter(row -> row.measured().violatesConsistency())
+                .findFirst()
+                .or(outcome::chosen)
+                .or(() -> rows.stream().findFirst())
+                .map(row -> TuneResults.unmet(row.result(), row.measured().violatesConsistency()))
+                .orElse(List.of());
+        return TuneResults.of(outcome.verdict(), outcome.reason(), unmet, observed, DataScope.of(observed));
+    }
+
     /** Returns the setting of {@code --current}, or else that of {@code --set} and the adapter's defaults. */
     static TimeoutSetting current(Conditions conditions, @Nullable String stated) {
         if (conditions.provider() instanceof OwnEnvironment) {
@@ -136,6 +158,8 @@ record TuneComparison(TunedDeployment deployment, List<Row> rows, Outcome outcom
         lines.add("\n" + label + "  " + outcome.decision().map(this::headline).orElse("") + outcome.reason() + "\n");
         if (outcome.decision().equals(Optional.of(Advice.Decision.CHANGE))) {
             lines.add("  " + outcome.chosen().orElseThrow().setting().arguments() + "\n");
+        } else {
+            TuneResults.caveat(result(deployment, rows, outcome)).ifPresent(caveat -> lines.add("  " + caveat + "\n"));
         }
         if (!rows.isEmpty()) {
             lines.add(table().text());
@@ -186,7 +210,7 @@ record TuneComparison(TunedDeployment deployment, List<Row> rows, Outcome outcom
                 : "not observed";
     }
 
-    private record Result(
+    private record Answer(
             Verdict verdict,
             @Nullable String decision,
             String reason,
@@ -209,7 +233,7 @@ record TuneComparison(TunedDeployment deployment, List<Row> rows, Outcome outcom
                         row.result().rows().stream().map(TuneJson::of).toList(),
                         TuneJson.metrics(row.measured())))
                 .toList();
-        return Json.line(new Result(
+        return Json.line(new Answer(
                 outcome.verdict(),
                 outcome.decision().map(TuneJson::id).orElse(null),
                 outcome.reason(),

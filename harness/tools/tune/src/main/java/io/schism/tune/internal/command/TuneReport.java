@@ -10,7 +10,6 @@ import io.schism.results.spi.report.OpeningText;
 import io.schism.results.spi.result.Opening;
 import io.schism.results.spi.result.Result;
 import io.schism.results.spi.result.Scope;
-import io.schism.results.spi.result.TestTarget;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.store.StoredJson;
@@ -112,11 +111,12 @@ final class TuneReport {
     private Result result() {
         // For a lease TTL alone, the data may be that of clients, and only its pauses count.
         Scope scope = deployment.limits().elections().isEmpty() ? Scope.EMPTY : DataScope.of(observed);
-        return conclusion.result(
+        return TuneResults.of(
+                conclusion.verdict(),
                 headline(),
-                health.map(Health::serious).orElse(List.of()),
-                scope,
-                new TestTarget(conditions.system(), conditions.system(), software(), false));
+                TuneResults.unmet(conclusion.evaluation(), conclusion.violated()),
+                observed,
+                scope);
     }
 
     /** Returns the problem of the user's cluster that precedes the advice, unless a violation is worse. */
@@ -129,6 +129,7 @@ final class TuneReport {
         Opening shared = Opening.of(result());
         return new Opening(
                 leadingProblem().isPresent() ? "UNHEALTHY" : label(),
+                shared.verdict(),
                 shared.color(),
                 leadingProblem()
                         .map(problem -> problem.message() + " " + problem.action())
@@ -211,9 +212,7 @@ final class TuneReport {
         if (conclusion.decided().isPresent()) {
             reasons.addAll(adviceText.orElseThrow().reasons(provenance.command()));
         }
-        health.flatMap(Health::worst)
-                .filter(any -> verdict() == Verdict.VALID && !changes())
-                .ifPresent(problem -> reasons.add("The cluster is unhealthy nonetheless. " + problem.message()));
+        TuneResults.caveat(result()).filter(any -> !changes()).ifPresent(reasons::add);
         reasons.addAll(measured.sentences());
         if (provenance.software().isEmpty()
                 && result.advice().isPresent()

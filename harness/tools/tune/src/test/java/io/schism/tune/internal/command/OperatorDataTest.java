@@ -37,6 +37,7 @@ class OperatorDataTest {
             --from-logs @logged-heartbeat-is-500ms.log | 0 | KEEP  Keep the current setting, 500 ms/5 s
             --from-logs @logged-heartbeat-is-500ms.log --current election-timeout=9000 | 2 | a member last logged
             --from-logs @single-member-log.log | 1 | FIX  A single member & fix the disk
+            --from-logs @crash-loop.log --nodes 1 | 0 | KEEP  A single member & unhealthy nonetheless
             --from-logs @grafana-csv-export.csv --nodes 1 | 1 | FIX  A single member
             --from-logs @eight-seconds-of-log.log | 2 | covers only 8 s & journalctl -u etcd
             --from-logs @same-leader-same-term.log | 0 | 0 elections in 60 min

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.base.InputException;
+import io.schism.checkers.Verdict;
 import io.schism.tune.internal.Conditions;
 import io.schism.tune.internal.MeasuredComparison;
 import io.schism.tune.internal.SampleDeployments;
@@ -57,6 +58,18 @@ class TuneComparisonTest {
         assertThatThrownBy(() -> TuneComparison.current(unnamed, null))
                 .isInstanceOf(InputException.class)
                 .hasMessageContainingAll("product names no timeout", "timeoutSettings");
+    }
+
+    @Test
+    void keepsAnUndecidedOutcome() {
+        TuneComparison comparison = new TuneComparison(
+                SampleDeployments.evaluator(product, 0, 0).deployment(),
+                List.of(),
+                MeasuredComparison.Outcome.undecided(Verdict.UNKNOWN, "It was interrupted."),
+                "");
+
+        assertThat(comparison.text().strip()).isEqualTo("UNKNOWN  It was interrupted.");
+        assertThat(comparison.json()).contains("\"verdict\":\"unknown\"", "\"reason\":\"It was interrupted.\"");
     }
 
     private List<TimeoutSetting> settings(String listed) {
