@@ -144,11 +144,21 @@ record LabReport(List<LabCase> chosen, List<CaseOutcome> outcomes) {
                 .filter(grade -> grade.result() == StageGrade.Result.PASS)
                 .count();
         lines.add("");
-        lines.addAll(OpeningText.console(Opening.of(result()), SUBJECT, false));
+        lines.addAll(OpeningText.console(afterDetails(), SUBJECT, false));
         lines.add("");
         lines.add("Passed " + passed + " of " + LabStage.values().length + " stages.");
         next().ifPresent(stage -> lines.add("Next: " + stage.id() + ". " + stage.task()));
         return lines;
+    }
+
+    /** Returns the opening for the console, which has just printed the reason of the cause with its evidence. */
+    private Opening afterDetails() {
+        Opening whole = Opening.of(result());
+        return cause().map(cause -> "case " + cause.labCase().id()
+                        + (cause.verdict() == Verdict.INVALID ? " failed" : " is undecided") + ", as shown above")
+                .map(reason -> new Opening(
+                        whole.title(), whole.verdict(), whole.color(), reason, Optional.empty(), whole.gaps()))
+                .orElse(whole);
     }
 
     Map<String, Object> toJson() {
