@@ -210,7 +210,7 @@ class CustomSystemIT {
                         "read=lease",
                         "--runs",
                         runs.toString()))
-                .contains("--set read is not a setting");
+                .contains("read is not a setting");
     }
 
     /** Covers only the usage error; {@link TuneProductIT} tunes a system that has elections. */

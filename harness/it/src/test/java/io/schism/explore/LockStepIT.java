@@ -348,8 +348,8 @@ class LockStepIT {
 
     @Test
     void rejectsWhatItCannotHonor() throws IOException {
-        assertUsageError("explore --system etcd --set tls=mutual", "--set tls is not supported in lock-step");
-        assertUsageError("explore --system etcd --set-both colour=red", "--set-both colour is not a setting");
+        assertUsageError("explore --system etcd --set tls=mutual", "the setting tls is not supported in lock-step");
+        assertUsageError("explore --system etcd --set-both colour=red", "colour is not a setting");
         assertUsageError("explore --system etcd --against ./missing", "the reference ./missing cannot be used");
         assertUsageError("explore --system etcd --workload bank", "use store or append");
         assertUsageError("explore --system etcd --extra-steps preemption", "etcd does not support preemption");

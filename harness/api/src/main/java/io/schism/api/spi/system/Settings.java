@@ -62,8 +62,8 @@ public final class Settings {
     private void put(Parameter<?> setting, String name, String written) {
         String text = Secrets.reveal(written);
         if (!setting.accepts(text)) {
-            throw new UsageException("--set " + name + "=" + Secrets.seal(name, written) + " is not allowed; it takes "
-                    + setting.range());
+            throw new UsageException("the setting " + name + "=" + Secrets.seal(name, written)
+                    + " is not allowed; it takes " + setting.range());
         }
         values.put(name, setting.parse(text));
         texts.put(name, text);
@@ -99,6 +99,6 @@ public final class Settings {
         String hint = Spelling.nearest(name, names)
                 .map(nearest -> "did you mean " + nearest + "? Available settings: " + String.join(", ", names))
                 .orElse("this system has no settings");
-        return new UsageException("--set " + name + " is not a setting; " + hint);
+        return new UsageException(name + " is not a setting; " + hint);
     }
 }

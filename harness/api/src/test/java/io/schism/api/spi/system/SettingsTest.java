@@ -66,7 +66,7 @@ class SettingsTest {
     void suggestsNearestKeyWhenMisspelled(String input, String suggestion) {
         assertThatThrownBy(() -> Settings.of(KNOWN, Map.of(input, "x")))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("--set " + input + " is not a setting")
+                .hasMessageContaining(input + " is not a setting")
                 .hasMessageContaining("did you mean " + suggestion + "?")
                 .hasMessageNotContaining("\n");
     }
@@ -85,7 +85,7 @@ class SettingsTest {
     void reportsAllowedValuesWhenValueIsInvalid(String name, String value) {
         assertThatThrownBy(() -> Settings.of(KNOWN, Map.of(name, value)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageStartingWith("--set " + name + "=" + value + " is not allowed; it takes ")
+                .hasMessageStartingWith("the setting " + name + "=" + value + " is not allowed; it takes ")
                 .hasMessageNotContaining("\n");
     }
 }

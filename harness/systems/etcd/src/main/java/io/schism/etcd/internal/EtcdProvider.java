@@ -199,15 +199,16 @@ public final class EtcdProvider
     public Database create(SystemOptions options) {
         var settings = EtcdSettings.of(options.settings());
         if (options.settings().containsKey(EtcdSettings.PREFIX.name())) {
-            throw new UsageException("--set prefix applies only to a running cluster; add --endpoints or omit it");
+            throw new UsageException(
+                    "the setting prefix applies only to a running cluster; add --endpoints or omit it");
         }
         if (!settings.text(EtcdSettings.WAL_SEGMENT_BYTES).equals(EtcdSettings.WAL_SEGMENT_BYTES.defaultValue())) {
-            throw new UsageException("--set wal-segment-bytes needs lock-step; remove it, or use schism explore");
+            throw new UsageException("the setting wal-segment-bytes needs lock-step; remove it, or use schism explore");
         }
         EtcdRelease release = EtcdRelease.of(options);
         if (settings.get(EtcdSettings.PROXY) == EtcdSettings.Proxy.GRPC
                 && release.image().isPresent()) {
-            throw new UsageException("--set proxy=grpc runs etcd on this machine, so it cannot use the image "
+            throw new UsageException("the setting proxy=grpc runs etcd on this machine, so it cannot use the image "
                     + release.image().get() + "; select a local binary with --binary");
         }
         return new EtcdSystem(release, settings, options.versionsChange());

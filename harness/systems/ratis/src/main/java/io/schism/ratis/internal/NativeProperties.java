@@ -54,18 +54,18 @@ final class NativeProperties {
         properties.forEach((name, value) -> {
             Parameter<?> named = NAMED.get(name);
             if (named != null || LOCATION.matcher(name).matches()) {
-                throw new UsageException("--set " + name + " is managed by Schism; "
-                        + (named == null ? "remove it" : "use --set " + named.name()));
+                throw new UsageException("the setting " + name + " is managed by Schism; "
+                        + (named == null ? "remove it" : "use the setting " + named.name()));
             }
             Class<?> type = (BUNDLED.containsKey(name) ? BUNDLED : declaredIn(build)).get(name);
             if (type == null) {
-                throw new UsageException("--set " + name + " is not a server property of Ratis " + build.version()
+                throw new UsageException("the setting " + name + " is not a server property of Ratis " + build.version()
                         + Spelling.nearest(name, List.copyOf(BUNDLED.keySet()))
                                 .map(nearest -> "; did you mean " + nearest + "?")
                                 .orElse(""));
             }
             expected(type, value).ifPresent(range -> {
-                throw new UsageException("--set " + name + "=" + value + " is not allowed; it takes " + range);
+                throw new UsageException("the setting " + name + "=" + value + " is not allowed; it takes " + range);
             });
         });
     }
@@ -78,8 +78,8 @@ final class NativeProperties {
     static void requireSnapshotTransfer(Map<String, String> settings) {
         String name = RaftServerConfigKeys.Log.Appender.INSTALL_SNAPSHOT_ENABLED_KEY;
         if (!settings.getOrDefault(name, "true").equals("true")) {
-            throw new UsageException(
-                    "--set " + name + "=" + settings.get(name) + " needs lock-step; remove it, or use schism explore");
+            throw new UsageException("the setting " + name + "=" + settings.get(name)
+                    + " needs lock-step; remove it, or use schism explore");
         }
     }
 

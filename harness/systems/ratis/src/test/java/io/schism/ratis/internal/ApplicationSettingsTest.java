@@ -59,6 +59,6 @@ class ApplicationSettingsTest {
         assertThatThrownBy(() -> new ApplicationSettings(Map.of(), ApplicationSettings.DEFAULTS)
                         .settings(Map.of("snapshot-files", "several")))
                 .isInstanceOf(InputException.class)
-                .hasMessageContaining("--set snapshot-files is not a setting");
+                .hasMessageContaining("snapshot-files is not a setting");
     }
 }

@@ -74,7 +74,7 @@ final class SteppedEtcd implements LockStep.Servers {
         for (Parameter<?> parameter : EtcdSettings.ALL) {
             if (!SUPPORTED.contains(parameter.name())
                     && !settings.text(parameter).equals(parameter.defaultValue())) {
-                throw new UsageException("--set " + parameter.name() + " is not supported in lock-step, which"
+                throw new UsageException("the setting " + parameter.name() + " is not supported in lock-step, which"
                         + " needs plain connections and its own client; remove it, or use schism test");
             }
         }

@@ -41,7 +41,7 @@ final class SteppedRatis implements EmbeddedServers {
     SteppedRatis(RatisCluster cluster, Settings usage) {
         settings = cluster.settings();
         if (settings.get(RatisSettings.CLIENT) != RatisSettings.ClientMode.PINNED) {
-            throw new UsageException("--set client is not supported in lock-step, which has its own client;"
+            throw new UsageException("the setting client is not supported in lock-step, which has its own client;"
                     + " remove it, or use schism test");
         }
 

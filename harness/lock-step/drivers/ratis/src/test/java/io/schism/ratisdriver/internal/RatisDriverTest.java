@@ -57,6 +57,6 @@ class RatisDriverTest {
     void anApplicationRejectsSettingsOfTheKeyValueStore() {
         assertThatThrownBy(() -> LockStep.require(application).lockStep(with(Map.of("apply", "async"))))
                 .isInstanceOf(InputException.class)
-                .hasMessageContaining("--set apply is not a setting");
+                .hasMessageContaining("apply is not a setting");
     }
 }

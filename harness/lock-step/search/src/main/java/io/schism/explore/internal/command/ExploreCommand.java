@@ -1,7 +1,6 @@
 package io.schism.explore.internal.command;
 
 import io.schism.api.system.TestDefaults;
-import io.schism.base.InputException;
 import io.schism.checkers.UsageException;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
@@ -28,7 +27,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -164,8 +162,6 @@ public final class ExploreCommand extends LockStepCommand {
             try (Interrupts interrupts = Interrupts.handledBy(exploration::stop)) {
                 line.follow(exploration::status);
                 result = exploration.execute();
-            } catch (InputException mistake) {
-                throw nameSharedSettings(mistake, test);
             }
         }
         if (json) {
@@ -175,17 +171,5 @@ public final class ExploreCommand extends LockStepCommand {
                     .print(result, target.application().isPresent(), schedule -> replayCommand(test, schedule));
         }
         return result.outcome();
-    }
-
-    /** Corrects the option in the error of a system, which assumes that every setting comes from {@code --set}. */
-    private static InputException nameSharedSettings(InputException mistake, TestSpec test) {
-        String original = String.valueOf(mistake.getMessage());
-        String message = original;
-        for (String name : test.get(TestKey.SET_BOTH).keySet()) {
-            if (!test.get(TestKey.SET).containsKey(name)) {
-                message = message.replaceAll("--set (?=" + Pattern.quote(name) + "[ =])", "--set-both ");
-            }
-        }
-        return message.equals(original) ? mistake : new UsageException(message, mistake);
     }
 }

@@ -50,13 +50,13 @@ public enum EtcdFeature {
             EtcdFeature feature = Arrays.stream(values())
                     .filter(candidate -> candidate.gate.equals(keyAndValue[0]))
                     .findFirst()
-                    .orElseThrow(() -> new UsageException("--set feature-gates has no gate '" + keyAndValue[0]
+                    .orElseThrow(() -> new UsageException("the setting feature-gates has no gate '" + keyAndValue[0]
                             + "'; choose one of "
                             + Arrays.stream(values())
                                     .map(candidate -> candidate.gate)
                                     .collect(Collectors.joining(", "))));
             if (keyAndValue.length < 2 || !keyAndValue[1].matches("true|false")) {
-                throw new UsageException("--set feature-gates has an invalid entry '" + part + "'; write "
+                throw new UsageException("the setting feature-gates has an invalid entry '" + part + "'; write "
                         + feature.gate + "=true or =false");
             }
             gates.put(feature, Boolean.valueOf(keyAndValue[1]));

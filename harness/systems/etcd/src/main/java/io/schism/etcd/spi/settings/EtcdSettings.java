@@ -154,7 +154,7 @@ public final class EtcdSettings {
     public static void requireOnly(List<String> allowed, SystemOptions options) {
         for (String name : options.settings().keySet()) {
             if (!allowed.contains(name)) {
-                throw new UsageException("--set " + name
+                throw new UsageException("the setting " + name
                         + " has no effect with --compose or your own containers; configure the servers there");
             }
         }
@@ -222,29 +222,29 @@ public final class EtcdSettings {
         overrides.forEach(EtcdSettings::rejectTextFlag);
         Settings settings = Settings.of(ALL, overrides);
         if (settings.get(ELECTION_TIMEOUT).compareTo(settings.get(HEARTBEAT).multipliedBy(5)) < 0) {
-            throw new UsageException("--set election-timeout=" + settings.text(ELECTION_TIMEOUT)
+            throw new UsageException("the setting election-timeout=" + settings.text(ELECTION_TIMEOUT)
                     + " must be at least five times the heartbeat (" + settings.text(HEARTBEAT)
                     + "); etcd requires this");
         }
         boolean defaultReadAndTls = settings.get(READ) == Read.LINEARIZABLE && settings.get(TLS) == Tls.NONE;
         if (settings.get(CLIENT) != Client.PINNED && !defaultReadAndTls) {
-            throw new UsageException("--set client=" + settings.text(CLIENT)
-                    + " supports only linearizable reads without TLS; remove --set read and --set tls, or use client="
+            throw new UsageException("the setting client=" + settings.text(CLIENT)
+                    + " supports only linearizable reads without TLS; remove the settings read and tls, or use client="
                     + Client.PINNED);
         }
         if (settings.get(PROXY) == Proxy.GRPC
                 && (settings.get(TLS) != Tls.NONE || settings.get(CLIENT) != Client.PINNED)) {
             throw new UsageException(
-                    "--set proxy=grpc cannot be combined with --set tls or client; remove those settings");
+                    "the setting proxy=grpc cannot be combined with tls or client; remove those settings");
         }
         if (settings.get(AUTH) && !clientsUseMembers(settings)) {
             throw new UsageException(
-                    "--set auth=on cannot be combined with --set client or proxy; remove those settings");
+                    "the setting auth=on cannot be combined with client or proxy; remove those settings");
         }
         for (String name : settings.matching(NATIVE).keySet()) {
             // A replayed file may set these without asking, so they must not reach the file system.
             if (name.matches(".*(-dir|-file|-outputs?)")) {
-                throw new UsageException("--set " + name + " names a file; use --set flag=--NAME=PATH");
+                throw new UsageException("the setting " + name + " names a file; use the setting flag=--NAME=PATH");
             }
         }
         var unused = EtcdFeature.parse(settings.get(FEATURE_GATES));

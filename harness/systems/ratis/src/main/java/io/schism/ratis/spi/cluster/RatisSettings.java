@@ -169,7 +169,7 @@ public final class RatisSettings {
     public static Settings of(Map<String, String> overrides) {
         Settings settings = Settings.of(ALL, overrides);
         if (settings.get(ELECTION_TIMEOUT).compareTo(settings.get(HEARTBEAT).multipliedBy(2)) <= 0) {
-            throw new UsageException("--set election-timeout=" + settings.text(ELECTION_TIMEOUT)
+            throw new UsageException("the setting election-timeout=" + settings.text(ELECTION_TIMEOUT)
                     + " must be more than twice the heartbeat (" + settings.text(HEARTBEAT)
                     + "), because Ratis picks a random timeout between these two bounds");
         }

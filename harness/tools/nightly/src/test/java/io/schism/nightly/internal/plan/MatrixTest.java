@@ -151,8 +151,8 @@ class MatrixTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             targets:\\n  - system: ratis\\n    binary: "9.9" | 3: ratis 9.9 is not available; name a directory with Ratis
-            targets:\\n  - system: ratis\\n    set:\\n      read: default\\n      raed: logged | 5: --set raed is not a setting
-            targets:\\n  - system: ratis\\n    set:\\n      read: fast | 4: --set read=fast is not allowed
+            targets:\\n  - system: ratis\\n    set:\\n      read: default\\n      raed: logged | 5: raed is not a setting
+            targets:\\n  - system: ratis\\n    set:\\n      read: fast | 4: the setting read=fast is not allowed
             targets:\\n  - system: ratis\\n  - system: ratis | 3: duplicate target ratis 3.3.0, local
             """)
     void reportsLineOfInvalidTarget(String text, String expectedMessage) throws IOException {
