@@ -28,7 +28,7 @@ class NativePropertiesTest {
         "raft.server.log.segment.size.max, big, a size",
         "raft.server.storage.dir, here, managed by Schism",
         "raft.grpc.server.host, 0.0.0.0, managed by Schism",
-        "raft.server.rpc.timeout.max, 1s, use --set election-timeout",
+        "raft.server.rpc.timeout.max, 1s, use the setting election-timeout",
         "raft.*, 1, is not a setting",
         "raft.server.log.appender.install.snapshot.enabled, false, needs lock-step"
     })
