@@ -63,6 +63,11 @@ public final class Capabilities {
         return variant.needs().stream().anyMatch(OF_TARGET::contains);
     }
 
+    /** Returns whether the target or the machine rules out a fault that is unsupported. */
+    public static Omission.Cause causeOfLack(FaultVariant variant) {
+        return variant.needs().isEmpty() || dependsOnSystem(variant) ? Omission.Cause.TARGET : Omission.Cause.MACHINE;
+    }
+
     /** Returns why an item of {@code --faults}, such as {@code pause@leader}, is ruled out; empty if it is not. */
     public Optional<Omission> ruledOut(String fault) {
         if (placement == Placement.ENDPOINTS) {
@@ -85,8 +90,6 @@ public final class Capabilities {
         if (variant.needs().stream().anyMatch(unprobed::contains)) {
             return Optional.empty();
         }
-        boolean ofTarget = variant.needs().isEmpty() || dependsOnSystem(variant);
-        return variant.unsupportedReason(controls)
-                .map(reason -> new Omission(ofTarget ? Omission.Cause.TARGET : Omission.Cause.MACHINE, reason));
+        return variant.unsupportedReason(controls).map(reason -> new Omission(causeOfLack(variant), reason));
     }
 }

@@ -23,7 +23,9 @@ import io.schism.core.spi.protocol.ProtocolExtension;
 import io.schism.core.spi.run.LockStepService;
 import io.schism.core.spi.run.TestRun;
 import io.schism.nemesis.family.Controls;
+import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.plan.FaultLabel;
+import io.schism.results.spi.result.Omission;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestKey;
 import java.io.IOException;
@@ -130,6 +132,11 @@ public final class Doctor {
             }
         }
         return lacked;
+    }
+
+    /** Returns whether the target or the machine rules out a fault whose check has failed. */
+    public static Omission.Cause causeOfLack(FaultVariant variant) {
+        return Capabilities.causeOfLack(variant);
     }
 
     /** Makes later checks of faults assume that the system uses a Raft library whose messages can be decoded. */

@@ -15,7 +15,8 @@ public record TargetLine(
         Map<String, String> leftOut,
         String exploredAs,
         Builds builds,
-        @Omissible String software) {
+        @Omissible String software,
+        @Omissible Map<String, String> causes) {
     public static final StoredFormat<TargetLine> FORMAT = StoredFormat.of(TargetLine.class);
 
     /** The tested build and its reference. */

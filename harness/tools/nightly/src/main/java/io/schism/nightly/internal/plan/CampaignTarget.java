@@ -16,6 +16,8 @@ import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.RunRequest;
 import io.schism.results.spi.result.CheckKind;
+import io.schism.results.spi.result.Omission;
+import io.schism.results.spi.result.Omission.Cause;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.JsonLines;
@@ -47,6 +49,8 @@ import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
  *     explored
  * @param builds the tested build and its reference
  * @param software its name without the environment, such as {@code etcd 3.4.23}; empty in the files of early builds
+ * @param causes the cause for each fault variant in {@code leftOut} that campaigns use; empty in the files of early
+ *     builds
  */
 public record CampaignTarget(
         String name,
@@ -57,7 +61,8 @@ public record CampaignTarget(
         Map<String, String> leftOut,
         String exploredAs,
         PinnedBuilds builds,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) String software) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) String software,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Cause> causes) {
     /** The reason for leaving out a fault that is available, but that the matrix does not select. */
     public static final String NOT_SELECTED = "not selected in nightly.yaml";
 
@@ -75,6 +80,7 @@ public record CampaignTarget(
         workloads = List.copyOf(workloads);
         faults = List.copyOf(faults);
         leftOut = Collections.unmodifiableMap(new TreeMap<>(leftOut));
+        causes = Collections.unmodifiableMap(new TreeMap<>(causes));
     }
 
     /** Creates a target whose builds are not {@linkplain #pinned pinned} yet. */
@@ -86,7 +92,7 @@ public record CampaignTarget(
             int weight,
             Map<String, String> leftOut,
             String exploredAs) {
-        this(name, options, workloads, faults, weight, leftOut, exploredAs, PinnedBuilds.UNKNOWN, "");
+        this(name, options, workloads, faults, weight, leftOut, exploredAs, PinnedBuilds.UNKNOWN, "", Map.of());
     }
 
     /** Returns a copy with the builds that are now on this machine. */
@@ -100,7 +106,8 @@ public record CampaignTarget(
                 leftOut,
                 exploredAs,
                 PinnedBuilds.of(plugins, options),
-                software);
+                software,
+                causes);
     }
 
     /** Returns the target that has a name, in real time or in lock-step. */
@@ -150,7 +157,8 @@ public record CampaignTarget(
                 byBoth,
                 explores() ? exploredAs : other.exploredAs,
                 builds,
-                software);
+                software,
+                causes);
     }
 
     private static List<String> union(Collection<String> some, Collection<String> others) {
@@ -245,7 +253,8 @@ public record CampaignTarget(
     private CampaignTarget leavingOut(String what, String reason, String explored) {
         Map<String, String> reasons = new TreeMap<>(leftOut);
         reasons.put(what, reason);
-        return new CampaignTarget(name, options, workloads, faults, weight, reasons, explored, builds, software);
+        return new CampaignTarget(
+                name, options, workloads, faults, weight, reasons, explored, builds, software, causes);
     }
 
     /**
@@ -270,11 +279,26 @@ public record CampaignTarget(
                 "the scenarios also need " + String.join(", ", families) + "; select these faults in nightly.yaml");
     }
 
+    /** Returns why a fault variant in {@link #leftOut} is missing; empty if no campaign uses it. */
+    Optional<Omission> omissionOf(String fault) {
+        return causeOf(fault).map(cause -> new Omission(cause, leftOut.getOrDefault(fault, "")));
+    }
+
+    private Optional<Cause> causeOf(String fault) {
+        if (!causes.isEmpty()) {
+            return Optional.ofNullable(causes.get(fault));
+        }
+        // Early builds stored only the reason.
+        return Optional.ofNullable(leftOut.get(fault))
+                .filter(reason -> !reason.startsWith(ONLY_ON_DEMAND))
+                .map(reason -> reason.equals(NOT_SELECTED) ? Cause.NOT_REACHED : Cause.TARGET);
+    }
+
     /** Returns those of the faults that the machine supports but the matrix does not select, sorted. */
     private List<String> unselected(Collection<String> labels) {
         return labels.stream()
                 .filter(fault -> !faults.contains(fault)
-                        && leftOut.getOrDefault(fault, NOT_SELECTED).equals(NOT_SELECTED))
+                        && (!leftOut.containsKey(fault) || causeOf(fault).equals(Optional.of(Cause.NOT_REACHED))))
                 .sorted()
                 .toList();
     }

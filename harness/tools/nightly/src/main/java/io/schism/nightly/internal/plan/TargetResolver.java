@@ -25,6 +25,7 @@ import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
 import io.schism.nightly.internal.plan.Matrix.Entry;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.results.spi.result.Omission.Cause;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
@@ -300,13 +301,18 @@ public final class TargetResolver {
             }
         }
         Map<String, String> leftOut = new TreeMap<>();
+        Map<String, Cause> causes = new TreeMap<>();
         for (DoctorCheck fault : faults) {
-            if (!FaultLabel.parse(fault.name()).variant().isEmpty()) {
-                unavailable(catalog, fault)
-                        .or(() -> matrix.allows(fault.name())
-                                ? Optional.empty()
-                                : Optional.of(CampaignTarget.NOT_SELECTED))
-                        .ifPresent(reason -> leftOut.put(fault.name(), reason));
+            FaultLabel label = FaultLabel.parse(fault.name());
+            if (label.variant().isEmpty()) {
+                continue;
+            }
+            unavailable(catalog, fault).ifPresent(reason -> leftOut.put(fault.name(), reason));
+            if (!fault.passed()) {
+                causes.put(fault.name(), Doctor.causeOfLack(catalog.variant(label.fault(), label.variant())));
+            } else if (available.contains(fault.name()) && !matrix.allows(fault.name())) {
+                leftOut.put(fault.name(), CampaignTarget.NOT_SELECTED);
+                causes.put(fault.name(), Cause.NOT_REACHED);
             }
         }
         boolean wanted = matrix.explores()
@@ -326,7 +332,8 @@ public final class TargetResolver {
                 leftOut,
                 explores ? software + ", " + RunInfo.LOCK_STEP : "",
                 PinnedBuilds.UNKNOWN,
-                software);
+                software,
+                causes);
     }
 
     /**

@@ -11,7 +11,6 @@ import io.schism.results.spi.result.ScopeItem.Kind;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -128,7 +127,8 @@ final class TargetScope {
                     .flatMap(ScopeItem::omission)
                     .map(why -> ScopeItem.leftOut(kind, why.cause(), why.detail()));
         }
-        boolean lost = messages.filter(item -> item.cause() != Cause.TARGET).isPresent()
+        boolean lost = messages.filter(item -> item.cause() != Cause.TARGET && item.cause() != Cause.MACHINE)
+                        .isPresent()
                 && ofRuns.items().stream().noneMatch(item -> item.kind() == Kind.RULE);
         return ruledOut(ofRuns, kind)
                 .filter(why -> lost)
@@ -158,13 +158,11 @@ final class TargetScope {
 
     /** Returns why the plan has none of some faults. They are ruled out only if none of them could be selected. */
     private Optional<Omission> omission(Predicate<String> selected) {
-        return target.leftOut().entrySet().stream()
-                .filter(fault -> selected.test(fault.getKey()))
-                .map(Map.Entry::getValue)
-                .filter(reason -> !reason.startsWith(CampaignTarget.ONLY_ON_DEMAND))
-                .map(reason -> new Omission(
-                        reason.equals(CampaignTarget.NOT_SELECTED) ? Cause.NOT_REACHED : Cause.TARGET, reason))
-                .min(Comparator.comparing(Omission::cause));
+        return target.leftOut().keySet().stream()
+                .filter(selected)
+                .flatMap(fault -> target.omissionOf(fault).stream())
+                .max(Comparator.comparing((Omission why) -> why.cause() == Cause.NOT_REACHED)
+                        .thenComparing(Omission::cause));
     }
 
     private Stream<CampaignRun> conclusive() {

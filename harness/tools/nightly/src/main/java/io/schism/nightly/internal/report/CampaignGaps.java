@@ -72,8 +72,10 @@ final class CampaignGaps {
 
     /** Says how much of the plan is missing, and gives all unavailable faults one reason. */
     private static ScopeItem summarized(ScopeItem gap, Scope scope) {
-        if (gap.kind() == Kind.FAULT && gap.cause() == Cause.TARGET && !gap.preventsValid()) {
-            return gap.because(Cause.TARGET, "not available");
+        if (gap.kind() == Kind.FAULT
+                && (gap.cause() == Cause.TARGET || gap.cause() == Cause.MACHINE)
+                && !gap.preventsValid()) {
+            return gap.because(gap.cause(), "not available");
         }
         if ((gap.kind() != Kind.WORKLOAD && gap.kind() != Kind.FAULT)
                 || gap.omission().isPresent()) {

@@ -167,6 +167,22 @@ class CampaignScopeTest {
         assertThat(runHealthy().consoleLines()).last().asString().startsWith("VALID without disk faults");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void blamesTheMachineForMissingDisksUnlessNoCauseIsStored(boolean stored) {
+        campaign.leftOut = Map.of("disk:a", "no snapshots", "power@all", "no FUSE");
+        campaign.causes = stored ? Map.of("disk:a", Cause.TARGET, "power@all", Cause.MACHINE) : Map.of();
+        assertThat(runHealthy().consoleLines()).last().asString().startsWith("VALID without disk faults");
+
+        assertThat(CampaignTarget.read(campaign.directory().path()))
+                .singleElement()
+                .extracting(CampaignTarget::causes)
+                .isEqualTo(campaign.causes);
+        assertThat(campaign.directory().path().resolve("summary.json"))
+                .content()
+                .containsPattern("\"leftOut\" ?: ?\"" + (stored ? "machine" : "target") + "\"");
+    }
+
     @Test
     void aKindThatTheMatrixDidNotSelectIsNoPrecedent() {
         campaign.name = "2027-01-01";

@@ -19,6 +19,7 @@ import io.schism.nightly.internal.replay.RunReproducer;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.results.spi.result.Omission;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestKey;
@@ -101,6 +102,7 @@ public final class SimulatedCampaign {
     List<String> workloads = List.of("register");
     List<String> faults = List.of("kill@one");
     Map<String, String> leftOut = Map.of();
+    Map<String, Omission.Cause> causes = Map.of();
     public boolean explores;
     int missedCanaries;
     MachineCapacity capacity = MachineCapacity.SINGLE;
@@ -137,7 +139,8 @@ public final class SimulatedCampaign {
                         false,
                         false,
                         ""),
-                "");
+                "",
+                causes);
         Campaign campaign = new Campaign(
                 PLUGINS,
                 List.of(),

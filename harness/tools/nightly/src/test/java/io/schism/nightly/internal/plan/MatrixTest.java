@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.plan.Matrix.Entry;
 import io.schism.nightly.internal.store.CampaignDirectory;
+import io.schism.results.spi.result.Omission;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import java.io.IOException;
@@ -47,6 +48,16 @@ class MatrixTest {
         assertThat(matrix.workloads()).isEmpty();
 
         assertThat(matrix.maxUnknown()).isEqualTo(5);
+    }
+
+    @Test
+    void recordsWhyEachFaultThatCampaignsUseIsLeftOut() throws IOException {
+        CampaignTarget target = TargetResolver.preview(read("{system: ratis, faults: [kill]}"), line -> {})
+                .get(0);
+
+        assertThat(target.causes()).containsEntry("pause@one", Omission.Cause.NOT_REACHED);
+        assertThat(target.leftOut()).containsKeys(target.causes().keySet().toArray(String[]::new));
+        assertThat(target.causes()).doesNotContainKey("kill@one");
     }
 
     @Test
