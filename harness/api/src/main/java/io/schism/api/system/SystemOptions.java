@@ -3,6 +3,7 @@ package io.schism.api.system;
 import io.schism.api.environment.ContainerImages;
 import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.UsageException;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -19,6 +20,7 @@ import java.util.function.Consumer;
  * @param image the container image of the nodes, if the user specified one
  * @param versionsChange whether a fault of this run upgrades or downgrades nodes
  * @param progress receives one-line progress messages about slow steps
+ * @param data the value of {@code --data}: a backup from which the cluster starts
  */
 public record SystemOptions(
         Map<String, String> settings,
@@ -27,7 +29,8 @@ public record SystemOptions(
         Optional<ContainerImages> containers,
         Optional<String> image,
         boolean versionsChange,
-        Consumer<String> progress) {
+        Consumer<String> progress,
+        Optional<Path> data) {
     public SystemOptions {
         Secrets.missing(settings).ifPresent(reason -> {
             throw new UsageException(reason);
@@ -35,6 +38,18 @@ public record SystemOptions(
         Map<String, String> revealed = new LinkedHashMap<>(settings);
         revealed.replaceAll((name, value) -> Secrets.reveal(value));
         settings = Collections.unmodifiableMap(revealed);
+    }
+
+    /** Creates options for a cluster that starts empty. */
+    public SystemOptions(
+            Map<String, String> settings,
+            Optional<String> program,
+            String workload,
+            Optional<ContainerImages> containers,
+            Optional<String> image,
+            boolean versionsChange,
+            Consumer<String> progress) {
+        this(settings, program, workload, containers, image, versionsChange, progress, Optional.empty());
     }
 
     /** Returns options for local nodes with the given settings and optional binary. */

@@ -44,6 +44,8 @@ class TestFileTest {
             client: python3 client.py
             image: etcd:3.7
             helper-image: debian
+            from: /etcd.yaml
+            data: /backup.db
             confine: true
             arg: [--verbose, "a,b", "@file"]
             ready-timeout: 1m30s

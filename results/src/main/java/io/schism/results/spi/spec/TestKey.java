@@ -53,6 +53,17 @@ public final class TestKey<T> {
             .byDefault(false)
             .declare("Use only the given settings and the defaults, instead of also varying others.");
 
+    public static final TestKey<String> FROM = key(Section.CLUSTER, "from", ValueTypes.PATH)
+            .label("FILE")
+            .withTraits(Trait.EXTERNAL)
+            .declare("Take the image and the settings from a server's configuration, such as a static pod or a "
+                    + "systemd unit. See docs/how-to/test-etcd.md.");
+
+    public static final TestKey<String> DATA = key(Section.CLUSTER, "data", ValueTypes.PATH)
+            .label("SNAPSHOT")
+            .withTraits(Trait.EXTERNAL)
+            .declare("Start the cluster from a copy of this backup.");
+
     public static final TestKey<List<String>> ENDPOINTS = key(Section.CLUSTER, "endpoints", ValueTypes.NAMES)
             .label("LIST")
             .byDefault(List.of())

@@ -375,7 +375,15 @@ public final class RunConfiguration {
     SystemOptions systemOptions(boolean changesVersions, Consumer<String> progress) {
         Optional<ContainerImages> images =
                 environmentProvider() instanceof ContainerImages engine ? Optional.of(engine) : Optional.empty();
-        return new SystemOptions(settings(), program(), workload(), images, image(), changesVersions, progress);
+        return new SystemOptions(
+                settings(),
+                program(),
+                workload(),
+                images,
+                image(),
+                changesVersions,
+                progress,
+                test().find(TestKey.DATA).map(Path::of));
     }
 
     Optional<String> testName() {

@@ -144,6 +144,8 @@ class RunReplayTest {
                 "client",
                 "image",
                 "helper-image",
+                "from",
+                "data",
                 "arg",
                 "plan",
                 "scenarios"
