@@ -28,6 +28,9 @@ final class ApplicationHistory {
     /** The nodes' events in the order of their log indexes. */
     final List<NodeReported> events = new ArrayList<>();
 
+    /** The states that restarted nodes had before they regained their earlier index, in the order of their indexes. */
+    final List<NodeReported> statesOfReplay = new ArrayList<>();
+
     /** By the hash of a command, the calls that sent it. */
     final Map<String, List<OperationPair>> commandsSent = new HashMap<>();
 

@@ -37,6 +37,7 @@ final class ReferenceCheck {
     private final ViolationCollector violations;
     private final QueryWindows queries;
     private final Queue<NodeReported> events;
+    private final Queue<NodeReported> statesOfReplay;
     private final GuaranteeTally responses;
     private final GuaranteeTally states;
     private final GuaranteeTally statesAfterRestart;
@@ -56,6 +57,7 @@ final class ReferenceCheck {
         this.log = log;
         this.violations = violations;
         events = new ArrayDeque<>(history.events);
+        statesOfReplay = new ArrayDeque<>(history.statesOfReplay);
         responses = violations.guarantee(RESPONSES);
         states = violations.guarantee("same-state");
         statesAfterRestart = violations.guarantee(AFTER_RESTART);
@@ -154,6 +156,7 @@ final class ReferenceCheck {
                                 reported));
             }
         }
+        compareStatesOfReplay(last);
         Optional<ServedCall> call = log.acknowledgedAt(index);
         if (call.isPresent() && expected.isPresent()) {
             difference(expected.get(), call.get().reply().response())
@@ -163,6 +166,19 @@ final class ReferenceCheck {
                                     + call.get().describe() + " returned " + difference + "."));
         }
         queries.check(index, last);
+    }
+
+    /** A node that installs a snapshot soon after its restart has no other state that shows what it recovered. */
+    private void compareStatesOfReplay(long last) throws ReferenceReplica.Stopped {
+        while (!statesOfReplay.isEmpty() && statesOfReplay.element().event().index() <= last) {
+            NodeReported reported = statesOfReplay.remove();
+            if (reported.event() instanceof ReplicaEvent.StateCaptured captured
+                    && reference.state().differences(captured.state()).isEmpty()) {
+                statesAfterRestart.checked();
+            } else {
+                statesAfterRestart.excuse(ReplicaExemptions.replay(reported));
+            }
+        }
     }
 
     private Optional<String> difference(ApplicationResponse expected, ApplicationResponse actual) {

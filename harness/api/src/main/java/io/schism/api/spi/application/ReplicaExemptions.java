@@ -51,8 +51,20 @@ final class ReplicaExemptions {
     }
 
     void removeFrom(ApplicationHistory history) {
-        history.events.removeIf(this::excuse);
+        history.events.stream().filter(ReplicaExemptions::isStateOfReplay).forEach(history.statesOfReplay::add);
+        history.events.removeIf(reported -> isStateOfReplay(reported) || excuse(reported));
         history.served.removeIf(call -> excuse(call, history.isOfReplay(call)));
+    }
+
+    /** Such a state needs an exemption only if it differs. An initial state would match without testing anything. */
+    private static boolean isStateOfReplay(NodeReported reported) {
+        return reported.isOfReplay()
+                && reported.event() instanceof ReplicaEvent.StateCaptured
+                && reported.event().index() != CommittedLog.START;
+    }
+
+    static Exemption replay(NodeReported reported) {
+        return REPLAY.on(List.of(reported.node()), reported.since(), reported.time());
     }
 
     private boolean excuse(NodeReported reported) {
@@ -60,7 +72,7 @@ final class ReplicaExemptions {
         if (reported.isOfReplay()) {
             return count(
                     event instanceof ReplicaEvent.Responded ? ReferenceCheck.RESPONSES : ReferenceCheck.AFTER_RESTART,
-                    Optional.of(REPLAY.on(List.of(reported.node()), reported.since(), reported.time())));
+                    Optional.of(replay(reported)));
         }
         if (event instanceof ReplicaEvent.ContractBroken broken
                 && reported.disturbance().isPresent()) {

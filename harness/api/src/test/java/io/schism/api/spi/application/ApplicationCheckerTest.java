@@ -411,6 +411,21 @@ class ApplicationCheckerTest {
         assertOnly("application-state-diverged (Adder.sum)", "sum is 10 instead of 5");
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, 5, 1", "1, 6, 0", "0, 0, 0"})
+    void countsRecoveredStateThatMatchesBeforeSnapshotInstall(long index, long sum, long checked) {
+        n1.commit(2, 1);
+        n2.apply(2, 1);
+
+        new ScriptedNode("n2", index, sum).load(2, 6);
+
+        assertValid();
+        assertThat(check(ADDER).allGuarantees())
+                .filteredOn(guarantee -> guarantee.id().equals("same-state-after-restart"))
+                .singleElement()
+                .matches(guarantee -> guarantee.checked() == checked && guarantee.excusedCases() == 1 - checked);
+    }
+
     @Test
     void reportsReadOfPartlyInstalledSnapshot() {
         n1.commit(2, 1);
