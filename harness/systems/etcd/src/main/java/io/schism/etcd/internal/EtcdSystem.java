@@ -50,7 +50,6 @@ import io.schism.etcd.spi.server.EtcdVersion;
 import io.schism.etcd.spi.settings.EtcdFlags;
 import io.schism.etcd.spi.settings.EtcdIssue;
 import io.schism.etcd.spi.settings.EtcdSettings;
-import io.schism.etcd.spi.settings.EtcdSettings.Tls;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.control.AdminControl;
 import io.schism.nemesis.control.MembershipControl;
@@ -148,8 +147,7 @@ public final class EtcdSystem
         this.configuredByUser = configuredByUser;
         this.release = release;
         this.settings = settings;
-        this.certificates =
-                settings.get(EtcdSettings.TLS) == Tls.MUTUAL ? Optional.of(new EtcdCertificates()) : Optional.empty();
+        this.certificates = EtcdCertificates.of(settings);
         this.auth = settings.get(EtcdSettings.AUTH) ? Optional.of(new EtcdAuth()) : Optional.empty();
 
         this.roster = new EtcdRoster(release);
@@ -165,7 +163,13 @@ public final class EtcdSystem
                 : Optional.empty();
         this.oldest = versions.get(0);
         this.newest = versions.get(versions.size() - 1);
-        this.clients = new EtcdClients(settings, versions, certificates, auth, proxies, configuredByUser);
+        this.clients = new EtcdClients(
+                settings,
+                versions,
+                certificates.filter(EtcdCertificates::secureClients),
+                auth,
+                proxies,
+                configuredByUser);
     }
 
     /** Creates a system whose members' flags Schism does not choose, so that its description claims none. */
@@ -279,7 +283,8 @@ public final class EtcdSystem
 
     @Override
     public Optional<String> raftUnsupportedReason() {
-        return certificates.map(tls -> "peer traffic is encrypted; use --set tls=none");
+        return Optional.of("peer traffic is encrypted; use --set peer-tls=none")
+                .filter(any -> EtcdSettings.peerTls(settings) != EtcdSettings.PeerTls.NONE);
     }
 
     @Override

@@ -2,7 +2,11 @@ package io.schism.etcd.internal.security;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.NodeConfig;
+import io.schism.api.spi.system.Settings;
 import io.schism.etcd.internal.security.CertificateAuthority.Identity;
+import io.schism.etcd.spi.settings.EtcdSettings;
+import io.schism.etcd.spi.settings.EtcdSettings.PeerTls;
+import io.schism.etcd.spi.settings.EtcdSettings.Tls;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -30,15 +34,40 @@ public final class EtcdCertificates {
     private static final String LOOPBACK = "127.0.0.1";
 
     private final CertificateAuthority authority = CertificateAuthority.create();
-    /**
-     * The client certificate. It has no host names, because etcd would check them against the client's source address,
-     * which can be anything.
-     */
-    private final Identity client = authority.issue("client", List.of());
+    private final Tls clientTls;
+    private final PeerTls peerTls;
 
-    private final SslContext clientContext = context(authority.certificate(), client);
+    /** The common name that members demand of their peers, if any. */
+    private final Optional<String> peerName;
+
+    private final Identity client;
+    private final SslContext clientContext;
     private final Map<Node, List<Path>> files = new ConcurrentHashMap<>();
     private volatile @Nullable Path tlsDirectory;
+
+    private EtcdCertificates(Settings settings) {
+        clientTls = settings.get(EtcdSettings.TLS);
+        peerTls = EtcdSettings.peerTls(settings);
+        peerName = Optional.ofNullable(settings.all().get("etcd.peer-cert-allowed-cn"));
+        // Unless members demand a host name, it has none: etcd may check it against the client's source address.
+        client = authority.issue(
+                "client",
+                Optional.ofNullable(settings.all().get("etcd.client-cert-allowed-hostname")).stream()
+                        .toList());
+        clientContext = context(authority.certificate(), client);
+    }
+
+    /** Returns the certificates that the settings call for; empty if neither clients nor peers use TLS. */
+    public static Optional<EtcdCertificates> of(Settings settings) {
+        return settings.get(EtcdSettings.TLS) == Tls.NONE && EtcdSettings.peerTls(settings) == PeerTls.NONE
+                ? Optional.empty()
+                : Optional.of(new EtcdCertificates(settings));
+    }
+
+    /** Returns whether clients connect with TLS. */
+    public boolean secureClients() {
+        return clientTls != Tls.NONE;
+    }
 
     /** Returns the TLS context for the harness's gRPC channels. */
     public SslContext clientContext() {
@@ -73,14 +102,23 @@ public final class EtcdCertificates {
     public List<String> flags(NodeConfig site) {
         List<Path> all = files(site);
         List<String> flags = new ArrayList<>();
-        flags.add("--trusted-ca-file=" + all.get(0));
-        flags.add("--cert-file=" + all.get(1));
-        flags.add("--key-file=" + all.get(2));
-        flags.add("--client-cert-auth");
-        flags.add("--peer-trusted-ca-file=" + all.get(0));
-        flags.add("--peer-cert-file=" + all.get(3));
-        flags.add("--peer-key-file=" + all.get(4));
-        flags.add("--peer-client-cert-auth");
+        if (clientTls != Tls.NONE) {
+            flags.add("--cert-file=" + all.get(1));
+            flags.add("--key-file=" + all.get(2));
+        }
+        if (clientTls == Tls.MUTUAL) {
+            flags.add("--trusted-ca-file=" + all.get(0));
+            flags.add("--client-cert-auth");
+        }
+        if (peerTls == PeerTls.MUTUAL) {
+            flags.add("--peer-trusted-ca-file=" + all.get(0));
+            flags.add("--peer-cert-file=" + all.get(3));
+            flags.add("--peer-key-file=" + all.get(4));
+            flags.add("--peer-client-cert-auth");
+        }
+        if (peerTls == PeerTls.AUTO) {
+            flags.add("--peer-auto-tls");
+        }
         return flags;
     }
 
@@ -94,7 +132,7 @@ public final class EtcdCertificates {
         List<Path> all = new ArrayList<>(List.of(directory.resolve("ca.pem")));
         for (String role : List.of("server", "peer")) {
             String name = site.node().name() + "-" + role;
-            Identity identity = authority.issue(name, hosts);
+            Identity identity = authority.issue(role.equals("peer") ? peerName.orElse(name) : name, hosts);
             all.add(write(directory.resolve(name + ".pem"), identity.certificatePem()));
             all.add(write(directory.resolve(name + "-key.pem"), identity.keyPem()));
         }

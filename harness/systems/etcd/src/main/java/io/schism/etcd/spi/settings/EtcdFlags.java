@@ -67,10 +67,10 @@ public final class EtcdFlags {
             List<NodeConfig> all,
             Optional<String> existingCluster) {
         List<String> flags = new ArrayList<>();
-        String scheme = scheme(settings);
+        String scheme = settings.get(EtcdSettings.TLS) == Tls.NONE ? "http://" : "https://";
         flags.add("--name=" + site.node().name());
         flags.add("--data-dir=" + site.dataDirectory());
-        flags.add("--listen-peer-urls=" + scheme + site.listenHost() + ":" + site.peerPort());
+        flags.add("--listen-peer-urls=" + peerScheme(settings) + site.listenHost() + ":" + site.peerPort());
         flags.add("--listen-client-urls=" + scheme + site.listenHost() + ":" + site.clientPort());
         flags.add("--advertise-client-urls=" + scheme + site.advertisedHost() + ":" + site.clientPort());
         flags.add("--initial-advertise-peer-urls=" + peerUrl(settings, site));
@@ -167,13 +167,13 @@ public final class EtcdFlags {
     }
 
     /** Returns {@code http://} or {@code https://}. */
-    private static String scheme(Settings settings) {
-        return settings.get(EtcdSettings.TLS) == Tls.NONE ? "http://" : "https://";
+    private static String peerScheme(Settings settings) {
+        return EtcdSettings.peerTls(settings) == EtcdSettings.PeerTls.NONE ? "http://" : "https://";
     }
 
     /** Returns the peer URL that a member advertises. */
     public static String peerUrl(Settings settings, NodeConfig site) {
-        return scheme(settings) + site.advertisedPeerAddress();
+        return peerScheme(settings) + site.advertisedPeerAddress();
     }
 
     /** Returns the {@code --initial-cluster} value of a new cluster: {@code n1=http://…,n2=http://…}. */

@@ -60,8 +60,13 @@ public final class EtcdSettings {
     public static final Parameter<Tls> TLS = Parameter.choice(
             "tls",
             Tls.NONE,
-            "With `mutual`, members and clients authenticate each other with TLS certificates. The certificates are generated"
-                    + " in the run's `tls/` directory, readable only by their owner.");
+            "With `mutual`, members and clients authenticate each other with TLS certificates. With `server`, clients show none."
+                    + " The certificates are generated in the run's `tls/` directory, readable only by their owner.");
+
+    public static final Parameter<PeerTls> PEER_TLS = Parameter.choice(
+            "peer-tls",
+            PeerTls.AS_CLIENTS,
+            "TLS between the members, if it differs from `tls`. With `auto`, they sign their own certificates.");
     public static final Parameter<Boolean> AUTH = Parameter.onOff(
             "auth",
             false,
@@ -129,6 +134,7 @@ public final class EtcdSettings {
             PRE_VOTE,
             UNSAFE_NO_FSYNC,
             TLS,
+            PEER_TLS,
             AUTH,
             UPGRADE_TO,
             CLIENT,
@@ -188,7 +194,21 @@ public final class EtcdSettings {
 
     public enum Tls {
         NONE,
+        SERVER,
         MUTUAL
+    }
+
+    public enum PeerTls {
+        AS_CLIENTS,
+        NONE,
+        MUTUAL,
+        AUTO
+    }
+
+    /** Returns how the members secure their connections to each other; never {@link PeerTls#AS_CLIENTS}. */
+    public static PeerTls peerTls(Settings settings) {
+        PeerTls asClients = settings.get(TLS) == Tls.NONE ? PeerTls.NONE : PeerTls.MUTUAL;
+        return settings.get(PEER_TLS) == PeerTls.AS_CLIENTS ? asClients : settings.get(PEER_TLS);
     }
 
     public enum Client {

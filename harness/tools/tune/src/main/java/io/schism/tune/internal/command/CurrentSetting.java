@@ -4,7 +4,7 @@ import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.base.InputException;
-import io.schism.tune.internal.configuration.Configuration;
+import io.schism.core.spi.configuration.Configuration;
 import io.schism.tune.internal.observation.ClusterLogs;
 import io.schism.tune.internal.observation.Observations;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.schism.tune.internal.command;
 
 import io.schism.base.InputException;
+import io.schism.core.spi.configuration.Configuration;
 import io.schism.tune.internal.Conditions;
-import io.schism.tune.internal.configuration.Configuration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.base.InputException;
 import io.schism.base.spi.text.Formats;
 import io.schism.base.spi.text.TextFiles;
-import io.schism.tune.internal.configuration.Configuration;
+import io.schism.core.spi.configuration.Configuration;
 import io.schism.tune.internal.input.InputFiles;
 import io.schism.tune.internal.input.LogEnvelopes;
 import io.schism.tune.internal.observation.LogTimeline.Entry;

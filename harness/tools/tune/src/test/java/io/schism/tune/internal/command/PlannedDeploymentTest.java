@@ -3,9 +3,9 @@ package io.schism.tune.internal.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.cli.CommandRun;
+import io.schism.core.spi.configuration.Configuration;
 import io.schism.tune.internal.Conditions;
 import io.schism.tune.internal.SampleConditions;
-import io.schism.tune.internal.configuration.Configuration;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -7,7 +7,7 @@ import io.schism.base.InputException;
 import io.schism.base.spi.input.Durations;
 import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.UsageException;
-import io.schism.tune.internal.configuration.Configuration;
+import io.schism.core.spi.configuration.Configuration;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;

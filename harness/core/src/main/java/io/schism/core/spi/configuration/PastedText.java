@@ -1,4 +1,4 @@
-package io.schism.tune.internal.configuration;
+package io.schism.core.spi.configuration;
 
 import io.schism.base.spi.input.YamlText;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
-package io.schism.tune.internal.configuration;
+package io.schism.core.spi.configuration;
 
 import io.schism.base.InputException;
 import io.schism.base.spi.input.YamlText;
 import io.schism.base.spi.json.Json;
 import io.schism.base.spi.json.JsonLimits;
 import io.schism.checkers.UsageException;
-import io.schism.tune.internal.configuration.Section.Kind;
-import io.schism.tune.internal.configuration.Section.Overrides;
-import io.schism.tune.internal.configuration.Section.Syntax;
+import io.schism.core.spi.configuration.Section.Kind;
+import io.schism.core.spi.configuration.Section.Overrides;
+import io.schism.core.spi.configuration.Section.Syntax;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.schism.tune.internal.configuration;
+package io.schism.core.spi.configuration;
 
 import java.util.ArrayList;
 import java.util.List;

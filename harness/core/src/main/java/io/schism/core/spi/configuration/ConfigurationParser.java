@@ -1,12 +1,12 @@
-package io.schism.tune.internal.configuration;
+package io.schism.core.spi.configuration;
 
 import io.schism.base.InputException;
 import io.schism.base.spi.input.YamlText;
 import io.schism.base.spi.text.InputLimit;
 import io.schism.checkers.UsageException;
-import io.schism.tune.internal.configuration.Section.Kind;
-import io.schism.tune.internal.configuration.Section.Overrides;
-import io.schism.tune.internal.configuration.Section.Syntax;
+import io.schism.core.spi.configuration.Section.Kind;
+import io.schism.core.spi.configuration.Section.Overrides;
+import io.schism.core.spi.configuration.Section.Syntax;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.ArrayList;

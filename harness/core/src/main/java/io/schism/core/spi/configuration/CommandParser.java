@@ -1,9 +1,9 @@
-package io.schism.tune.internal.configuration;
+package io.schism.core.spi.configuration;
 
 import io.schism.base.spi.text.InputLimit;
-import io.schism.tune.internal.configuration.Section.Kind;
-import io.schism.tune.internal.configuration.Section.Overrides;
-import io.schism.tune.internal.configuration.Section.Syntax;
+import io.schism.core.spi.configuration.Section.Kind;
+import io.schism.core.spi.configuration.Section.Overrides;
+import io.schism.core.spi.configuration.Section.Syntax;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -1,4 +1,4 @@
-package io.schism.tune.internal.configuration;
+package io.schism.tune.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,8 +7,8 @@ import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.base.InputException;
 import io.schism.base.spi.text.InputLimit;
+import io.schism.core.spi.configuration.Configuration;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.tune.internal.Conditions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
-package io.schism.tune.internal.configuration;
+package io.schism.core.spi.configuration;
 
 import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.base.InputException;
 import io.schism.checkers.UsageException;
-import io.schism.tune.internal.configuration.Section.Entry;
-import io.schism.tune.internal.configuration.Section.Kind;
+import io.schism.core.spi.configuration.Section.Entry;
+import io.schism.core.spi.configuration.Section.Kind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
