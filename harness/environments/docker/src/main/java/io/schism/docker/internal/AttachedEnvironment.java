@@ -212,6 +212,7 @@ public final class AttachedEnvironment extends ContainerEnvironment {
                     onFirstStart(node);
                 }
             });
+            containers.awaitSetUp();
         } catch (DockerException | FaultException e) {
             throw new EnvironmentException(
                     "cannot attach to the containers: "

@@ -47,6 +47,9 @@ final class ComposeModel {
 
     private static final int MAX_COPIED_FILES = 10_000;
 
+    /** The end of a command that only keeps its container alive. */
+    private static final Pattern IDLES = Pattern.compile("\\b(sleep (inf\\w*|\\d{3,}|\\d+[hd])|tail -[fF] \\S+)\\s*$");
+
     private final Path file;
     private final ObjectNode root;
 
@@ -120,6 +123,16 @@ final class ComposeModel {
         return hasOwnNetworks(name)
                 && !service(name).has("pid")
                 && waitingFor(name, "service_completed_successfully").isEmpty();
+    }
+
+    /** Returns whether the file leaves it open that a service ends by itself. Only a trial start can tell. */
+    boolean mayBeJob(String name) {
+        JsonNode service = service(name);
+        return replicas(name) > 0
+                && !service.path("restart").asText().matches("always|unless-stopped")
+                && !service.at("/deploy/restart_policy/condition").asText().equals("any")
+                && declaredPorts(name).isEmpty()
+                && !IDLES.matcher(commandLine(name)).find();
     }
 
     /** Returns the services that start only when a service meets a condition of {@code depends_on}. */
@@ -290,9 +303,9 @@ final class ComposeModel {
 
     /**
      * Returns a service whose files a disk at this directory of a node could hide. Nodes may share a volume if each has
-     * a directory of its own in it.
+     * a directory of its own in it. Jobs do not count; see {@link ComposeOverlay#mount}.
      */
-    Optional<String> otherUserOf(String name, String directory, Set<String> nodes) {
+    Optional<String> otherUserOf(String name, String directory, Set<String> nodes, Set<String> jobs) {
         JsonNode lender = service(name).at("/volumes_from/0");
         if (lender.isTextual()) {
             return Optional.of(lender.asText().split(":", 2)[0]);
@@ -307,7 +320,7 @@ final class ComposeModel {
                         .path("volumes")
                         .findValuesAsText("source")
                         .contains(mount.path("source").asText());
-                boolean separate = !other.equals(name) || replicas(name) > 1;
+                boolean separate = other.equals(name) ? replicas(name) > 1 : !jobs.contains(other);
                 if (mountsIt && separate && (!nodes.contains(other) || target.equals(Path.of(directory)))) {
                     return Optional.of(other);
                 }

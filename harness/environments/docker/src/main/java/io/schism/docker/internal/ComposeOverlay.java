@@ -1,7 +1,10 @@
 package io.schism.docker.internal;
 
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
 import shaded.schism.com.fasterxml.jackson.databind.node.ArrayNode;
 import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
@@ -10,6 +13,10 @@ final class ComposeOverlay {
     /** The settings that belong to a network namespace. */
     private static final List<String> OF_NETWORK =
             List.of("networks", "hostname", "domainname", "dns", "dns_opt", "dns_search", "extra_hosts", "mac_address");
+
+    /** Copies a directory, if it exists, so that no power failure undoes it. */
+    private static final String FILL =
+            "[ -d \"$1\" ] || exit 0; cp --archive --sparse=always \"$1/.\" /to; shopt -s globstar dotglob; sync /to/**";
 
     private final ObjectNode project;
     private final ObjectNode services;
@@ -47,11 +54,60 @@ final class ComposeOverlay {
         project.path("networks").forEach(network -> ((ObjectNode) network).remove("driver_opts"));
     }
 
-    /** Mounts a disk in place of whatever the service has at that directory. */
-    void mount(String name, UserContainers.DiskVolume disk) {
+    /**
+     * Mounts a disk in place of whatever the service has at that directory. If that is in a volume, the disk starts with
+     * what the earlier jobs have left there, and the later jobs see the disk.
+     *
+     * @param earlier the jobs that the service depends on
+     */
+    void mount(String name, UserContainers.DiskVolume disk, Set<String> earlier, Set<String> later, String image) {
+        Path data = Path.of(disk.target());
+        services.path(name)
+                .path("volumes")
+                .valueStream()
+                .filter(mount -> data.startsWith(target(mount)))
+                .max(Comparator.comparingInt(mount -> target(mount).getNameCount()))
+                .filter(mount -> mount.path("type").asText().equals("volume") && mount.has("source"))
+                .ifPresent(mount -> {
+                    String volume = mount.path("source").asText();
+                    Path inside = target(mount).relativize(data);
+                    List<String> writers = earlier.stream()
+                            .filter(job -> !targets(job, volume).isEmpty())
+                            .toList();
+                    if (!writers.isEmpty()) {
+                        VolumeJob fill = new VolumeJob(
+                                project, name + "-schism-fill", image, disk.name(), FILL, List.of("/from/" + inside));
+                        writers.forEach(fill::after);
+                        fill.from("volume", volume).before(name);
+                        services.withObjectProperty(name + "-schism-fill")
+                                .set("labels", services.path(name).path("labels"));
+                    }
+                    later.forEach(job -> targets(job, volume)
+                            .forEach(at -> replace(
+                                    job,
+                                    new UserContainers.DiskVolume(
+                                            disk.name(), at.resolve(inside).toString()))));
+                });
+        replace(name, disk);
+    }
+
+    private List<Path> targets(String service, String volume) {
+        return services.path(service)
+                .path("volumes")
+                .valueStream()
+                .filter(mount -> mount.path("source").asText().equals(volume))
+                .map(ComposeOverlay::target)
+                .toList();
+    }
+
+    private static Path target(JsonNode mount) {
+        return Path.of(mount.path("target").asText());
+    }
+
+    private void replace(String name, UserContainers.DiskVolume disk) {
         ObjectNode service = services.withObjectProperty(name);
         ArrayNode mounts = service.withArrayProperty("volumes");
-        mounts.removeIf(mount -> Path.of(mount.path("target").asText()).equals(Path.of(disk.target())));
+        mounts.removeIf(mount -> target(mount).equals(Path.of(disk.target())));
         mounts.addObject().put("type", "volume").put("source", disk.name()).put("target", disk.target());
         if (service.path("tmpfs") instanceof ArrayNode inMemory) {
             inMemory.removeIf(mount -> Path.of(mount.asText().split(":", 2)[0]).equals(Path.of(disk.target())));

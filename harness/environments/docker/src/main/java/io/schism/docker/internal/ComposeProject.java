@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -49,7 +50,7 @@ final class ComposeProject implements UserContainers {
             }
         });
         List<String> others = new ArrayList<>(model.services());
-        others.removeIf(service -> selection.ports().containsKey(service) || !model.canBeTarget(service));
+        others.removeIf(service -> selection.ports().containsKey(service) || !isTarget(service));
         for (String service : others) {
             for (int number = 1; number <= model.replicas(service); number++) {
                 instances.put(
@@ -150,7 +151,11 @@ final class ComposeProject implements UserContainers {
     @Override
     public boolean hasGateways() {
         return holdersUnsupportedReason().isEmpty()
-                && model.services().stream().filter(model::hasOwnNetworks).allMatch(model::canBeTarget);
+                && model.services().stream().filter(model::hasOwnNetworks).allMatch(this::isTarget);
+    }
+
+    private boolean isTarget(String service) {
+        return model.canBeTarget(service) && !selection.jobs().contains(service);
     }
 
     @Override
@@ -162,7 +167,8 @@ final class ComposeProject implements UserContainers {
         return model.otherUserOf(
                         service(node),
                         directory,
-                        nodes().stream().map(this::service).collect(Collectors.toSet()))
+                        nodes().stream().map(this::service).collect(Collectors.toSet()),
+                        selection.jobs())
                 .map(other -> node + " shares the volume of " + directory + " with service " + other
                         + "; give it one of its own");
     }
@@ -206,7 +212,13 @@ final class ComposeProject implements UserContainers {
         instances.forEach((node, instance) -> {
             String service = overlay.separate(instance.replica.service(), instance.replica.number());
             services.put(node, service);
-            preparation.disk(node).ifPresent(disk -> overlay.mount(service, disk));
+            preparation.disk(node).ifPresent(disk -> {
+                Set<String> earlier = model.withDependencies(List.of(instance.replica.service()));
+                earlier.retainAll(selection.jobs());
+                Set<String> later = new TreeSet<>(selection.jobs());
+                later.removeAll(earlier);
+                overlay.mount(service, disk, earlier, later, preparation.helperImage());
+            });
             if (holdersUnsupportedReason().isEmpty()) {
                 String name = Helpers.sidecarName(preparation.run(), node);
                 holders.put(node, overlay.addHolder(service, name, preparation.helperImage()));
@@ -220,6 +232,11 @@ final class ComposeProject implements UserContainers {
         up(prepared, List.of());
         services.replaceAll((node, service) -> container(service));
         return services;
+    }
+
+    @Override
+    public void awaitSetUp() {
+        new SetUp(DockerEngine.connect().client(), model, compose).await(selection.jobs());
     }
 
     /** Starts the given services, or all if none is given. */

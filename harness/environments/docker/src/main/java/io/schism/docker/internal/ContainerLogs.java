@@ -4,7 +4,9 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.async.ResultCallback;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.Frame;
+import io.schism.base.spi.json.Json;
 import io.schism.base.spi.text.InputLimit;
+import io.schism.base.spi.text.Texts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -12,6 +14,10 @@ import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
 
 /**
  * Reads container logs from the engine. A read that times out, or exceeds {@link InputLimit#PROGRAM_OUTPUT}, returns the
@@ -23,6 +29,9 @@ final class ContainerLogs {
 
     private static final int ALL = Integer.MAX_VALUE;
     private static final int ERROR_LINES = 15;
+    private static final int CAUSE_LINES = 40;
+    private static final Pattern ERROR = Pattern.compile(
+            "(?i)\\b(fatal|panic:|error|failed|cannot|denied|invalid|unknown|not (defined|found)|no such)|Exception");
 
     private ContainerLogs() {}
 
@@ -41,6 +50,40 @@ final class ContainerLogs {
     static String forError(DockerClient client, String container) {
         String tail = tail(client, container, ERROR_LINES);
         return tail.isEmpty() ? "" : "\nlast lines of its log:\n" + tail;
+    }
+
+    /** Returns the {@link #cause(String) cause} in a container's log in parentheses, or an empty string if it has none. */
+    static String cause(DockerClient client, String container) {
+        String cause = cause(tail(client, container, CAUSE_LINES));
+        return cause.isEmpty() ? "" : " (" + cause + ")";
+    }
+
+    /** Returns the line that best explains an exit: the last one that reports an error, or else the last one. */
+    static String cause(String log) {
+        List<String> lines = log.lines().filter(line -> !line.isBlank()).toList();
+        return lines.stream()
+                // Stack traces and usage texts follow the error, and are indented.
+                .filter(line -> !Character.isWhitespace(line.charAt(0))
+                        && ERROR.matcher(line).find())
+                .reduce((earlier, later) -> later)
+                .or(() -> lines.stream().reduce((earlier, later) -> later))
+                .map(line -> Texts.truncate(
+                        Texts.blankControls(withoutStructure(line)).strip(), 300))
+                .orElse("");
+    }
+
+    /** Reduces a line of JSON to its message and error. */
+    private static String withoutStructure(String line) {
+        try {
+            JsonNode entry = Json.plainMapper().readTree(line);
+            String text = Stream.of("msg", "message", "error")
+                    .map(key -> entry.path(key).asText())
+                    .filter(value -> !value.isEmpty())
+                    .collect(Collectors.joining(": "));
+            return text.isEmpty() ? line : text;
+        } catch (IOException plainText) {
+            return line;
+        }
     }
 
     /** Returns those of the last lines that were printed after a time on the engine's clock. */

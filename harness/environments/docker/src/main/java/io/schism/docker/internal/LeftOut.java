@@ -5,7 +5,6 @@ import io.schism.checkers.UsageException;
 import io.schism.docker.internal.ComposeModel.Substitute;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,7 +16,6 @@ import java.util.TreeMap;
 final class LeftOut {
     private final ComposeModel model;
     private final Map<String, String> reasons = new TreeMap<>();
-    private final Map<String, String> logs = new HashMap<>();
 
     /** The services that the file itself rules out. */
     private final Set<String> refused;
@@ -40,16 +38,15 @@ final class LeftOut {
      * Leaves out a service and all that require it. Keeps an earlier reason.
      *
      * @param reason a predicate, such as "exits with status 1"
-     * @param log the result of {@link ContainerLogs#forError}, or an empty string
+     * @param cause what {@link ContainerLogs} has found in its log, or an empty string
      */
-    void add(String service, String reason, String log) {
-        List<String> emptied = log.isEmpty() ? List.of() : model.mounts(service, Substitute.NOT_COPIED);
+    void add(String service, String reason, String cause) {
+        List<String> emptied = cause.isEmpty() ? List.of() : model.mounts(service, Substitute.NOT_COPIED);
         String hint = emptied.isEmpty()
                 ? ""
                 : " (its " + String.join(", ", emptied)
                         + " is too large to copy and therefore empty; mount it with :ro)";
-        reasons.putIfAbsent(service, reason + hint);
-        logs.putIfAbsent(service, log);
+        reasons.putIfAbsent(service, reason + cause + hint);
         addDependents(service);
     }
 
@@ -87,13 +84,7 @@ final class LeftOut {
                     + "; the nodes must run in isolation from this machine, so change that,"
                     + " or name other nodes with --compose-nodes");
         }
-        throw new EnvironmentException(message
-                + besides(needed)
-                + needed.stream()
-                        .map(service -> logs.getOrDefault(service, ""))
-                        .filter(log -> !log.isEmpty())
-                        .findFirst()
-                        .orElse(""));
+        throw new EnvironmentException(message + besides(needed));
     }
 
     /** Returns the end of an error message with the other services, one of which a node may need without saying so. */

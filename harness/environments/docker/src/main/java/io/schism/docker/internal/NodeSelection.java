@@ -7,6 +7,7 @@ import io.schism.docker.internal.TrialStartResult.Connection;
 import io.schism.docker.internal.TrialStartResult.Replica;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -34,11 +36,13 @@ final class NodeSelection {
      * @param model the file without the services that are left out
      * @param ports the services that are nodes, in order, with their client ports
      * @param needed those services, and all that they depend on or connect to
+     * @param jobs the services that have exited with status 0
      */
     record Result(
             ComposeModel model,
             Map<String, Integer> ports,
             Set<String> needed,
+            Set<String> jobs,
             List<TrialStartResult> seen,
             List<String> notes) {
         TrialStartResult observation(Replica replica) {
@@ -50,6 +54,9 @@ final class NodeSelection {
     }
 
     final LeftOut leftOut;
+
+    /** The services that have exited with status 0. They run again before each workload. */
+    final Set<String> jobs = new TreeSet<>();
 
     private final ComposeModel model;
     private final Map<String, OptionalInt> named;
@@ -90,7 +97,10 @@ final class NodeSelection {
             }
         } else if (!recognized.isEmpty()) {
             // These would be left out as clients later, so do not pull, build or await them.
-            leaveOutClients(expected, service -> !hasExpectedImage(service) && dependsOnAny(service, expected));
+            leaveOutClients(
+                    expected,
+                    service ->
+                            !hasExpectedImage(service) && dependsOnAny(service, expected) && !model.mayBeJob(service));
         }
     }
 
@@ -183,6 +193,25 @@ final class NodeSelection {
     /** Returns whether some container may be a node. */
     boolean hasCandidates(List<TrialStartResult> seen) {
         return seen.stream().anyMatch(this::isCandidate);
+    }
+
+    /** Returns whether a service depends on what may be a node, or has connected to it. */
+    boolean usesNodes(String service, List<TrialStartResult> seen) {
+        List<TrialStartResult> servers = seen.stream().filter(this::isCandidate).toList();
+        return dependsOnAny(service, services(servers))
+                || containersOf(List.of(service), seen).stream()
+                        .anyMatch(other -> servers.stream().anyMatch(other::connectsTo));
+    }
+
+    /** Returns whether the file suggests that a service is a node. */
+    boolean isExpected(String service) {
+        return expected.contains(service);
+    }
+
+    /** Returns whether the servers can be asked, and no cluster of theirs has responded with all its members. */
+    boolean lacksMembers(List<TrialStartResult> seen) {
+        return askable
+                && clusters(seen).stream().noneMatch(it -> declaredSize(it) > 0 && it.size() >= declaredSize(it));
     }
 
     /** Returns whether waiting longer is unlikely to change the decision. */
@@ -372,7 +401,7 @@ final class NodeSelection {
         leftOut.requireNoneOf(needed);
         if (askable) {
             leaveOutClients(
-                    needed,
+                    Stream.concat(needed.stream(), jobs.stream()).toList(),
                     service -> dependsOnAny(service, nodes)
                             || containersOf(List.of(service), seen).stream()
                                     .anyMatch(other -> containers.stream().anyMatch(other::isClientOf)));
@@ -387,15 +416,25 @@ final class NodeSelection {
                             notes.add(target + " of service " + service + " is too large to copy, and starts empty"));
         }
         List<String> others = leftOut.rest().services().stream()
-                .filter(service -> !needed.contains(service) && model.replicas(service) > 0)
+                .filter(service -> !needed.contains(service) && !jobs.contains(service) && model.replicas(service) > 0)
                 .toList();
         if (!others.isEmpty()) {
             notes.add("other services run beside the nodes: " + String.join(", ", others)
                     + "; their writes are missing from the history and can make a correct system invalid;"
                     + " to leave one out, give it profiles: [manual]");
         }
+        jobs.removeIf(leftOut::contains);
+        if (!jobs.isEmpty()) {
+            notes.add("set-up services finish before the workload starts: " + String.join(", ", jobs));
+        }
         notes.addAll(leftOut.notes());
-        return new Result(leftOut.rest(), ports, needed, seen, List.copyOf(notes));
+        return new Result(
+                leftOut.rest(),
+                ports,
+                needed,
+                Collections.unmodifiableSet(new TreeSet<>(jobs)),
+                seen,
+                List.copyOf(notes));
     }
 
     /** The checkers assume an empty cluster. A copied file is data if the node changes it, or stores data beside it. */

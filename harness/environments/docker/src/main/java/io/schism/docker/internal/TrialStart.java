@@ -114,10 +114,11 @@ final class TrialStart {
             Map<Replica, String> containers = containers();
             try (ContainerObserver observer = new ContainerObserver(
                     client, new Helpers(client, run, helperImage), containers, identity, selection::ports)) {
-                List<TrialStartResult> seen = awaitServers(observer).stream()
+                List<TrialStartResult> seen = awaitJobs(observer, awaitServers(observer, containers)).stream()
                         .map(it -> withData(it, containers))
                         .toList();
-                containers.forEach((replica, id) -> leaveOutIfFailed(replica.service(), id));
+                containers.forEach(
+                        (replica, id) -> leaveOutIfFailed(replica.service(), id, selection.lacksMembers(seen)));
                 return selection.decide(
                         seen, replica -> ContainerLogs.forError(client, containers.getOrDefault(replica, "")));
             }
@@ -178,8 +179,8 @@ final class TrialStart {
             String health = state.getHealth() == null ? "" : state.getHealth().getStatus();
             boolean blamed = error.contains(details.getName().substring(1) + " ")
                     || (timedOut && Boolean.TRUE.equals(state.getRunning()));
-            String log = ContainerLogs.forError(client, container);
-            leaveOutIfFailed(service, container);
+            String log = ContainerLogs.cause(client, container);
+            leaveOutIfFailed(service, container, blamed);
             if (blamed && !"healthy".equals(health)) {
                 model.waitingFor(service, "service_healthy")
                         .forEach(waiting ->
@@ -193,14 +194,16 @@ final class TrialStart {
         }
     }
 
-    private void leaveOutIfFailed(String service, String container) {
+    /** Leaves out a service that has failed for good or, with {@code evenIfRestarting}, awaits its next restart. */
+    private void leaveOutIfFailed(String service, String container, boolean evenIfRestarting) {
         ContainerState state = client.inspectContainerCmd(container).exec().getState();
         String error = Objects.requireNonNullElse(state.getError(), "").strip();
         if (!error.isEmpty()) {
             leftOut.add(service, "cannot start (" + error + ")", "");
-        } else if ("exited".equals(state.getStatus()) && !Objects.equals(state.getExitCodeLong(), 0L)) {
+        } else if (("exited".equals(state.getStatus()) || (evenIfRestarting && "restarting".equals(state.getStatus())))
+                && !Objects.equals(state.getExitCodeLong(), 0L)) {
             leftOut.add(
-                    service, "exits with status " + state.getExitCodeLong(), ContainerLogs.forError(client, container));
+                    service, "exits with status " + state.getExitCodeLong(), ContainerLogs.cause(client, container));
         }
     }
 
@@ -218,17 +221,29 @@ final class TrialStart {
         return containers;
     }
 
-    private List<TrialStartResult> awaitServers(ContainerObserver observer) {
+    private List<TrialStartResult> awaitServers(ContainerObserver observer, Map<Replica, String> containers) {
         Deadline deadline = Deadline.after(SERVE_TIMEOUT);
         Deadline quiet = Deadline.after(QUIET_TIME);
+        CrashLoops loops = new CrashLoops();
         List<TrialStartResult> seen = observer.observe();
         while (!selection.isSettled(seen) && !deadline.passed()) {
-            if (selection.hasCandidates(seen) && selection.starting(seen).isEmpty() && quiet.passed()) {
+            leaveOutCrashed(seen, containers, loops);
+            List<TrialStartResult> expected = seen.stream()
+                    .filter(it -> selection.isExpected(it.service()))
+                    .toList();
+            List<TrialStartResult> silent = expected.stream()
+                    .filter(it -> it.running() && it.identity().isEmpty() && !leftOut.contains(it.service()))
+                    .toList();
+            boolean incomplete = selection.lacksMembers(seen);
+            if (incomplete && silent.isEmpty() && expected.stream().anyMatch(it -> leftOut.contains(it.service()))) {
                 break;
             }
-            if (!Polling.sleep(POLL_INTERVAL)) {
-                throw new EnvironmentException("the trial start was interrupted");
+            boolean slow =
+                    incomplete && silent.stream().anyMatch(it -> it.listening().isEmpty());
+            if (selection.hasCandidates(seen) && selection.starting(seen).isEmpty() && !slow && quiet.passed()) {
+                break;
             }
+            pause();
             List<TrialStartResult> next = observer.observe();
             if (!next.equals(seen)) {
                 quiet = Deadline.after(QUIET_TIME);
@@ -236,6 +251,78 @@ final class TrialStart {
             seen = next;
         }
         return observer.observe(); // asking a proxy makes it connect
+    }
+
+    /** Leaves out the expected nodes that have exited or keep doing so, and throws if too few remain. */
+    private void leaveOutCrashed(List<TrialStartResult> seen, Map<Replica, String> containers, CrashLoops loops) {
+        ComposeModel model = leftOut.rest();
+        // A job that uses the nodes waits for them, so they cannot be waiting for it.
+        List<TrialStartResult> mayStart = seen.stream()
+                .filter(it -> selection.isExpected(it.service())
+                        || model.withDependencies(List.of(it.service())).stream()
+                                .noneMatch(selection::isExpected))
+                .toList();
+        for (TrialStartResult it :
+                loops.update(mayStart, replica -> inspect(containers, replica).getRestartCount())) {
+            if (selection.isExpected(it.service())) {
+                leaveOutIfFailed(it.service(), Objects.requireNonNull(containers.get(it.replica())), true);
+            }
+        }
+        selection.requireExpected();
+    }
+
+    private InspectContainerResponse inspect(Map<Replica, String> containers, Replica replica) {
+        return client.inspectContainerCmd(Objects.requireNonNull(containers.get(replica)))
+                .exec();
+    }
+
+    /**
+     * Waits for the services that may yet exit, and records those that are done as jobs. Returns the last observation.
+     *
+     * @throws EnvironmentException if a service that uses the nodes has failed
+     */
+    private List<TrialStartResult> awaitJobs(ContainerObserver observer, List<TrialStartResult> serving) {
+        ComposeModel model = leftOut.rest();
+        SetUp setUp = new SetUp(client, model, compose);
+        List<String> possible = model.services().stream()
+                .filter(service -> !selection.isExpected(service) || !selection.lacksMembers(serving))
+                .toList();
+        Deadline deadline = Deadline.after(SetUp.TRIAL_TIMEOUT);
+        List<TrialStartResult> seen = serving;
+        while (!deadline.passed() && selection.hasCandidates(seen) && !selection.lacksMembers(seen)) {
+            List<TrialStartResult> current = seen;
+            if (possible.stream()
+                    .filter(service -> model.mayBeJob(service) && !listens(service, current))
+                    .noneMatch(service -> setUp.progress(service) == SetUp.Progress.RUNNING)) {
+                break;
+            }
+            pause();
+            seen = observer.observe();
+        }
+        for (String service : possible) {
+            SetUp.Progress progress = setUp.progress(service);
+            if (progress == SetUp.Progress.DONE) {
+                selection.jobs.add(service);
+            } else if (model.mayBeJob(service)
+                    && !selection.isExpected(service)
+                    && !selection.lacksMembers(seen)
+                    && selection.usesNodes(service, seen)
+                    && setUp.hasFailed(service)) {
+                throw setUp.failure(service);
+            }
+        }
+        return seen;
+    }
+
+    private static boolean listens(String service, List<TrialStartResult> seen) {
+        return seen.stream()
+                .anyMatch(it -> it.service().equals(service) && !it.listening().isEmpty());
+    }
+
+    private static void pause() {
+        if (!Polling.sleep(POLL_INTERVAL)) {
+            throw new EnvironmentException("the trial start was interrupted");
+        }
     }
 
     private TrialStartResult withData(TrialStartResult container, Map<Replica, String> ids) {

@@ -88,6 +88,13 @@ public interface UserContainers {
      */
     Map<Node, String> start(Preparation preparation);
 
+    /**
+     * Waits for the containers that set the cluster up and exit. Called once the nodes can reach each other.
+     *
+     * @throws io.schism.api.environment.EnvironmentException if one fails
+     */
+    default void awaitSetUp() {}
+
     /** Releases what has no label. Called after the helper containers are gone, even if {@link #start} failed. */
     default void stop() {}
 

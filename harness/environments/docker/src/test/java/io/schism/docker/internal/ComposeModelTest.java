@@ -139,6 +139,7 @@ class ComposeModelTest {
             a: {MOUNT, scale: 2}                 | /data   | a
             a: {MOUNT}, seed: {MOUNT}            | /data/a | seed
             a: {MOUNT}, seed: {MOUNT}            | /other  |
+            a: {MOUNT}, job: {MOUNT}             | /data   |
             a: {volumes_from: ["seed:rw"]}       | /data   | seed
             """)
     void findsServiceWhoseFilesADiskWouldHide(String services, String data, @Nullable String expected)
@@ -146,7 +147,7 @@ class ComposeModelTest {
         String mount = "volumes: [{source: \"shared\", target: \"/data\"}]";
 
         assertThat(model("{services: {" + services.replace("MOUNT", mount) + "}}")
-                        .otherUserOf("a", data, Set.of("a", "b")))
+                        .otherUserOf("a", data, Set.of("a", "b"), Set.of("job")))
                 .isEqualTo(Optional.ofNullable(expected));
     }
 

@@ -37,6 +37,10 @@ final class SidecarImage {
     private static final String HOME = "/opt/shaper";
     private static final String CLASSES = HOME + "/classes";
 
+    private static final List<String> COREUTILS = List.of(
+            "base64", "cat", "chmod", "chown", "cp", "dd", "du", "mkdir", "mv", "rm", "rmdir", "sleep", "sync",
+            "timeout");
+
     private static final Pattern EXTENSION = Pattern.compile("libxt_(NFQUEUE|mark|standard)\\.so");
 
     /** Without this, the disks could not store files whose names are not ASCII. */
@@ -84,6 +88,7 @@ final class SidecarImage {
         own.put(HOME + "/Dockerfile", base.getBytes(StandardCharsets.UTF_8));
         // The tag derives from these files, and must change with the runtime.
         own.put(HOME + "/modules", (MODULES + " " + UTF8_LOCALE).getBytes(StandardCharsets.UTF_8));
+        own.put(HOME + "/programs", String.join(" ", COREUTILS).getBytes(StandardCharsets.UTF_8));
         return new ImageSpec(
                 LocalImages.REPOSITORY_PREFIX + "pod:" + ImageSpec.digest(List.of(), own),
                 "network tools " + origin,
@@ -101,21 +106,11 @@ final class SidecarImage {
     private static RootFilesystem localPrograms() {
         List<Path> programs = new ArrayList<>(List.of(
                 ImagePrograms.require("bash", "bash"),
-                ImagePrograms.require("sleep", "coreutils"),
-                ImagePrograms.require("cat", "coreutils"),
-                ImagePrograms.require("timeout", "coreutils"),
-                ImagePrograms.require("dd", "coreutils"),
-                ImagePrograms.require("base64", "coreutils"),
-                ImagePrograms.require("du", "coreutils"),
-                ImagePrograms.require("mv", "coreutils"),
-                ImagePrograms.require("rm", "coreutils"),
-                ImagePrograms.require("cp", "coreutils"),
-                ImagePrograms.require("mkdir", "coreutils"),
-                ImagePrograms.require("rmdir", "coreutils"),
                 ImagePrograms.require("nft", "nftables"),
                 ImagePrograms.require("ip", "iproute2"),
                 ImagePrograms.require("tc", "iproute2"),
                 ImagePrograms.require("ss", "iproute2")));
+        COREUTILS.forEach(name -> programs.add(ImagePrograms.require(name, "coreutils")));
         // Fallback for kernels whose nftables cannot queue packets; the sidecar probes for that at run time.
         SearchPath.findAnywhere("iptables-legacy").ifPresent(programs::add);
         SearchPath.findAnywhere("iptables-legacy-restore").ifPresent(programs::add);
