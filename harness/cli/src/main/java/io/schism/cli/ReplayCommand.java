@@ -81,8 +81,8 @@ final class ReplayCommand extends Subcommand {
 
     @Spec
     void addTestOptions(CommandSpec command) {
-        TestOptions.addTo(
-                command, Set.<TestKey<?>>of(TestKey.BINARY, TestKey.SET, TestKey.TARGET_NAME, TestKey.RUNS)::contains);
+        Set<TestKey<?>> shown = Set.of(TestKey.BINARY, TestKey.SET, TestKey.TARGET_NAME, TestKey.RUNS);
+        TestOptions.addTo(command, key -> shown.contains(key) || TestOptions.OWN_CLUSTER.contains(key));
     }
 
     @Override

@@ -28,6 +28,10 @@ import picocli.CommandLine.Model.OptionSpec;
 /** The command-line options that derive from the {@link TestKey}s. */
 public final class TestOptions {
 
+    /** The options with which every command takes the user's own cluster. */
+    public static final List<TestKey<?>> OWN_CLUSTER =
+            List.of(TestKey.COMPOSE, TestKey.FROM, TestKey.DATA, TestKey.IMAGE);
+
     private TestOptions() {}
 
     /** Adds the option of every key to a command. Its help lists only those that are {@code shown}. */
@@ -40,17 +44,26 @@ public final class TestOptions {
 
     /**
      * Adds the options that a stored run cannot supply: settings, and whatever names a program, an image or a host. The
-     * help lists only {@code --set}. The caller adds {@code --binary}.
+     * caller adds {@code --binary}.
      */
     public static void addProgramsAndHosts(CommandSpec command) {
         add(
                 command,
                 TestKey.SET,
                 "A setting that overrides the recorded one, or that could name a program; repeatable.");
+        addCluster(command, key -> key.is(TestKey.Trait.EXTERNAL) && !key.equals(TestKey.BINARY));
+    }
+
+    /**
+     * Adds the selected options that describe a cluster, apart from those that the command already has. The help lists
+     * only those that take the user's own cluster.
+     */
+    public static void addCluster(CommandSpec command, Predicate<TestKey<?>> selected) {
         TestKey.all().stream()
-                .filter(key -> key.section() == TestKey.Section.CLUSTER && key.is(TestKey.Trait.EXTERNAL))
-                .filter(key -> !key.equals(TestKey.BINARY))
-                .forEach(key -> command.addOption(option(key).hidden(true).build()));
+                .filter(key -> key.section() == TestKey.Section.CLUSTER && selected.test(key))
+                .filter(key -> command.findOption(key.option()) == null)
+                .forEach(key -> command.addOption(
+                        option(key).hidden(!OWN_CLUSTER.contains(key)).build()));
     }
 
     /** Adds the option of one key to a command. {@code help} replaces the key's own, if there is any. */

@@ -1,5 +1,9 @@
 package io.schism.nightly.internal.command;
 
+import io.schism.nightly.internal.plan.MatrixOptions;
+import io.schism.nightly.internal.plan.Matrix;
+import io.schism.cli.spi.console.TestOptions;
+import io.schism.results.spi.spec.TestKey;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.baseline.BaselineFile;
@@ -43,12 +47,6 @@ final class KubernetesOptions {
             description =
                     "Where to run the campaign: local (default) or kubernetes, which takes the options of this section. See docs/how-to/run-campaigns-on-kubernetes.md.")
     private Platform platform = Platform.LOCAL;
-
-    @Option(
-            names = "--image",
-            paramLabel = "NAME",
-            description = "Image with Schism, as schism doctor --images harness builds it.")
-    private String image = "";
 
     @Option(names = "--shards", paramLabel = "N", description = "Number of pods (default: 1).")
     private int shards = 1;
@@ -100,6 +98,9 @@ final class KubernetesOptions {
     @Option(names = "--scheduled-as", arity = "3", hidden = true)
     private List<String> scheduledAs = new ArrayList<>();
 
+    /** The value of {@code --image}, which names the image of the nodes on any other platform. */
+    private String image = "";
+
     private Optional<Path> regressions = Optional.empty();
 
     @SuppressWarnings("NullAway.Init") // selected sets it
@@ -121,6 +122,7 @@ final class KubernetesOptions {
         if (!dryRun) {
             reject("--schedule"::equals, "needs --dry-run, which prints a CronJob for kubectl apply");
         }
+        image = TestOptions.given(command).find(TestKey.IMAGE).orElse("");
         if (image.isBlank()) {
             throw new UsageException(
                     "--on kubernetes needs --image; build one with schism doctor --images harness and push it");
@@ -129,6 +131,18 @@ final class KubernetesOptions {
             throw new UsageException("--shards (" + shards + ") must be from 1 to " + MAX_SHARDS);
         }
         return true;
+    }
+
+    /**
+     * Rejects a cluster whose files would have to be sent to the pods. They refer to other files, and can hold secrets.
+     */
+    static void requirePortable(Matrix matrix) {
+        for (TestKey<String> key : MatrixOptions.CLUSTER_FILES) {
+            if (matrix.targets().stream().anyMatch(target -> target.test().has(key))) {
+                throw new UsageException("--on kubernetes cannot send the file of " + key.option()
+                        + " to its pods; omit --on, and use --shard to split the campaign across machines");
+            }
+        }
     }
 
     /** Sends the files in a directory with the commands for pods. */
@@ -217,7 +231,8 @@ final class KubernetesOptions {
     }
 
     private boolean isOwn(String name) {
-        return nightly.findOption(name).group() != null;
+        return nightly.findOption(name).group() != null
+                || (platform == Platform.KUBERNETES && name.equals(TestKey.IMAGE.option()));
     }
 
     private Set<OptionSpec> given() {

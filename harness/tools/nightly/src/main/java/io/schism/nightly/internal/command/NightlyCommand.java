@@ -1,5 +1,10 @@
 package io.schism.nightly.internal.command;
 
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+import io.schism.cli.spi.console.TestOptions;
+import io.schism.results.spi.spec.TestSpec;
+import io.schism.results.spi.spec.TestKey;
 import io.schism.base.spi.input.Sizes;
 import io.schism.checkers.UsageException;
 import io.schism.cli.Main;
@@ -74,31 +79,6 @@ public final class NightlyCommand extends Subcommand {
             description =
                     "Disk quota of all campaigns together. Above it, the oldest runs are reduced to their summaries (default: 20GB).")
     private String keep = "20GB";
-
-    @Option(
-            names = "--system",
-            paramLabel = "NAME",
-            description = "Test only this system (default: all that are installed).")
-    private Optional<String> system = Optional.empty();
-
-    @Option(
-            names = "--binary",
-            paramLabel = "PATH",
-            description = "Test only this build of the system: a path, or a version (3.7).")
-    private Optional<String> binary = Optional.empty();
-
-    @Option(
-            names = "--against",
-            paramLabel = "BUILD",
-            description =
-                    "Reference build, whose own failures do not fail the campaign; none to count every failure (default: the release that the build derives from).")
-    private Optional<String> against = Optional.empty();
-
-    @Option(
-            names = "--target-name",
-            paramLabel = "NAME",
-            description = "Name of that build in ids and output, such as our-fork (default: system and version).")
-    private Optional<String> targetName = Optional.empty();
 
     @Option(
             names = "--regressions",
@@ -188,6 +168,26 @@ public final class NightlyCommand extends Subcommand {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Main main;
 
+    @Spec
+    void addTestOptions(CommandSpec command) {
+        TestOptions.add(command, TestKey.SYSTEM, "Test only this system (default: all that are installed).");
+        TestOptions.add(command, TestKey.BINARY, "Test only this build of the system: a path, or a version (3.7).");
+        TestOptions.add(
+                command,
+                TestKey.AGAINST,
+                "Reference build, whose own failures do not fail the campaign; none to count every failure (default: the release that the build derives from).");
+        TestOptions.add(
+                command,
+                TestKey.TARGET_NAME,
+                "Name of that build in ids and output, such as our-fork (default: system and version).");
+        TestOptions.add(
+                command,
+                TestKey.IMAGE,
+                "Container image for the nodes. With --on kubernetes, the image with Schism, as schism doctor --images harness builds it.");
+        TestOptions.add(command, TestKey.SET, "System setting, as for schism test; repeatable.");
+        TestOptions.addCluster(command, MatrixOptions.TEST_KEYS::contains);
+    }
+
     @Override
     public Integer call() {
         PrintWriter out = out();
@@ -201,10 +201,11 @@ public final class NightlyCommand extends Subcommand {
         Baseline accepted = baseline.load(plugins(), noSummary || kubernetes.dryRun() ? line -> {} : out::println)
                 .orElse(Baseline.EMPTY);
         MatrixOptions matrix =
-                new MatrixOptions(matrixFile, system, binary, targetName, against, switches(), sentBuilds());
+                new MatrixOptions(matrixFile, target(onKubernetes), switches(), sentBuilds());
         Optional<Path> reproducers = regressions.or(
                 () -> Optional.of(Path.of(Regressions.DEFAULT_DIRECTORY)).filter(Files::isDirectory));
         if (onKubernetes) {
+            KubernetesOptions.requirePortable(matrix.read(plugins()));
             reproducers.ifPresent(kubernetes::sendRegressions);
             return runOnKubernetes(directory, matrix, planOptions, accepted, limit);
         }
@@ -240,6 +241,12 @@ public final class NightlyCommand extends Subcommand {
                     ? ExitCode.of(report.verdict()).number()
                     : printResult(campaign.campaignDirectory(), report, out);
         }
+    }
+
+    /** Returns the keys that the options give to the only target. */
+    private TestSpec target(boolean onKubernetes) {
+        TestSpec given = TestOptions.given(spec).only(MatrixOptions.TEST_KEYS::contains).without(TestKey.KEEP_SETTINGS);
+        return onKubernetes ? given.without(TestKey.IMAGE) : given;
     }
 
     private List<String> switches() {

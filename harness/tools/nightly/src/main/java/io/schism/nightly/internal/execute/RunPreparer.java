@@ -98,6 +98,7 @@ final class RunPreparer {
         }
         boolean hasLocalData = plugins.environment(test.get(TestKey.ENV)).placement() == Placement.PROCESSES
                 && !(plugins.system(test.get(TestKey.SYSTEM)) instanceof OwnEnvironment);
-        return hasLocalData ? test.withDefault(TestKey.KEEP_DATA, true) : test;
+        // The data of a run that starts from a backup holds the user's secrets.
+        return hasLocalData && !test.has(TestKey.DATA) ? test.withDefault(TestKey.KEEP_DATA, true) : test;
     }
 }

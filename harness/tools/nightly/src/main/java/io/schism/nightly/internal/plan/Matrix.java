@@ -79,11 +79,14 @@ public record Matrix(
         }
     }
 
-    /** Returns a copy in which the paths of some builds and references are replaced. */
+    /**
+     * Returns a copy with the paths of this machine: some builds and references are replaced, and the files of a
+     * cluster are looked up beside the matrix.
+     */
     public Matrix withBuildsAt(Map<String, String> paths) {
         List<Entry> moved = new ArrayList<>();
         for (Entry target : targets) {
-            TestSpec test = target.test();
+            TestSpec test = file.located(target.test());
             for (TestKey<String> key : List.of(TestKey.BINARY, TestKey.AGAINST)) {
                 test = test.withOptional(key, test.find(key).map(path -> paths.getOrDefault(path, path)));
             }

@@ -102,7 +102,7 @@ public record MatrixFile(Optional<Path> path, String text, InputValue root, Test
             }
             targets.add(entry(plugins, target, common.overriddenBy(test(target, List.of("weight"))), weight));
         }
-        if (listed.isEmpty() && selectsTarget(common.overriddenBy(overrides))) {
+        if (listed.isEmpty() && (selectsTarget(common) || !overrides.equals(TestSpec.EMPTY))) {
             targets.add(entry(plugins, root, common, 1));
         }
         double maxUnknown = root.find("max-unknown")
@@ -177,7 +177,10 @@ public record MatrixFile(Optional<Path> path, String text, InputValue root, Test
             }
             return plugins.systemForClientPrograms().name();
         }
+        // A cluster of the user's is one target, so it has the same default as in a test.
+        boolean ownCluster = test.has(TestKey.IMAGE) || MatrixOptions.CLUSTER_FILES.stream().anyMatch(test::has);
         String name = test.find(TestKey.SYSTEM)
+                .or(() -> Optional.of(plugins.defaultSystem().name()).filter(first -> ownCluster))
                 .orElseThrow(() -> new UsageException("a target has no system; set system or --system to one of "
                         + String.join(", ", plugins.systemNames())));
         return plugins.findSystem(name)
@@ -246,6 +249,22 @@ public record MatrixFile(Optional<Path> path, String text, InputValue root, Test
         } else if (!text.isEmpty()) {
             directory.write(COPY, TestFile.sealed(text));
         }
+    }
+
+    /**
+     * Returns a target with the paths of its cluster's files as seen from the working
+     * directory. A file that exists only there is taken from there.
+     */
+    TestSpec located(TestSpec target) {
+        TestSpec test = target;
+        for (TestKey<String> key : MatrixOptions.CLUSTER_FILES) {
+            if (path.isPresent() && test.has(key) && !overrides.has(key)) {
+                Path written = Path.of(test.get(key));
+                Path beside = path.get().resolveSibling(written);
+                test = test.with(key, (Files.exists(beside) || !Files.exists(written) ? beside : written).toString());
+            }
+        }
+        return test;
     }
 
     /** Returns where a key of a target is written, or else the target. */

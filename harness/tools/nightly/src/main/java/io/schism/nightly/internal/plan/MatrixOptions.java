@@ -14,17 +14,12 @@ import java.util.Optional;
  * add one. Immutable.
  *
  * @param file the {@code nightly.yaml}
+ * @param overrides the keys of that target
  * @param switches the keys of the file that options set to true, such as {@code keep-settings}
  * @param sentBuilds where a shard has received the builds, by their paths in the matrix and the options
  */
 public record MatrixOptions(
-        Optional<Path> file,
-        Optional<String> system,
-        Optional<String> binary,
-        Optional<String> targetName,
-        Optional<String> against,
-        List<String> switches,
-        Map<String, String> sentBuilds) {
+        Optional<Path> file, TestSpec overrides, List<String> switches, Map<String, String> sentBuilds) {
     /**
      * The keys of a test that a matrix can set. A campaign chooses the workload, the faults, the seed and the files of
      * each run.
@@ -43,19 +38,17 @@ public record MatrixOptions(
                     .contains(key))
             .toList();
 
+    /** The keys that name a file with the user's own cluster. In a matrix, their paths start in its directory. */
+    public static final List<TestKey<String>> CLUSTER_FILES = List.of(TestKey.COMPOSE, TestKey.FROM, TestKey.DATA);
+
     /** Creates the options of a campaign whose builds are where the user has named them. */
-    public MatrixOptions(
-            Optional<Path> file,
-            Optional<String> system,
-            Optional<String> binary,
-            Optional<String> targetName,
-            Optional<String> against) {
-        this(file, system, binary, targetName, against, List.of(), Map.of());
+    public MatrixOptions(Optional<Path> file, TestSpec overrides) {
+        this(file, overrides, List.of(), Map.of());
     }
 
     /** Returns the options that select a file as it is, or else everything. */
     public static MatrixOptions of(Optional<Path> file) {
-        return new MatrixOptions(file, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+        return new MatrixOptions(file, TestSpec.EMPTY);
     }
 
     /**
@@ -64,14 +57,6 @@ public record MatrixOptions(
      * @throws UsageException if it is invalid
      */
     public Matrix read(Plugins plugins) {
-        return MatrixFile.read(
-                plugins,
-                file,
-                TestSpec.EMPTY
-                        .withOptional(TestKey.SYSTEM, system)
-                        .withOptional(TestKey.BINARY, binary)
-                        .withOptional(TestKey.TARGET_NAME, targetName)
-                        .withOptional(TestKey.AGAINST, against),
-                switches);
+        return MatrixFile.read(plugins, file, overrides, switches);
     }
 }

@@ -686,14 +686,8 @@ class CampaignIT {
 
     @Test
     void namesABuildWithoutItsPath() throws IOException {
-        MatrixOptions unnamed = new MatrixOptions(
-                Optional.empty(),
-                Optional.of("etcd"),
-                Optional.of("/builds/7/etcd"),
-                Optional.empty(),
-                Optional.empty());
-        MatrixOptions named = new MatrixOptions(
-                Optional.of(matrix), unnamed.system(), unnamed.binary(), Optional.of("our-fork"), Optional.empty());
+        MatrixOptions unnamed = new MatrixOptions(Optional.empty(), TestSpec.parse("--system etcd --binary /builds/7/etcd"));
+        MatrixOptions named = new MatrixOptions(Optional.of(matrix), unnamed.overrides().with(TestKey.TARGET_NAME, "our-fork"));
 
         assertThat(TargetResolver.preview(unnamed.read(Plugins.installed()), lines::add))
                 .extracting(
