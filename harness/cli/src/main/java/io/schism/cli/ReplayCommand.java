@@ -82,7 +82,7 @@ final class ReplayCommand extends Subcommand {
     @Spec
     void addTestOptions(CommandSpec command) {
         Set<TestKey<?>> shown = Set.of(TestKey.BINARY, TestKey.SET, TestKey.TARGET_NAME, TestKey.RUNS);
-        TestOptions.addTo(command, key -> shown.contains(key) || TestOptions.OWN_CLUSTER.contains(key));
+        TestOptions.addTo(command, key -> shown.contains(key) || TestKey.OWN_CLUSTER.contains(key));
     }
 
     @Override

@@ -312,6 +312,9 @@ public final class TestKey<T> {
             .byDefault(List.of())
             .declare("Options that the user must give, such as binary.");
 
+    /** The keys with which every command takes the user's own cluster. */
+    public static final List<TestKey<String>> OWN_CLUSTER = List.of(COMPOSE, FROM, DATA, IMAGE);
+
     /** A group of keys, and a section of the help. */
     public enum Section {
         CLUSTER,

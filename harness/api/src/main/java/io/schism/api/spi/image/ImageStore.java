@@ -1,6 +1,7 @@
 package io.schism.api.spi.image;
 
 import io.schism.api.environment.provider.EnvironmentRequest.Compose;
+import io.schism.api.spi.system.ComposeSettings.ServerOption;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.Packaging;
 import io.schism.checkers.UsageException;
@@ -29,6 +30,7 @@ public interface ImageStore {
          * @param nodes the value of {@code --compose-nodes}; empty to infer them
          * @param helperImage the value of {@code --helper-image}
          * @param variables variables for the interpolation of the file, which override those of the environment
+         * @param options what the nodes get in place of the file's own options
          * @throws UsageException if the file is invalid or ambiguous, or its nodes are unsafe
          * @throws io.schism.api.environment.EnvironmentException if Compose or the engine is unavailable, or the nodes
          *     do not start
@@ -38,7 +40,17 @@ public interface ImageStore {
                 List<String> nodes,
                 DatabaseProvider system,
                 Optional<String> helperImage,
-                Map<String, String> variables);
+                Map<String, String> variables,
+                List<ServerOption> options);
+
+        /**
+         * Returns a Compose file as JSON, with its variables and includes resolved. Starts nothing. The text can hold
+         * secrets.
+         *
+         * @throws UsageException if the file is invalid
+         * @throws io.schism.api.environment.EnvironmentException if Compose is unavailable
+         */
+        String interpolate(Path file, List<String> nodes, DatabaseProvider system);
     }
 
     /**

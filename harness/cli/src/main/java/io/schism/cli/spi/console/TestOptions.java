@@ -28,10 +28,6 @@ import picocli.CommandLine.Model.OptionSpec;
 /** The command-line options that derive from the {@link TestKey}s. */
 public final class TestOptions {
 
-    /** The options with which every command takes the user's own cluster. */
-    public static final List<TestKey<?>> OWN_CLUSTER =
-            List.of(TestKey.COMPOSE, TestKey.FROM, TestKey.DATA, TestKey.IMAGE);
-
     private TestOptions() {}
 
     /** Adds the option of every key to a command. Its help lists only those that are {@code shown}. */
@@ -63,7 +59,7 @@ public final class TestOptions {
                 .filter(key -> key.section() == TestKey.Section.CLUSTER && selected.test(key))
                 .filter(key -> command.findOption(key.option()) == null)
                 .forEach(key -> command.addOption(
-                        option(key).hidden(!OWN_CLUSTER.contains(key)).build()));
+                        option(key).hidden(!TestKey.OWN_CLUSTER.contains(key)).build()));
     }
 
     /** Adds the option of one key to a command. {@code help} replaces the key's own, if there is any. */

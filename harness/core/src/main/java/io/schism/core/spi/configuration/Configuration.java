@@ -44,6 +44,11 @@ public record Configuration(
         return new ConfigurationReader(path, text, system, known).read();
     }
 
+    /** Returns a copy with only the timeouts and the size. */
+    public Configuration withoutOtherKeys() {
+        return new Configuration(deployment, timeouts, stated, assumed, members, Map.of());
+    }
+
     /** Returns whether a file sets the timeouts of one of the systems, and can be read in full. */
     public static boolean setsTimeouts(String path, String text, Collection<TimeoutModel> systems) {
         if (!ConfigurationParser.TIMEOUT.matcher(text).find() && !text.contains("ratis")) {

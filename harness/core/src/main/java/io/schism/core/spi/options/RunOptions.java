@@ -5,6 +5,7 @@ import io.schism.api.environment.provider.EnvironmentRequest.Containers;
 import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.spi.environment.EnvironmentProvider;
 import io.schism.api.spi.image.ImageStore;
+import io.schism.api.spi.system.ComposeSettings;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
@@ -98,7 +99,8 @@ public final class RunOptions {
                 test.get(TestKey.COMPOSE_NODES),
                 system,
                 test.find(TestKey.HELPER_IMAGE),
-                composeVariables(system));
+                composeVariables(system),
+                system instanceof ComposeSettings settings ? settings.serverOptions(test.get(TestKey.SET)) : List.of());
         int nodes = test.find(TestKey.NODES).orElse(compose.nodes());
         if (nodes != compose.nodes()) {
             throw new UsageException(

@@ -80,6 +80,10 @@ final class ComposeModel {
         return service(name).path("image").asText(name + " has none").replaceFirst(":latest$", "");
     }
 
+    String json() {
+        return root.toPrettyString();
+    }
+
     Path file() {
         return file;
     }

@@ -7,6 +7,7 @@ import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.provider.EnvironmentRequest;
 import io.schism.api.environment.provider.EnvironmentRequest.Compose;
+import io.schism.api.spi.system.ComposeSettings.ServerOption;
 import io.schism.api.system.DataFiles;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.docker.internal.TrialStartResult.Replica;
@@ -35,13 +36,16 @@ final class ComposeProject implements UserContainers {
     private final ComposeModel model;
     private final ComposeCommand compose;
     private final NodeSelection.Result selection;
+    private final List<ServerOption> options;
     private final Consumer<String> progress;
     private final Map<Node, Instance> instances = new LinkedHashMap<>();
 
-    private ComposeProject(NodeSelection.Result selection, List<Node> nodes, Consumer<String> progress) {
+    private ComposeProject(
+            NodeSelection.Result selection, List<ServerOption> options, List<Node> nodes, Consumer<String> progress) {
         this.model = selection.model();
         this.compose = new ComposeCommand(model.file());
         this.selection = selection;
+        this.options = options;
         this.progress = progress;
         selection.ports().forEach((service, port) -> {
             for (int number = 1; number <= model.replicas(service); number++) {
@@ -66,11 +70,9 @@ final class ComposeProject implements UserContainers {
             List<String> named,
             DatabaseProvider system,
             Optional<String> helperImage,
-            Map<String, String> variables) {
-        ComposeModel model = ComposeCommand.read(file, variables, read -> {
-            Set<String> nodes = read.namedNodes(named).keySet();
-            return nodes.isEmpty() ? read.namedAfter(system.name()) : nodes;
-        });
+            Map<String, String> variables,
+            List<ServerOption> options) {
+        ComposeModel model = read(file, named, system, variables);
         NodeSelection.Result selection = TrialStart.select(model, named, system, helperImage);
         Map<String, Integer> ports = selection.ports();
         return new Compose(
@@ -82,17 +84,26 @@ final class ComposeProject implements UserContainers {
                 model.image(ports.keySet().iterator().next()),
                 variables,
                 selection.model().isolated(Map.of(), "").hashCode(),
-                request -> createEnvironment(selection, request));
+                request -> createEnvironment(selection, options, request));
     }
 
-    private static Environment createEnvironment(NodeSelection.Result selection, EnvironmentRequest request) {
+    /** Reads a file with the profiles that its nodes need. */
+    static ComposeModel read(Path file, List<String> named, DatabaseProvider system, Map<String, String> variables) {
+        return ComposeCommand.read(file, variables, read -> {
+            Set<String> nodes = read.namedNodes(named).keySet();
+            return nodes.isEmpty() ? read.namedAfter(system.name()) : nodes;
+        });
+    }
+
+    private static Environment createEnvironment(
+            NodeSelection.Result selection, List<ServerOption> options, EnvironmentRequest request) {
         // The engine must not give one of the file's subnets to the network of the helpers, which is created first.
         DockerEngine engine = DockerEngine.connect();
         String reservation = "reserved-" + UUID.randomUUID().toString().substring(0, 8);
         try {
             selection.model().subnets().forEach(subnet -> reserve(engine.client(), reservation, subnet));
             return AttachedEnvironment.create(
-                    engine, request, new ComposeProject(selection, request.nodes(), request.progress()));
+                    engine, request, new ComposeProject(selection, options, request.nodes(), request.progress()));
         } finally {
             new DockerCleanup(engine).removeOwn(reservation);
         }
@@ -203,6 +214,10 @@ final class ComposeProject implements UserContainers {
                                 : " is another service"))
                 .collect(Collectors.joining(", ")));
         ObjectNode prepared = model.isolated(DockerCleanup.labels(preparation.run()), preparation.helperImage());
+        for (String service : selection.ports().keySet()) {
+            options.forEach(option -> ServiceOptions.override(
+                    prepared.withObjectProperty("services").withObjectProperty(service), option));
+        }
         ComposeOverlay overlay = new ComposeOverlay(prepared);
         if (hasGateways()) {
             overlay.addGateways();

@@ -8,6 +8,7 @@ import io.schism.api.environment.provider.EnvironmentRequest.Compose;
 import io.schism.api.spi.environment.EnvironmentProvider;
 import io.schism.api.spi.environment.Placement;
 import io.schism.api.spi.image.ImageStore;
+import io.schism.api.spi.system.ComposeSettings.ServerOption;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.NodeRequirements;
@@ -46,9 +47,16 @@ public final class DockerProvider implements EnvironmentProvider, ContainerImage
             List<String> nodes,
             DatabaseProvider system,
             Optional<String> helperImage,
-            Map<String, String> variables) {
+            Map<String, String> variables,
+            List<ServerOption> options) {
         TestcontainersLibrary.require();
-        return ComposeProject.resolve(file, nodes, system, helperImage, variables);
+        return ComposeProject.resolve(file, nodes, system, helperImage, variables, options);
+    }
+
+    @Override
+    public String interpolate(Path file, List<String> nodes, DatabaseProvider system) {
+        TestcontainersLibrary.require();
+        return ComposeProject.read(file, nodes, system, Map.of()).json();
     }
 
     @Override

@@ -61,7 +61,8 @@ class DockerProviderTest {
                         () -> engine.pullIfMissing("etcd", Duration.ofSeconds(1)),
                         () -> engine.run("etcd", List.of()),
                         () -> store.images(line -> {}),
-                        () -> store.readCompose(Path.of("compose.yaml"), List.of(), null, Optional.empty(), Map.of()))
+                        () -> store.readCompose(
+                                Path.of("compose.yaml"), List.of(), null, Optional.empty(), Map.of(), List.of()))
                 .forEach(use -> assertThatThrownBy(use)
                         .isInstanceOf(InputException.class)
                         .hasMessage(HINT));

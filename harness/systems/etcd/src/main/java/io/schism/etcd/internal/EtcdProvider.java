@@ -8,6 +8,7 @@ import io.schism.api.spi.bugs.Violation;
 import io.schism.api.spi.image.ImagePrograms;
 import io.schism.api.spi.system.Attachable;
 import io.schism.api.spi.system.ClusterIdentity;
+import io.schism.api.spi.system.ComposeSettings;
 import io.schism.api.spi.system.Documented;
 import io.schism.api.spi.system.VariedSettings;
 import io.schism.api.system.Binaries;
@@ -66,6 +67,7 @@ public final class EtcdProvider
         implements DatabaseProvider,
                 Attachable,
                 ClusterIdentity,
+                ComposeSettings,
                 Tunable,
                 Documented,
                 TestDefaults,
@@ -227,8 +229,13 @@ public final class EtcdProvider
     }
 
     @Override
+    public List<ServerOption> serverOptions(Map<String, String> explicit) {
+        return ComposeTimeouts.serverOptions(explicit);
+    }
+
+    @Override
     public Database createForCompose(SystemOptions options) {
-        EtcdSettings.requireOnly(EtcdSettings.OF_CLIENTS, options);
+        EtcdSettings.requireOnly(ComposeTimeouts.allowedSettings(options.settings()), options);
         return EtcdSystem.configuredByUser(EtcdRelease.of(options), EtcdSettings.of(options.settings()));
     }
 

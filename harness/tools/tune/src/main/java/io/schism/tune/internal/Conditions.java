@@ -5,6 +5,7 @@ import io.schism.api.environment.provider.EnvironmentRequest.Compose;
 import io.schism.api.spi.admin.ImpairmentProbe;
 import io.schism.api.spi.admin.LatencyProbe;
 import io.schism.api.spi.file.ScratchFiles;
+import io.schism.api.spi.system.ComposeSettings;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
@@ -82,8 +83,9 @@ public record Conditions(
         }
         system = provider.name();
         settings = Secrets.seal(settings);
-        if (provider instanceof Tunable && options.has(TestKey.COMPOSE)) {
-            throw new UsageException("--compose needs a system from --plugin; pass the file to --current instead");
+        if (provider instanceof Tunable && !(provider instanceof ComposeSettings) && options.has(TestKey.COMPOSE)) {
+            throw new UsageException("tune cannot set the timeouts of " + system
+                    + " in a Compose file; omit --compose, and state them with --current");
         }
         if (topology.nodes() < 3 || topology.nodes() > 9) {
             throw new UsageException("--nodes (" + topology.nodes() + ") must be 3 to 9");
@@ -272,7 +274,9 @@ public record Conditions(
 
     /** Creates the system. Throws {@link UsageException} if it rejects a setting. */
     public Database create(Timeouts timeouts) {
-        return provider().create(SystemOptions.local(settings(timeouts), program()));
+        return hasOwnCluster() && !isPlugin()
+                ? cluster(timeouts).build().createSystem(false, line -> {})
+                : provider().create(SystemOptions.local(settings(timeouts), program()));
     }
 
     /** Returns these timeouts, unless this is a plugin system, and the user's settings, which take precedence. */
@@ -283,14 +287,28 @@ public record Conditions(
         return all;
     }
 
+    private RunOptions cluster(Timeouts timeouts) {
+        RunOptions run =
+                new RunOptions().with(options).plugins(plugins).system(system).settings(settings(timeouts));
+        return options.has(TestKey.IMAGE)
+                ? run.environment(plugins.environmentForContainers().name())
+                : run;
+    }
+
+    /** Returns whether the servers come from the user's Compose file, configuration, backup or image. */
+    public boolean hasOwnCluster() {
+        return TestKey.OWN_CLUSTER.stream().anyMatch(options::has);
+    }
+
+    /** Returns whether trials can change the timeouts member by member. */
+    boolean supportsRollout() {
+        return timeouts().supportsRollout() && !options.has(TestKey.COMPOSE);
+    }
+
     /** Returns the options of a run that offers the faults that these conditions need. */
     RunOptions runOptions(Timeouts timeouts) {
-        RunOptions run = new RunOptions()
-                .with(options)
-                .plugins(plugins)
-                .system(system)
+        RunOptions run = cluster(timeouts)
                 .nodes(nodes())
-                .settings(settings(timeouts))
                 .faults("kill,terminate,pause,partition,retune" + (machines.isEmpty() ? ",packet:delay" : "")
                         + (loss > 0 ? ",packet:loss" : "")
                         + (fsyncStalls || !diskDelay.isZero() ? ",disk:slow-fsync" : ""))

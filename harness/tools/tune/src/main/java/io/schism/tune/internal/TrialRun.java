@@ -7,6 +7,8 @@ import io.schism.api.spi.event.RunEvent;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.Leadership;
 import io.schism.api.system.TestDefaults;
+import io.schism.api.system.timeouts.LogEvent;
+import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.base.spi.input.Durations;
 import io.schism.base.spi.thread.DaemonThread;
@@ -26,6 +28,10 @@ import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.spi.client.Replica;
 import io.schism.workloads.spi.client.Replica.NodeStatus;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,6 +49,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** An {@linkplain TestRun#interactive interactive} run under given conditions, driven by a script. Not thread-safe. */
 final class TrialRun {
@@ -122,6 +129,7 @@ final class TrialRun {
             }
             List<Injected> impairments = imposeConditions();
             awaitHealthy();
+            requireLoggedTimeouts();
             start = now();
             script.run();
             impairments.forEach(this::heal);
@@ -137,6 +145,31 @@ final class TrialRun {
                 .filter(change -> change.time() > from && change.time() < end)
                 .toList();
         return new Ending(roles, problem, Consistency.of(outcome));
+    }
+
+    /** A configuration file or an entry point in the user's containers can override the timeouts that they were given. */
+    private void requireLoggedTimeouts() {
+        if (conditions.isPlugin() || !conditions.options().has(TestKey.COMPOSE)) {
+            return;
+        }
+        for (Node node : nodes()) {
+            List<LogEvent> logged =
+                    cluster().environment().liveLog(node).map(this::logEvents).orElse(List.of());
+            if (!logged.contains(new LogEvent.ElectionTimeout(timeouts.election()))
+                    || !logged.contains(new LogEvent.Heartbeat(timeouts.heartbeat()))) {
+                throw new EnvironmentException(node + " has not logged the timeouts " + conditions.describe(timeouts)
+                        + "; set them in its configuration file, and let it log at the level info");
+            }
+        }
+    }
+
+    private List<LogEvent> logEvents(Path log) {
+        TimeoutModel model = conditions.timeouts();
+        try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
+            return lines.flatMap(line -> model.parseLog(line).stream()).toList();
+        } catch (IOException | UncheckedIOException e) {
+            throw new EnvironmentException("cannot read " + log + ": " + e.getMessage(), e);
+        }
     }
 
     private RunOutcome conclude(CompletableFuture<RunOutcome> run) {

@@ -127,7 +127,7 @@ public final class Tuning {
         Timeouts to = advice.proposed().timeouts();
         if (advice.decision() != Decision.CHANGE
                 || !measured.containsKey(from)
-                || !conditions.timeouts().supportsRollout()
+                || !conditions.supportsRollout()
                 || conditions.nodes() < 3
                 || end.remaining().compareTo(MIN_ROLLOUT_TIME) < 0) {
             return Optional.empty();

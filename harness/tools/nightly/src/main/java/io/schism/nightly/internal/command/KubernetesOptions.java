@@ -1,15 +1,15 @@
 package io.schism.nightly.internal.command;
 
-import io.schism.nightly.internal.plan.MatrixOptions;
-import io.schism.nightly.internal.plan.Matrix;
-import io.schism.cli.spi.console.TestOptions;
-import io.schism.results.spi.spec.TestKey;
 import io.schism.checkers.UsageException;
+import io.schism.cli.spi.console.TestOptions;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.baseline.BaselineFile;
 import io.schism.nightly.internal.kubernetes.JobOptions;
 import io.schism.nightly.internal.kubernetes.PortableCommand;
+import io.schism.nightly.internal.plan.Matrix;
+import io.schism.nightly.internal.plan.MatrixOptions;
 import io.schism.nightly.internal.plan.Regressions;
+import io.schism.results.spi.spec.TestKey;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

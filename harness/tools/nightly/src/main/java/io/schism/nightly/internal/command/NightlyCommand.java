@@ -1,10 +1,5 @@
 package io.schism.nightly.internal.command;
 
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
-import io.schism.cli.spi.console.TestOptions;
-import io.schism.results.spi.spec.TestSpec;
-import io.schism.results.spi.spec.TestKey;
 import io.schism.base.spi.input.Sizes;
 import io.schism.checkers.UsageException;
 import io.schism.cli.Main;
@@ -12,6 +7,7 @@ import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
+import io.schism.cli.spi.console.TestOptions;
 import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.execute.Campaign;
@@ -27,6 +23,8 @@ import io.schism.nightly.internal.process.MachineCapacity;
 import io.schism.nightly.internal.report.CampaignReport;
 import io.schism.nightly.internal.shard.RemoteShards;
 import io.schism.nightly.internal.store.CampaignDirectory;
+import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -44,8 +42,10 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
 
 /** {@code schism nightly}: runs a campaign of many tests and reports one overall verdict. */
 @Command(
@@ -200,8 +200,7 @@ public final class NightlyCommand extends Subcommand {
         long limit = Sizes.parse("--keep", keep);
         Baseline accepted = baseline.load(plugins(), noSummary || kubernetes.dryRun() ? line -> {} : out::println)
                 .orElse(Baseline.EMPTY);
-        MatrixOptions matrix =
-                new MatrixOptions(matrixFile, target(onKubernetes), switches(), sentBuilds());
+        MatrixOptions matrix = new MatrixOptions(matrixFile, target(onKubernetes), switches(), sentBuilds());
         Optional<Path> reproducers = regressions.or(
                 () -> Optional.of(Path.of(Regressions.DEFAULT_DIRECTORY)).filter(Files::isDirectory));
         if (onKubernetes) {
@@ -245,7 +244,8 @@ public final class NightlyCommand extends Subcommand {
 
     /** Returns the keys that the options give to the only target. */
     private TestSpec target(boolean onKubernetes) {
-        TestSpec given = TestOptions.given(spec).only(MatrixOptions.TEST_KEYS::contains).without(TestKey.KEEP_SETTINGS);
+        TestSpec given =
+                TestOptions.given(spec).only(MatrixOptions.TEST_KEYS::contains).without(TestKey.KEEP_SETTINGS);
         return onKubernetes ? given.without(TestKey.IMAGE) : given;
     }
 

@@ -178,7 +178,7 @@ public record MatrixFile(Optional<Path> path, String text, InputValue root, Test
             return plugins.systemForClientPrograms().name();
         }
         // A cluster of the user's is one target, so it has the same default as in a test.
-        boolean ownCluster = test.has(TestKey.IMAGE) || MatrixOptions.CLUSTER_FILES.stream().anyMatch(test::has);
+        boolean ownCluster = TestKey.OWN_CLUSTER.stream().anyMatch(test::has);
         String name = test.find(TestKey.SYSTEM)
                 .or(() -> Optional.of(plugins.defaultSystem().name()).filter(first -> ownCluster))
                 .orElseThrow(() -> new UsageException("a target has no system; set system or --system to one of "

@@ -686,8 +686,10 @@ class CampaignIT {
 
     @Test
     void namesABuildWithoutItsPath() throws IOException {
-        MatrixOptions unnamed = new MatrixOptions(Optional.empty(), TestSpec.parse("--system etcd --binary /builds/7/etcd"));
-        MatrixOptions named = new MatrixOptions(Optional.of(matrix), unnamed.overrides().with(TestKey.TARGET_NAME, "our-fork"));
+        MatrixOptions unnamed =
+                new MatrixOptions(Optional.empty(), TestSpec.parse("--system etcd --binary /builds/7/etcd"));
+        MatrixOptions named =
+                new MatrixOptions(Optional.of(matrix), unnamed.overrides().with(TestKey.TARGET_NAME, "our-fork"));
 
         assertThat(TargetResolver.preview(unnamed.read(Plugins.installed()), lines::add))
                 .extracting(

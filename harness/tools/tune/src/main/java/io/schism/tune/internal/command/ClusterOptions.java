@@ -1,8 +1,15 @@
 package io.schism.tune.internal.command;
 
+import io.schism.api.spi.image.ImageStore;
+import io.schism.api.system.timeouts.DeploymentProfile;
+import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Tunable;
+import io.schism.base.InputException;
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.UsageException;
+import io.schism.cli.spi.console.TestOptions;
+import io.schism.core.spi.configuration.Configuration;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.plugin.Plugins;
@@ -13,13 +20,17 @@ import io.schism.tune.internal.command.simulate.SimulateCommand;
 import io.schism.tune.internal.command.simulate.TopologyOptions;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /** The options of {@code schism tune} that describe the cluster, its network and its disks. Not thread-safe. */
@@ -30,14 +41,6 @@ final class ClusterOptions {
             description = "The build to measure, as for schism test. For etcd: a path, a name on the PATH, or a version"
                     + " such as 3.5 (default: etcd, or the newest that was fetched).")
     private @Nullable String binary;
-
-    @Option(
-            names = "--compose",
-            paramLabel = "FILE",
-            description =
-                    "The Compose file that starts a system from --plugin. It must use the variables of the timeout's"
-                            + " settings, such as $${SCHISM_ELECTION_MS}.")
-    private @Nullable String compose;
 
     @Option(
             names = "--call-timeout",
@@ -91,6 +94,68 @@ final class ClusterOptions {
             description = "Other system settings, as for schism test. The client history is checked.")
     private Map<String, String> settings = Map.of();
 
+    /** The keys that name the user's own cluster. */
+    private TestSpec own = TestSpec.EMPTY;
+
+    /** Adds the options that name the user's own cluster. */
+    static void addTo(CommandSpec command) {
+        TestOptions.add(
+                command,
+                TestKey.COMPOSE,
+                "Measure the cluster that this Compose file starts, and take the current setting from it. For a system"
+                        + " from --plugin, it must use the variables of the timeout's settings, such as"
+                        + " $${SCHISM_ELECTION_MS}.");
+        TestOptions.addCluster(command, ClusterOptions::namesCluster);
+    }
+
+    private static boolean namesCluster(TestKey<?> key) {
+        return key.equals(TestKey.COMPOSE_NODES) || TestKey.OWN_CLUSTER.stream().anyMatch(key::equals);
+    }
+
+    /** Takes the values of the options that {@link #addTo} has added. */
+    void read(CommandSpec command) {
+        Map<TestKey<?>, List<String>> arguments = new LinkedHashMap<>();
+        for (TestKey<?> key :
+                TestKey.all().stream().filter(ClusterOptions::namesCluster).toList()) {
+            Object value = command.findOption(key.option()).getValue();
+            if (value != null) {
+                arguments.put(
+                        key,
+                        value instanceof List<?> items
+                                ? items.stream().map(String::valueOf).toList()
+                                : List.of(value.toString()));
+            }
+        }
+        own = TestSpec.ofArguments(arguments);
+    }
+
+    /** Returns the option whose file configures the servers, if there is one. */
+    Optional<TestKey<String>> configuredBy() {
+        return Stream.of(TestKey.COMPOSE, TestKey.FROM).filter(own::has).findFirst();
+    }
+
+    /**
+     * Reads the file that configures the servers, if there is one. Compose resolves the variables of its file.
+     *
+     * @throws UsageException if the timeouts cannot be determined from it
+     */
+    Optional<Configuration> configuration(
+            Plugins plugins, String name, TimeoutModel model, Optional<DeploymentProfile> known) {
+        return configuredBy().map(key -> {
+            Path file = Path.of(own.get(key));
+            String text = key.equals(TestKey.COMPOSE)
+                            && plugins.environmentForContainers() instanceof ImageStore.Provider compose
+                    ? compose.interpolate(file, own.get(TestKey.COMPOSE_NODES), plugins.system(name))
+                    : TextFiles.read(file);
+            try {
+                // The servers get the other keys from the file itself.
+                return Configuration.read(file.toString(), text, model, known).withoutOtherKeys();
+            } catch (InputException e) {
+                throw new UsageException(key.option() + " (" + file + ") " + e.getMessage() + " (see --current)", e);
+            }
+        });
+    }
+
     Optional<Integer> nodes() {
         return Optional.ofNullable(nodes);
     }
@@ -117,15 +182,14 @@ final class ClusterOptions {
         if (!List.of("local", "ssh").contains(environment)) {
             throw new UsageException("--env (" + environment + ") must be local or ssh");
         }
-        TestSpec options = TestSpec.EMPTY
-                .withOptional(TestKey.BINARY, Optional.ofNullable(binary))
-                .withOptional(TestKey.COMPOSE, Optional.ofNullable(compose))
+        TestSpec options = own.withOptional(TestKey.BINARY, Optional.ofNullable(binary))
                 .withOptional(TestKey.CALL_TIMEOUT, Optional.ofNullable(callTimeout));
-        if (compose != null && overSsh()) {
-            throw new UsageException("--compose defines the nodes; omit --env and --hosts");
+        if ((own.has(TestKey.COMPOSE) || own.has(TestKey.IMAGE)) && overSsh()) {
+            throw new UsageException("--compose and --image need containers; omit --env and --hosts");
         }
         // The adapter or its Compose file knows the size of a user's system better than any logs.
-        int size = plugins.system(name) instanceof Tunable || overSsh()
+        boolean tunable = plugins.system(name) instanceof Tunable;
+        int size = (tunable && (members.isPresent() || !own.has(TestKey.COMPOSE))) || overSsh()
                 ? members.orElse(Math.max(3, hosts.size()))
                 : new RunOptions()
                         .with(options)
@@ -146,7 +210,7 @@ final class ClusterOptions {
                 Optional.empty(),
                 plugins);
         RunConfiguration.checkHosts(plugins, plugins.environment(environment), hosts, requested.nodes());
-        if (!settings.isEmpty()) {
+        if (!settings.isEmpty() && !(tunable && requested.hasOwnCluster())) {
             // Creating the system rejects unknown settings.
             var unused = file.interpret("set", () -> requested.create(requested.defaultTimeouts()));
         }

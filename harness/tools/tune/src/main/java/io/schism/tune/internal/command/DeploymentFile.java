@@ -37,6 +37,10 @@ final class DeploymentFile {
     static final List<String> KEYS = List.of(
             "system",
             "binary",
+            "compose",
+            "from",
+            "data",
+            "image",
             "deployment",
             "current",
             "set",
@@ -59,6 +63,10 @@ final class DeploymentFile {
             "margin",
             "minimize");
 
+    /** Matches the keys that tell this file from a ConfigMap or from the values of a chart. */
+    private static final String DISTINCTIVE_KEYS =
+            KEYS.stream().filter(key -> !key.matches("data|image")).collect(Collectors.joining("|"));
+
     /** The options that override a key of another name. */
     private static final Map<String, String> REPLACED_BY =
             Map.of("zones", "--topology", "rtt", "--topology", "from-metrics", "--from-prometheus");
@@ -77,7 +85,7 @@ final class DeploymentFile {
     static boolean isNamedBy(String argument) {
         try {
             return TestFile.hasExtension(Path.of(argument))
-                    && Pattern.compile("(?m)^(?:\\{\\s*)?\"?(?:" + String.join("|", KEYS) + ")\"?:")
+                    && Pattern.compile("(?m)^(?:\\{\\s*)?\"?(?:" + DISTINCTIVE_KEYS + ")\"?:")
                             .matcher(TextFiles.read(Path.of(argument)))
                             .find();
         } catch (InputException | InvalidPathException unreadable) {
@@ -146,7 +154,8 @@ final class DeploymentFile {
             } else if (value instanceof Boolean) {
                 words.add(option + "=" + value);
             } else {
-                words.addAll(List.of(option, value instanceof String text ? text : input.text()));
+                words.addAll(List.of(
+                        option, value instanceof String || value instanceof Path ? value.toString() : input.text()));
             }
         }
         return words;
@@ -182,6 +191,8 @@ final class DeploymentFile {
                 input.oneOrMore().stream()
                         .map(item -> file.resolveSibling(item.path()))
                         .toList();
+            case "compose", "from" -> file.resolveSibling(input.path());
+            case "data" -> file.resolveSibling(input.path()).toString();
             case "current", "binary" -> {
                 Path sibling = file.resolveSibling(input.path());
                 yield Files.exists(sibling) ? sibling.toString() : input.text();

@@ -30,11 +30,13 @@ record GivenSettings(
     /**
      * Reads both options.
      *
+     * @param configured what the file of the cluster says, if it stands in for {@code --current}
      * @param check the value of {@code --check}; null without that option, and empty to check the current setting
      * @throws UsageException if a file is declined, or a check would rest on an assumed timeout
      */
     static GivenSettings read(
             @Nullable String current,
+            Optional<Configuration> configured,
             @Nullable String check,
             Optional<DeploymentProfile> known,
             TimeoutModel model,
@@ -43,13 +45,14 @@ record GivenSettings(
         TimeoutArguments.Checked argument = TimeoutArguments.check(Objects.requireNonNullElse(check, ""), model);
         Optional<Configuration> checked = argument.setting().map(text -> read("--check", text, known, model, notes));
         Optional<Configuration> running = Optional.ofNullable(current)
-                .map(text -> keys.interpret("current", () -> read("--current", text, known, model, notes)));
+                .map(text -> keys.interpret("current", () -> read("--current", text, known, model, notes)))
+                .or(() -> configured);
         if (check != null
                 && checked.or(() -> running).filter(Configuration::assumed).isPresent()) {
-            throw new UsageException(
-                    "--check needs the timeouts that " + argument.setting().orElse(String.valueOf(current))
-                            + " leaves to its chart, installer or image; pass the configuration that it generates,"
-                            + " or the timeouts");
+            throw new UsageException("--check needs the timeouts that "
+                    + argument.setting().orElse(Objects.requireNonNullElse(current, "the file"))
+                    + " leaves to its chart, installer or image; pass the configuration that it generates,"
+                    + " or the timeouts");
         }
         return new GivenSettings(running, checked, argument.session(), known);
     }

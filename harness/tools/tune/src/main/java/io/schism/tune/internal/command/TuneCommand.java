@@ -10,6 +10,7 @@ import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.core.spi.configuration.Configuration;
 import io.schism.results.spi.report.CommandLine;
+import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.store.RunStoreException;
 import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.tune.internal.Advisor;
@@ -44,9 +45,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code schism tune}: decides whether the heartbeat interval and election timeout should change. */
 @Command(
@@ -200,6 +203,11 @@ public final class TuneCommand extends Subcommand {
     @Option(names = "--json", description = "Print the result as one JSON object.")
     private boolean json;
 
+    @Spec
+    void addClusterOptions(CommandSpec command) {
+        ClusterOptions.addTo(command);
+    }
+
     @Override
     public Integer call() throws IOException {
         if (budget.isZero()) {
@@ -212,6 +220,7 @@ public final class TuneCommand extends Subcommand {
         if (file != null) {
             keys = DeploymentFile.apply(file, spec);
         }
+        cluster.read(spec);
         return execute(progress());
     }
 
@@ -327,7 +336,9 @@ public final class TuneCommand extends Subcommand {
                 .or(() -> observed.logs()
                         .filter(logs -> logs.system().equals(name))
                         .flatMap(ClusterLogs::deployment));
-        return GivenSettings.read(current, check, known, model, keys, progress());
+        Optional<Configuration> configured =
+                current == null ? cluster.configuration(plugins(), name, model, known) : Optional.empty();
+        return GivenSettings.read(current, configured, check, known, model, keys, progress());
     }
 
     /** Merges the options, the file, the servers' configuration and the observations. */
@@ -342,7 +353,10 @@ public final class TuneCommand extends Subcommand {
         Optional<Timeouts> other = given.checked().map(Configuration::timeouts);
         CurrentSetting setting = CurrentSetting.find(
                         given.current(),
-                        keys.originOf("--current"),
+                        cluster.configuredBy()
+                                .filter(key -> current == null)
+                                .map(TestKey::option)
+                                .orElseGet(() -> keys.originOf("--current")),
                         given.deployment(),
                         foreignLogs ? Observations.NONE : observed,
                         model)
