@@ -27,7 +27,7 @@ class EndpointsOptionTest {
             --system etcd --endpoints https://a:1/?token=secret | takes HOST:PORT
             --system etcd --endpoints https://root:secret@a:1   | must not contain credentials
             --system etcd --env external                        | requires --endpoints
-            --system etcd --set prefix=/a/                      | applies only to a running cluster
+            --system etcd --set prefix=/a/                      | applies only to your own cluster
             --system ratis --endpoints a:1                      | use --system etcd
             """)
     void refusesInOneLine(String arguments, String message) {

@@ -73,6 +73,7 @@ public record EnvironmentRequest(
      * @param nodes the number of those containers
      * @param image the image of the first node
      * @param variables the variables that Schism adds for the interpolation of the file
+     * @param settings the settings without which a run could not use the nodes, according to them
      * @param contentHash a hash code of the file after interpolation
      * @param instance creates a new instance of the file for each run
      */
@@ -82,6 +83,7 @@ public record EnvironmentRequest(
             int nodes,
             String image,
             Map<String, String> variables,
+            Map<String, String> settings,
             int contentHash,
             OwnEnvironment instance) {
         /** Returns the variable that holds a setting, such as {@code SCHISM_ELECTION_MS} for {@code election-ms}. */

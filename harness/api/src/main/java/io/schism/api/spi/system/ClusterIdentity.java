@@ -3,6 +3,7 @@ package io.schism.api.spi.system;
 import io.schism.api.system.DatabaseProvider;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -19,9 +20,20 @@ public interface ClusterIdentity {
      * @param id its ID within the cluster
      * @param clusterSize the number of voting members, whether or not they are running
      * @param peerPorts the ports that it advertises to its peers
+     * @param settings the settings without which a run could not use it, such as the only keys that it grants
      */
-    record Member(String cluster, String id, int clusterSize, Set<Integer> peerPorts) {}
+    record Member(String cluster, String id, int clusterSize, Set<Integer> peerPorts, Map<String, String> settings) {
+        /** Describes a server that needs no settings. */
+        public Member(String cluster, String id, int clusterSize, Set<Integer> peerPorts) {
+            this(cluster, id, clusterSize, peerPorts, Map.of());
+        }
+    }
 
-    /** Asks the server at an address, and changes nothing. Empty if it is not ready, or is not of this system. */
+    /**
+     * Asks the server at an address, and changes nothing. Empty if it is not ready, or is not of this system.
+     *
+     * @throws io.schism.checkers.UsageException if a credential is missing or wrong. The message continues a sentence
+     *     that starts with the server's name, as in {@code requires a user; set ...}.
+     */
     Optional<Member> identify(InetSocketAddress address, Duration timeout);
 }

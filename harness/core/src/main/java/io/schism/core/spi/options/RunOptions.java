@@ -6,6 +6,7 @@ import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.spi.environment.EnvironmentProvider;
 import io.schism.api.spi.image.ImageStore;
 import io.schism.api.spi.system.ComposeSettings;
+import io.schism.api.spi.system.TrialSettings;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
@@ -71,7 +72,11 @@ public final class RunOptions {
                 readCompose(environment, system),
                 Optional.ofNullable(suppliedContainers),
                 test.get(TestKey.CONFINE));
-        TestSpec requested = test.with(TestKey.SYSTEM, system.name())
+        Map<String, String> needed =
+                new TreeMap<>(containers.compose().map(Compose::settings).orElse(Map.of()));
+        needed.keySet().removeAll(test.get(TestKey.SET).keySet());
+        TestSpec requested = test.withSettings(needed)
+                .with(TestKey.SYSTEM, system.name())
                 .with(TestKey.WORKLOAD, workload.name())
                 .withDefault(TestKey.SEED, 0L);
         return new RunConfiguration(
@@ -93,11 +98,13 @@ public final class RunOptions {
                 || !(environment instanceof ImageStore.Provider reader)) {
             throw new UsageException("--compose defines the nodes and their images; omit --env, --image and --binary");
         }
+        Map<String, String> given = new TreeMap<>(test.get(TestKey.SET));
+        given.replaceAll((name, value) -> Secrets.reveal(value));
         Path file = Path.of(test.get(TestKey.COMPOSE));
         Compose compose = reader.readCompose(
                 file,
                 test.get(TestKey.COMPOSE_NODES),
-                system,
+                system instanceof TrialSettings early ? early.forTrial(given) : system,
                 test.find(TestKey.HELPER_IMAGE),
                 composeVariables(system),
                 system instanceof ComposeSettings settings ? settings.serverOptions(test.get(TestKey.SET)) : List.of());

@@ -83,6 +83,11 @@ final class ComposeProject implements UserContainers {
                 model.containers(ports.keySet()),
                 model.image(ports.keySet().iterator().next()),
                 variables,
+                selection
+                        .observation(new Replica(ports.keySet().iterator().next(), 1))
+                        .identity()
+                        .map(identity -> identity.member().settings())
+                        .orElse(Map.of()),
                 selection.model().isolated(Map.of(), "").hashCode(),
                 request -> createEnvironment(selection, options, request));
     }

@@ -3,6 +3,7 @@ package io.schism.docker.internal;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.InspectContainerResponse.ContainerState;
 import io.schism.api.spi.system.ClusterIdentity;
+import io.schism.checkers.UsageException;
 import io.schism.docker.internal.TrialStartResult.Connection;
 import io.schism.docker.internal.TrialStartResult.Identity;
 import io.schism.docker.internal.TrialStartResult.Replica;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +39,9 @@ final class ContainerObserver implements AutoCloseable {
 
     private final Map<Replica, Set<Connection>> connections = new HashMap<>();
     private final Map<Replica, Identity> identities = new HashMap<>();
+
+    /** The last refusal of each port, the likeliest port first. */
+    private final Map<Replica, Map<Integer, String>> refusals = new HashMap<>();
 
     private record Asker(ClusterIdentity system, Sidecar clients, PortForwarder tunnel) {}
 
@@ -94,7 +99,11 @@ final class ContainerObserver implements AutoCloseable {
                     sockets.listening(),
                     Set.copyOf(opened),
                     Optional.ofNullable(identities.get(replica)),
-                    DataFinder.NOTHING));
+                    DataFinder.NOTHING,
+                    identities.containsKey(replica)
+                            ? Optional.empty()
+                            : refusals.getOrDefault(replica, Map.of()).values().stream()
+                                    .findFirst()));
         });
         return seen;
     }
@@ -113,11 +122,17 @@ final class ContainerObserver implements AutoCloseable {
         helpers.addresses(container).entrySet().stream().findFirst().ifPresent(network -> {
             helpers.join(through.clients.sidecarId(), Set.of(network.getKey()));
             through.tunnel.route(node(replica), network.getValue());
-            through.system
-                    .identify(through.tunnel.address(node(replica), port), ASK_TIMEOUT)
-                    // A server may also respond on its peer port.
-                    .filter(member -> !member.peerPorts().contains(port))
-                    .ifPresent(member -> identities.put(replica, new Identity(port, member)));
+            try {
+                through.system
+                        .identify(through.tunnel.address(node(replica), port), ASK_TIMEOUT)
+                        // A server may also respond on its peer port.
+                        .filter(member -> !member.peerPorts().contains(port))
+                        .ifPresent(member -> identities.put(replica, new Identity(port, member)));
+            } catch (UsageException e) {
+                // A service may have yet to create the user, and another port may admit it.
+                refusals.computeIfAbsent(replica, any -> new LinkedHashMap<>())
+                        .put(port, String.valueOf(e.getMessage()));
+            }
         });
     }
 

@@ -219,6 +219,15 @@ final class NodeSelection {
         if (seen.stream().anyMatch(container -> container.running() && isAwaited(container))) {
             return false;
         }
+        List<TrialStartResult> unidentified = containersOf(expected, seen).stream()
+                .filter(container -> askable
+                        && isCandidate(container)
+                        && container.identity().isEmpty())
+                .toList();
+        if (!unidentified.isEmpty()) {
+            return unidentified.stream()
+                    .allMatch(container -> container.refusal().isPresent());
+        }
         List<List<TrialStartResult>> clusters = clusters(seen);
         if (clusters.isEmpty()) {
             return seen.stream().noneMatch(container -> container.running() && hasExpectedImage(container.service()));
@@ -365,6 +374,7 @@ final class NodeSelection {
      */
     Result decide(List<TrialStartResult> seen, Function<Replica, String> logs) {
         requireExpected();
+        requireAdmission(seen);
         List<List<TrialStartResult>> clusters = clusters(seen);
         List<TrialStartResult> starting = starting(seen);
         if (!clusters.isEmpty() && !starting.isEmpty()) {
@@ -435,6 +445,27 @@ final class NodeSelection {
                 Collections.unmodifiableSet(new TreeSet<>(jobs)),
                 seen,
                 List.copyOf(notes));
+    }
+
+    /** Throws if a server refuses the credentials, unless it is outside of a complete cluster that accepts them. */
+    private void requireAdmission(List<TrialStartResult> seen) {
+        boolean complete = named.isEmpty()
+                && clusters(seen).stream()
+                        .limit(1)
+                        .anyMatch(cluster -> declaredSize(cluster) > 0
+                                && cluster.size()
+                                        >= Math.max(
+                                                declaredSize(cluster),
+                                                seen.stream()
+                                                        .filter(container -> container
+                                                                .refusal()
+                                                                .isPresent())
+                                                        .count()));
+        for (TrialStartResult container : containersOf(expected, seen)) {
+            container
+                    .refusal()
+                    .ifPresent(reason -> model.refuseIf(!complete, "service " + container.service() + " " + reason));
+        }
     }
 
     /** The checkers assume an empty cluster. A copied file is data if the node changes it, or stores data beside it. */

@@ -11,6 +11,7 @@ import java.util.Set;
  * @param listening the TCP ports on which other containers can reach it
  * @param connections the connections that it has opened to other containers so far
  * @param identity its response to {@link io.schism.api.spi.system.ClusterIdentity}, if it has given one
+ * @param refusal why it has not given one, if the cause is a missing or wrong credential
  */
 record TrialStartResult(
         Replica replica,
@@ -18,7 +19,18 @@ record TrialStartResult(
         Set<Integer> listening,
         Set<Connection> connections,
         Optional<Identity> identity,
-        DataFinder data) {
+        DataFinder data,
+        Optional<String> refusal) {
+    TrialStartResult(
+            Replica replica,
+            boolean running,
+            Set<Integer> listening,
+            Set<Connection> connections,
+            Optional<Identity> identity,
+            DataFinder data) {
+        this(replica, running, listening, connections, identity, data, Optional.empty());
+    }
+
     /** One container of a service. Numbers start at 1. */
     record Replica(String service, int number) {}
 
@@ -43,6 +55,6 @@ record TrialStartResult(
     }
 
     TrialStartResult withData(DataFinder found) {
-        return new TrialStartResult(replica, running, listening, connections, identity, found);
+        return new TrialStartResult(replica, running, listening, connections, identity, found, refusal);
     }
 }

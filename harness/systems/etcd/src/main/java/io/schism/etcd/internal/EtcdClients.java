@@ -9,13 +9,16 @@ import io.schism.api.spi.system.Settings;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.CompositeSession;
 import io.schism.checkers.Guarantee;
+import io.schism.checkers.history.ExemptionRule;
 import io.schism.etcd.internal.admin.EtcdReplica;
 import io.schism.etcd.internal.external.ExternalEtcd;
 import io.schism.etcd.internal.external.Sandbox;
 import io.schism.etcd.internal.external.SharedHistory;
 import io.schism.etcd.internal.jetcd.ReleasedJetcd;
+import io.schism.etcd.internal.security.ContainerTls;
 import io.schism.etcd.internal.security.EtcdAuth;
 import io.schism.etcd.internal.security.EtcdCertificates;
+import io.schism.etcd.internal.security.UserAccess;
 import io.schism.etcd.spi.client.EarlyWatchEvents;
 import io.schism.etcd.spi.client.EtcdErrors;
 import io.schism.etcd.spi.client.EtcdLeases;
@@ -36,6 +39,7 @@ import io.schism.workloads.client.RevisionedStore.Feature;
 import io.schism.workloads.client.RevisionedStore.StreamingStore;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.Transactions;
+import io.schism.workloads.spi.client.Replica;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,6 +53,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import shaded.schism.io.etcd.jetcd.api.StatusResponse;
 import shaded.schism.io.grpc.ClientInterceptor;
 
@@ -56,6 +61,9 @@ import shaded.schism.io.grpc.ClientInterceptor;
  * Opens the connections to an {@link EtcdSystem}, and decides which features its clients use. Thread-safe once probed.
  */
 final class EtcdClients {
+    private static final ExemptionRule NEEDS_ROOT =
+            new ExemptionRule("needs-root", "the run keeps to one prefix, and this needs a user with etcd's root role");
+
     private final Settings settings;
 
     /** The oldest version that any member may run during this run. */
@@ -64,7 +72,10 @@ final class EtcdClients {
     private final Optional<EtcdCertificates> certificates;
     private final Optional<EtcdAuth> auth;
     private final Optional<GrpcProxies> proxies;
-    private final boolean configuredByUser;
+    /** The user's credentials, if the user has configured the members. */
+    private final Optional<UserAccess> user;
+
+    private final Optional<UserCluster> userCluster;
 
     /** Whether no proxy can be in front of a member. A user's node may be one. */
     private final boolean direct;
@@ -88,14 +99,15 @@ final class EtcdClients {
             Optional<EtcdCertificates> certificates,
             Optional<EtcdAuth> auth,
             Optional<GrpcProxies> proxies,
-            boolean configuredByUser) {
+            Optional<UserAccess> user) {
         this.settings = settings;
         this.oldest = Collections.min(versions);
         this.certificates = certificates;
         this.auth = auth;
         this.proxies = proxies;
-        this.configuredByUser = configuredByUser;
-        this.direct = proxies.isEmpty() && !configuredByUser;
+        this.user = user;
+        this.userCluster = user.map(UserCluster::new);
+        this.direct = proxies.isEmpty() && user.isEmpty();
         this.jetcd = Optional.of(settings.get(EtcdSettings.CLIENT))
                 .filter(client -> client != Client.PINNED)
                 .map(ReleasedJetcd::new);
@@ -107,6 +119,19 @@ final class EtcdClients {
     /** Returns the jetcd release that the settings select, if any. */
     Optional<ReleasedJetcd> jetcd() {
         return jetcd;
+    }
+
+    Optional<UserAccess> user() {
+        return user;
+    }
+
+    Optional<UserCluster> userCluster() {
+        return userCluster;
+    }
+
+    /** Returns whether the run keeps to the user's prefix, and sends nothing that needs the root role. */
+    boolean confined() {
+        return user.flatMap(UserAccess::prefix).isPresent();
     }
 
     /** Adds the counts of retried administrative requests and early watch events to the verdict of a run. */
@@ -136,10 +161,7 @@ final class EtcdClients {
         Duration deadline = context.timeout();
         Optional<Sandbox> confined = sandbox.filter(any -> context.workload().isPresent());
         if (confined.isPresent()) {
-            return ExternalEtcd.sharedSession(
-                    PinnedChannel.open(address, deadline, EtcdErrors::kindOf, Optional.empty(), confined.get()),
-                    settings,
-                    checkedIssues);
+            return ExternalEtcd.sharedSession(channel(address, deadline, confined.get()), settings, checkedIssues);
         }
         PinnedChannel channel = channel(address, deadline);
         boolean serializable = settings.get(EtcdSettings.READ) == Read.SERIALIZABLE;
@@ -156,7 +178,9 @@ final class EtcdClients {
                 new EtcdReplica(
                         channel,
                         address,
-                        certificates.map(EtcdCertificates::socketFactory),
+                        user.flatMap(access -> access.tls(address))
+                                .map(ContainerTls::sockets)
+                                .or(() -> certificates.map(EtcdCertificates::socketFactory)),
                         status -> statuses.accept(status, channel))));
         if (oldest.atLeast(3, 7) && !missing.contains(OptionalApi.RANGE_STREAM)) {
             abilities.add(new RangeStream(channel, store));
@@ -169,7 +193,7 @@ final class EtcdClients {
     }
 
     Set<Feature> storeFeatures() {
-        if (sandbox.isPresent()) {
+        if (sandbox.isPresent() || confined()) {
             return ExternalEtcd.sharedFeatures(checkedIssues);
         }
         Set<Feature> features = EnumSet.allOf(Feature.class);
@@ -187,8 +211,11 @@ final class EtcdClients {
             return Set.of(KeyValue.class, Transactions.class);
         }
         Set<Class<?>> abilities = new HashSet<>(EtcdStore.CAPABILITIES);
-        if (oldest.atLeast(3, 7) && sandbox.isEmpty()) {
+        if (oldest.atLeast(3, 7) && sandbox.isEmpty() && !confined()) {
             abilities.add(StreamingStore.class);
+        }
+        if (confined()) {
+            abilities.remove(Replica.class);
         }
         return OptionalApi.without(missing, abilities);
     }
@@ -196,14 +223,18 @@ final class EtcdClients {
     /** Finds out what the server lacks, and returns the guarantees that the workload will not test. */
     List<Guarantee> probe(ClientContext context) {
         try (PinnedChannel channel = channel(clientAddress(context), context.timeout())) {
-            if (configuredByUser) {
-                confineIfUsed(context.workload().orElse(""), EtcdMembers.revision(channel));
-            }
+            userCluster.ifPresent(cluster -> confineIfUsed(context.workload().orElse(""), cluster.revision(channel)));
             missing = OptionalApi.missing(
-                    partsToProbe(context.workload().orElse(""), proxies.isPresent()), channel, "probe");
+                    partsToProbe(context.workload().orElse(""), proxies.isPresent()),
+                    channel,
+                    user.flatMap(UserAccess::prefix).orElse("") + "probe");
         }
         List<Guarantee> notTested = new ArrayList<>(OptionalApi.notTested(missing));
         notTested.addAll(EtcdIssue.avoided(context.workload().orElse(""), checkedIssues));
+        if (confined()) {
+            Stream.of("replica-comparison", "compaction")
+                    .forEach(id -> notTested.add(Guarantee.skipped(id, NEEDS_ROOT)));
+        }
         if (missing.contains(OptionalApi.PROGRESS)) {
             checkedIssues.remove(EtcdIssue.PROGRESS);
         }
@@ -212,7 +243,7 @@ final class EtcdClients {
 
     /** Checkers expect a new store, but earlier tests of a class may have written to its cluster. */
     private void confineIfUsed(String workload, long revision) {
-        if (revision == 1 || workload.equals("none")) {
+        if ((revision == 1 && !confined()) || workload.equals("none")) {
             return;
         }
         if (jetcd.isPresent() || !ExternalEtcd.WORKLOADS.contains(workload)) {
@@ -221,7 +252,10 @@ final class EtcdClients {
                     + String.join(", ", ExternalEtcd.WORKLOADS));
         }
         long offset = EtcdStore.REPLAYED_WORKLOADS.contains(workload) ? revision - 1 : 0;
-        sandbox = Optional.of(new Sandbox("/schism/" + UUID.randomUUID() + "/", offset, Double.POSITIVE_INFINITY));
+        sandbox = Optional.of(new Sandbox(
+                user.flatMap(UserAccess::prefix).orElse("/schism/") + UUID.randomUUID() + "/",
+                offset,
+                Double.POSITIVE_INFINITY));
     }
 
     /** Returns the parts to probe. etcd itself answers progress requests, so only a proxy's silence excuses them. */
@@ -249,12 +283,15 @@ final class EtcdClients {
                         new EtcdMembers.ReadQuorumFinder()));
     }
 
-    PinnedChannel channel(InetSocketAddress address, Duration deadline) {
+    PinnedChannel channel(InetSocketAddress address, Duration deadline, ClientInterceptor... outer) {
+        if (user.isPresent()) {
+            return user.get().open(address, deadline, outer);
+        }
         return PinnedChannel.open(
                 address,
                 deadline,
                 EtcdErrors::kindOf,
                 certificates.map(EtcdCertificates::clientContext),
-                auth.stream().toArray(ClientInterceptor[]::new));
+                Stream.concat(auth.stream(), Stream.of(outer)).toArray(ClientInterceptor[]::new));
     }
 }

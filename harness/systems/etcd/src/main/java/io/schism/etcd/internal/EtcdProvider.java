@@ -10,6 +10,7 @@ import io.schism.api.spi.system.Attachable;
 import io.schism.api.spi.system.ClusterIdentity;
 import io.schism.api.spi.system.ComposeSettings;
 import io.schism.api.spi.system.Documented;
+import io.schism.api.spi.system.TrialSettings;
 import io.schism.api.spi.system.VariedSettings;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.BuildFiles;
@@ -30,6 +31,7 @@ import io.schism.etcd.internal.bugs.SerializableReads;
 import io.schism.etcd.internal.external.ExternalEtcd;
 import io.schism.etcd.internal.release.EtcdRelease;
 import io.schism.etcd.internal.release.EtcdReleases;
+import io.schism.etcd.internal.security.UserAccess;
 import io.schism.etcd.spi.server.EtcdBuild;
 import io.schism.etcd.spi.server.EtcdBuilds;
 import io.schism.etcd.spi.server.EtcdVersion;
@@ -68,6 +70,7 @@ public final class EtcdProvider
                 Attachable,
                 ClusterIdentity,
                 ComposeSettings,
+                TrialSettings,
                 Tunable,
                 Documented,
                 TestDefaults,
@@ -78,6 +81,22 @@ public final class EtcdProvider
                 LogFormat {
     /** The port that IANA has assigned to etcd's clients. */
     public static final int CLIENT_PORT = 2379;
+
+    /** The environment variables, of which {@code ETCDCTL_*} hold the credentials for the user's own members. */
+    private final Map<String, String> variables;
+
+    /** The prefix with which {@link #identify} checks the user's permissions. */
+    private final Optional<String> prefix;
+
+    /** Creates a provider with the credentials of this process. */
+    public EtcdProvider() {
+        this(System.getenv(), Optional.empty());
+    }
+
+    private EtcdProvider(Map<String, String> variables, Optional<String> prefix) {
+        this.variables = variables;
+        this.prefix = prefix;
+    }
 
     @Override
     public LogLine parseLine(String line) {
@@ -202,7 +221,7 @@ public final class EtcdProvider
         var settings = EtcdSettings.of(options.settings());
         if (options.settings().containsKey(EtcdSettings.PREFIX.name())) {
             throw new UsageException(
-                    "the setting prefix applies only to a running cluster; add --endpoints or omit it");
+                    "the setting prefix applies only to your own cluster; add --endpoints or --compose, or omit it");
         }
         if (!settings.text(EtcdSettings.WAL_SEGMENT_BYTES).equals(EtcdSettings.WAL_SEGMENT_BYTES.defaultValue())) {
             throw new UsageException("the setting wal-segment-bytes needs lock-step; remove it, or use schism explore");
@@ -234,19 +253,30 @@ public final class EtcdProvider
     }
 
     @Override
+    public EtcdProvider forTrial(Map<String, String> settings) {
+        EtcdSettings.requireOnly(ComposeTimeouts.allowedSettings(settings), settings);
+        var unused = EtcdSettings.of(settings);
+        return new EtcdProvider(variables, Optional.ofNullable(settings.get(EtcdSettings.PREFIX.name())));
+    }
+
+    @Override
     public Database createForCompose(SystemOptions options) {
-        EtcdSettings.requireOnly(ComposeTimeouts.allowedSettings(options.settings()), options);
-        return EtcdSystem.configuredByUser(EtcdRelease.of(options), EtcdSettings.of(options.settings()));
+        UserAccess access = forTrial(options.settings()).access();
+        return EtcdSystem.configuredByUser(EtcdRelease.of(options), EtcdSettings.of(options.settings()), access);
+    }
+
+    private UserAccess access() {
+        return new UserAccess(variables, prefix);
     }
 
     @Override
     public Optional<Member> identify(InetSocketAddress address, Duration timeout) {
-        return UserMember.identify(address, timeout);
+        return UserMember.identify(access(), address, timeout);
     }
 
     @Override
     public Database attach(SystemOptions options, List<Endpoint> endpoints, double rate) {
-        return ExternalEtcd.attach(options, endpoints, rate, System.getenv());
+        return ExternalEtcd.attach(options, endpoints, rate, variables);
     }
 
     /**

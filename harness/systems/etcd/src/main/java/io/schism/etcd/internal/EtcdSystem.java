@@ -45,6 +45,7 @@ import io.schism.etcd.internal.operator.OperatorCheck;
 import io.schism.etcd.internal.release.EtcdRelease;
 import io.schism.etcd.internal.security.EtcdAuth;
 import io.schism.etcd.internal.security.EtcdCertificates;
+import io.schism.etcd.internal.security.UserAccess;
 import io.schism.etcd.spi.client.EtcdMembers;
 import io.schism.etcd.spi.server.EtcdVersion;
 import io.schism.etcd.spi.settings.EtcdFlags;
@@ -140,11 +141,11 @@ public final class EtcdSystem
      * and the upgrade target.
      */
     EtcdSystem(EtcdRelease release, Settings settings, boolean versionsChange) {
-        this(release, settings, versionsChange, false);
+        this(release, settings, versionsChange, Optional.empty());
     }
 
-    private EtcdSystem(EtcdRelease release, Settings settings, boolean versionsChange, boolean configuredByUser) {
-        this.configuredByUser = configuredByUser;
+    private EtcdSystem(EtcdRelease release, Settings settings, boolean versionsChange, Optional<UserAccess> user) {
+        this.configuredByUser = user.isPresent();
         this.release = release;
         this.settings = settings;
         this.certificates = EtcdCertificates.of(settings);
@@ -164,17 +165,12 @@ public final class EtcdSystem
         this.oldest = versions.get(0);
         this.newest = versions.get(versions.size() - 1);
         this.clients = new EtcdClients(
-                settings,
-                versions,
-                certificates.filter(EtcdCertificates::secureClients),
-                auth,
-                proxies,
-                configuredByUser);
+                settings, versions, certificates.filter(EtcdCertificates::secureClients), auth, proxies, user);
     }
 
     /** Creates a system whose members' flags Schism does not choose, so that its description claims none. */
-    static EtcdSystem configuredByUser(EtcdRelease release, Settings settings) {
-        return new EtcdSystem(release, settings, false, true);
+    static EtcdSystem configuredByUser(EtcdRelease release, Settings settings, UserAccess user) {
+        return new EtcdSystem(release, settings, false, Optional.of(user));
     }
 
     @Override
@@ -310,6 +306,9 @@ public final class EtcdSystem
 
     @Override
     public Optional<Node> leader(Environment environment, Duration deadline) {
+        if (clients.user().filter(user -> !user.showsStatus()).isPresent()) {
+            return clients.userCluster().orElseThrow().leader(environment, deadline);
+        }
         OperatorClient<PinnedChannel> operator = clients.operator(environment);
         return NodePoll.leader(
                 environment.nodes(), node -> operator.query(node, deadline, EtcdMembers::status), this::leaders);
@@ -346,6 +345,9 @@ public final class EtcdSystem
     /** Checks health like etcd's {@code /health} endpoint: with a linearizable read of a key that need not exist. */
     @Override
     public boolean ready(ClientContext context) {
+        if (configuredByUser) {
+            return clients.userCluster().orElseThrow().ready(context);
+        }
         var unused =
                 clients.operator(context.environment()).send(context.node(), context.timeout(), EtcdMembers::revision);
         return proxies.map(all -> all.ready(context, logs)).orElse(true);
@@ -353,7 +355,8 @@ public final class EtcdSystem
 
     @Override
     public Optional<String> fatalError(Node node) {
-        return proxies.flatMap(all -> all.fatalError(node));
+        return proxies.flatMap(all -> all.fatalError(node))
+                .or(() -> clients.userCluster().flatMap(cluster -> cluster.refusal(node)));
     }
 
     @Override
@@ -405,7 +408,7 @@ public final class EtcdSystem
 
     @Override
     public AdminControl admin(Environment environment) {
-        return new EtcdMaintenance(clients.operator(environment), electionTimeout());
+        return new EtcdMaintenance(clients.operator(environment), electionTimeout(), clients::confined);
     }
 
     @Override

@@ -2,8 +2,9 @@ package io.schism.etcd.internal;
 
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.spi.system.ClusterIdentity;
-import io.schism.etcd.spi.client.EtcdErrors;
+import io.schism.etcd.internal.security.UserAccess;
 import io.schism.etcd.spi.client.EtcdMembers;
+import io.schism.etcd.spi.settings.EtcdSettings;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.workloads.client.StoreException;
 import java.io.IOException;
@@ -15,17 +16,21 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import shaded.schism.io.etcd.jetcd.api.ClusterGrpc;
 import shaded.schism.io.etcd.jetcd.api.Member;
+import shaded.schism.io.etcd.jetcd.api.MemberListRequest;
+import shaded.schism.io.etcd.jetcd.api.MemberListResponse;
 import shaded.schism.io.etcd.jetcd.api.ResponseHeader;
 
 /** Reads the configuration of a member that the user has defined, from its container, its API and its log. */
 final class UserMember {
-    private static final Pattern PLAIN_URL = Pattern.compile("http://.+:(\\d{1,5})/?");
+    private static final Pattern PEER_URL = Pattern.compile("https?://.+:(\\d{1,5})/?");
 
     /** The first form is zap's, the second that of capnslog in 3.4. */
     private static final Pattern ELECTION_TIMEOUT =
@@ -34,10 +39,14 @@ final class UserMember {
     private UserMember() {}
 
     /** Implements {@link ClusterIdentity#identify}. */
-    static Optional<ClusterIdentity.Member> identify(InetSocketAddress address, Duration timeout) {
-        try (PinnedChannel channel = PinnedChannel.open(address, timeout, EtcdErrors::kindOf)) {
-            ResponseHeader header = EtcdMembers.status(channel).getHeader();
-            List<Member> members = EtcdMembers.list(channel);
+    static Optional<ClusterIdentity.Member> identify(UserAccess access, InetSocketAddress address, Duration timeout) {
+        try (PinnedChannel channel = enter(access, address, timeout)) {
+            MemberListResponse list =
+                    channel.call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance());
+            // A proxy answers MemberList itself, but forwards Status.
+            ResponseHeader header =
+                    access.showsStatus() ? EtcdMembers.status(channel).getHeader() : list.getHeader();
+            List<Member> members = list.getMembersList();
             return Optional.of(new ClusterIdentity.Member(
                     Long.toHexString(header.getClusterId()),
                     Long.toHexString(header.getMemberId()),
@@ -47,13 +56,21 @@ final class UserMember {
                     members.stream()
                             .filter(member -> member.getID() == header.getMemberId())
                             .flatMap(member -> member.getPeerURLsList().stream())
-                            .map(PLAIN_URL::matcher)
+                            .map(PEER_URL::matcher)
                             .filter(Matcher::matches)
                             .map(url -> Integer.valueOf(url.group(1)))
-                            .collect(Collectors.toSet())));
+                            .collect(Collectors.toSet()),
+                    access.prefix()
+                            .map(prefix -> Map.of(EtcdSettings.PREFIX.name(), prefix))
+                            .orElse(Map.of())));
         } catch (StoreException notReady) {
             return Optional.empty();
         }
+    }
+
+    private static PinnedChannel enter(UserAccess access, InetSocketAddress address, Duration timeout) {
+        access.enter(address);
+        return access.open(address, timeout);
     }
 
     /** Returns empty if a script or a file may name the directory. */

@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import shaded.schism.io.etcd.jetcd.api.ClusterGrpc;
 import shaded.schism.io.etcd.jetcd.api.CompactionRequest;
@@ -52,14 +53,25 @@ public final class EtcdMaintenance implements AdminControl {
      */
     private final Duration abandonTimeout;
 
-    public EtcdMaintenance(OperatorClient<PinnedChannel> operator, Duration electionTimeout) {
+    private final BooleanSupplier confined;
+
+    /** Creates the control; {@code confined} tells whether the run keeps to a prefix, and so lacks the root role. */
+    public EtcdMaintenance(OperatorClient<PinnedChannel> operator, Duration electionTimeout, BooleanSupplier confined) {
+        this.confined = confined;
         this.operator = operator;
         this.abandonTimeout = electionTimeout.multipliedBy(3).plusSeconds(1);
     }
 
     @Override
     public Optional<String> unsupportedReason(Action action) {
-        return Optional.empty();
+        return transferUnsupportedReason();
+    }
+
+    @Override
+    public Optional<String> transferUnsupportedReason() {
+        return confined.getAsBoolean()
+                ? Optional.of("it needs etcd's root role; name such a user in ETCDCTL_*, and set no prefix")
+                : Optional.empty();
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
 import io.schism.workloads.spi.client.Replica;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +40,14 @@ public final class EtcdReplica implements Replica {
         this.channel = channel;
         this.address = address;
         this.socketFactory = socketFactory;
+    }
+
+    /** Returns the term in which a member considers itself the leader, if it does. Needs no user. */
+    public static Optional<Long> termLed(
+            InetSocketAddress address, Optional<SSLSocketFactory> socketFactory, Duration timeout) {
+        return EtcdRaftStatus.of(address, socketFactory, timeout)
+                .filter(EtcdRaftStatus::isLeader)
+                .map(EtcdRaftStatus::term);
     }
 
     /** Reads Status before the Raft state, so that the applied index cannot exceed the commit index. */

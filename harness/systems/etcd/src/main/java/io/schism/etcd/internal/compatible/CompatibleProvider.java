@@ -2,6 +2,7 @@ package io.schism.etcd.internal.compatible;
 
 import io.schism.api.environment.ContainerImages;
 import io.schism.api.spi.system.Documented;
+import io.schism.api.spi.system.TrialSettings;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
@@ -18,7 +19,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /** The defaults that all servers other than etcd share: one node, the {@code store} workload, kills and pauses. */
-abstract class CompatibleProvider implements DatabaseProvider, Documented, TestDefaults, Binaries {
+abstract class CompatibleProvider implements DatabaseProvider, TrialSettings, Documented, TestDefaults, Binaries {
     @Override
     public Set<Class<?>> defaultCapabilities() {
         return CompatibleServer.possibleCapabilities();
@@ -64,8 +65,14 @@ abstract class CompatibleProvider implements DatabaseProvider, Documented, TestD
     }
 
     @Override
+    public DatabaseProvider forTrial(Map<String, String> settings) {
+        EtcdSettings.requireOnly(List.of(), settings);
+        return this;
+    }
+
+    @Override
     public Database createForCompose(SystemOptions options) {
-        EtcdSettings.requireOnly(List.of(), options);
+        EtcdSettings.requireOnly(List.of(), options.settings());
         String image = options.image().orElseThrow();
         Map<String, String> description = new LinkedHashMap<>();
         description.put("software", name());

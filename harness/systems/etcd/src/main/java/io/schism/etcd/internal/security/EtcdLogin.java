@@ -60,6 +60,11 @@ public final class EtcdLogin implements ClientInterceptor {
                         .build());
     }
 
+    /** Returns the name of the user, if there is one. */
+    Optional<String> user() {
+        return user.map(AuthenticateRequest::getName);
+    }
+
     /**
      * Obtains the first token. Does nothing if there is no user, or if the cluster does not use authentication.
      *

@@ -1,7 +1,6 @@
 package io.schism.etcd.spi.settings;
 
 import io.schism.api.spi.system.Settings;
-import io.schism.api.system.SystemOptions;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.Parameter;
 import java.time.Duration;
@@ -122,7 +121,8 @@ public final class EtcdSettings {
     public static final Parameter<String> PREFIX = Parameter.text(
             "prefix",
             "/schism/",
-            "With `--endpoints`: the key prefix under which each run creates a random prefix of its own.");
+            "With `--endpoints` or `--compose`: the key prefix under which each run creates a random prefix of its own."
+                    + " With `--compose`, a user without the root role gets one from its grants by default.");
 
     public static final List<Parameter<?>> ALL = List.of(
             READ,
@@ -152,16 +152,19 @@ public final class EtcdSettings {
      * members do not log theirs.
      */
     public static final List<String> OF_CLIENTS =
-            List.of(READ.name(), CLIENT.name(), KNOWN_BUGS.name(), ELECTION_TIMEOUT.name());
+            List.of(READ.name(), CLIENT.name(), KNOWN_BUGS.name(), ELECTION_TIMEOUT.name(), PREFIX.name());
 
     private EtcdSettings() {}
 
     /** Rejects the settings that have no effect on the servers of a Compose file. */
-    public static void requireOnly(List<String> allowed, SystemOptions options) {
-        for (String name : options.settings().keySet()) {
+    public static void requireOnly(List<String> allowed, Map<String, String> settings) {
+        for (String name : settings.keySet()) {
             if (!allowed.contains(name)) {
                 throw new UsageException("the setting " + name
-                        + " has no effect with --compose or your own containers; configure the servers there");
+                        + " has no effect with --compose or your own containers, which configure the servers; omit it"
+                        + (name.equals(TLS.name()) || name.equals(AUTH.name())
+                                ? ", and set ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY or ETCDCTL_USER as for etcdctl"
+                                : ", and configure the servers there"));
             }
         }
     }
