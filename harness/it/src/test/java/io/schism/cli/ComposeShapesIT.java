@@ -12,6 +12,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the files in {@code src/test/compose}, which have the shapes of published Compose files, without any hint. */
 @Timeout(300)
@@ -76,6 +78,28 @@ class ComposeShapesIT {
             assertThat(mount.toFile().list()).containsExactly("file");
             assertThat(Files.readString(mount.resolve("file"))).isEqualTo("original\n");
         }
+    }
+
+    @Test
+    void runsSetUpServicesAndKeepsTheDisks() throws Exception {
+        ForkedJvm.Result result = test("set-up.yaml");
+
+        assertThat(result.output())
+                .contains(NODES, "before the workload starts: prepare, seed")
+                .doesNotContain("not available", "another service");
+        assertThat(result.exit()).as(result.output()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "failing-set-up.yaml, set-up service users exits with status 1 (Error: etcdserver: user name not found)",
+        "crash-loop.yaml, service c exits with status 2 (flag provided but not defined: -misspelled)"
+    })
+    void refusesClusterThatCannotWorkInOneLine(String file, String cause) throws Exception {
+        ForkedJvm.Result result = test(file);
+
+        assertThat(result.output()).contains(cause).hasLineCount(1);
+        assertThat(result.exit()).isEqualTo(70);
     }
 
     /** The other tests are its control: their members sync. */

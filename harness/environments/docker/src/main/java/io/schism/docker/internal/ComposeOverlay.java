@@ -4,11 +4,12 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
 import shaded.schism.com.fasterxml.jackson.databind.node.ArrayNode;
 import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
-/** Adds Schism's side to an {@linkplain ComposeModel#isolated isolated} Compose project. Not thread-safe. */
+/** Adds Schism's side to an {@linkplain ComposeIsolation#isolated isolated} Compose project. Not thread-safe. */
 final class ComposeOverlay {
     /** The settings that belong to a network namespace. */
     private static final List<String> OF_NETWORK =
@@ -71,7 +72,9 @@ final class ComposeOverlay {
                 .ifPresent(mount -> {
                     String volume = mount.path("source").asText();
                     Path inside = target(mount).relativize(data);
-                    List<String> writers = earlier.stream()
+                    // The job that prepares a scratch volume has its name.
+                    List<String> writers = Stream.concat(earlier.stream(), Stream.of(volume))
+                            .distinct()
                             .filter(job -> !targets(job, volume).isEmpty())
                             .toList();
                     if (!writers.isEmpty()) {

@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
-/** Starts an {@linkplain ComposeModel#isolated isolated} instance of a Compose file with the user's Compose. */
+/** Starts an {@linkplain ComposeIsolation#isolated isolated} instance of a Compose file with the user's Compose. */
 final class ComposeProject implements UserContainers {
     /** One container of a service. */
     private record Instance(Replica replica, OptionalInt clientPort) {}
@@ -72,8 +72,12 @@ final class ComposeProject implements UserContainers {
             Optional<String> helperImage,
             Map<String, String> variables,
             List<ServerOption> options) {
-        ComposeModel model = read(file, named, system, variables);
-        NodeSelection.Result selection = TrialStart.select(model, named, system, helperImage);
+        ComposeNetworks networks = ComposeNetworks.of(
+                read(file, named, system, variables),
+                () -> ComposeNetworks.inUse(DockerEngine.connect().client()));
+        ComposeModel model = networks.model();
+        NodeSelection.Result selection =
+                TrialStart.select(model, named, system, helperImage).withNotes(networks.notes());
         Map<String, Integer> ports = selection.ports();
         return new Compose(
                 file.toAbsolutePath().normalize(),
@@ -88,7 +92,7 @@ final class ComposeProject implements UserContainers {
                         .identity()
                         .map(identity -> identity.member().settings())
                         .orElse(Map.of()),
-                selection.model().isolated(Map.of(), "").hashCode(),
+                new ComposeIsolation(selection.model()).isolated(Map.of(), "").hashCode(),
                 request -> createEnvironment(selection, options, request));
     }
 
@@ -106,7 +110,7 @@ final class ComposeProject implements UserContainers {
         DockerEngine engine = DockerEngine.connect();
         String reservation = "reserved-" + UUID.randomUUID().toString().substring(0, 8);
         try {
-            selection.model().subnets().forEach(subnet -> reserve(engine.client(), reservation, subnet));
+            ComposeNetworks.subnets(selection.model()).forEach(subnet -> reserve(engine.client(), reservation, subnet));
             return AttachedEnvironment.create(
                     engine, request, new ComposeProject(selection, options, request.nodes(), request.progress()));
         } finally {
@@ -176,11 +180,12 @@ final class ComposeProject implements UserContainers {
 
     @Override
     public Optional<String> diskUnsupportedReason(Node node, String directory) {
-        if (model.hasCopiedFiles(service(node), directory)) {
+        if (new ComposeMounts(model).hasCopiedFiles(service(node), directory)) {
             return Optional.of("a disk would hide the files that " + node + " mounts at " + directory
                     + "; keep its data in an empty directory or a named volume");
         }
-        return model.otherUserOf(
+        return new ComposeMounts(model)
+                .otherUserOf(
                         service(node),
                         directory,
                         nodes().stream().map(this::service).collect(Collectors.toSet()),
@@ -218,7 +223,8 @@ final class ComposeProject implements UserContainers {
                                         + entry.getValue().clientPort.getAsInt()
                                 : " is another service"))
                 .collect(Collectors.joining(", ")));
-        ObjectNode prepared = model.isolated(DockerCleanup.labels(preparation.run()), preparation.helperImage());
+        ObjectNode prepared = new ComposeIsolation(model)
+                .isolated(DockerCleanup.labels(preparation.run()), preparation.helperImage());
         for (String service : selection.ports().keySet()) {
             options.forEach(option -> ServiceOptions.override(
                     prepared.withObjectProperty("services").withObjectProperty(service), option));

@@ -29,7 +29,7 @@ final class ContainerLogs {
 
     private static final int ALL = Integer.MAX_VALUE;
     private static final int ERROR_LINES = 15;
-    private static final int CAUSE_LINES = 40;
+    private static final int CAUSE_LINES = 100;
     private static final Pattern ERROR = Pattern.compile(
             "(?i)\\b(fatal|panic:|error|failed|cannot|denied|invalid|unknown|not (defined|found)|no such)|Exception");
 

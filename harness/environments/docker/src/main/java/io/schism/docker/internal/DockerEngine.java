@@ -124,10 +124,12 @@ public final class DockerEngine {
 
     private static EnvironmentException unusable(EngineAddress address, String answer, Exception cause) {
         String line = Texts.oneLine(answer).strip();
+        // Testcontainers chooses the version of the API.
+        String hint = line.matches(".*client version \\S+ is too old.*")
+                ? "; upgrade Testcontainers, which is too old for it: Docker 29 needs at least 1.21.4, or 2.0.2 of version 2"
+                : "; start or repair it, or name another";
         return new EnvironmentException(
-                "cannot use the container engine at " + address + ": " + Texts.truncate(line, 400)
-                        + "; start or repair it, or name another",
-                cause);
+                "cannot use the container engine at " + address + ": " + Texts.truncate(line, 400) + hint, cause);
     }
 
     /** Returns why {@link #connect()} fails, with a hint, or empty if it does not. */

@@ -2,7 +2,7 @@ package io.schism.docker.internal;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.checkers.UsageException;
-import io.schism.docker.internal.ComposeModel.Substitute;
+import io.schism.docker.internal.ComposeMounts.Substitute;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -20,11 +20,11 @@ final class LeftOut {
     /** The services that the file itself rules out. */
     private final Set<String> refused;
 
-    /** Starts with the services that have {@linkplain ComposeModel#obstacles obstacles}. */
+    /** Starts with the services that have {@linkplain ComposeIsolation#obstacles obstacles}. */
     LeftOut(ComposeModel model) {
         this.model = model;
         for (String service : model.services()) {
-            List<String> obstacles = new ArrayList<>(model.obstacles(service));
+            List<String> obstacles = new ArrayList<>(new ComposeIsolation(model).obstacles(service));
             model.missingVariableFiles(service).forEach(path -> obstacles.add("lacks its env_file " + path));
             if (!obstacles.isEmpty()) {
                 reasons.put(service, String.join(" and ", obstacles));
@@ -41,11 +41,16 @@ final class LeftOut {
      * @param cause what {@link ContainerLogs} has found in its log, or an empty string
      */
     void add(String service, String reason, String cause) {
-        List<String> emptied = cause.isEmpty() ? List.of() : model.mounts(service, Substitute.NOT_COPIED);
+        List<String> emptied =
+                cause.isEmpty() ? List.of() : new ComposeMounts(model).mounts(service, Substitute.NOT_COPIED);
         String hint = emptied.isEmpty()
                 ? ""
                 : " (its " + String.join(", ", emptied)
                         + " is too large to copy and therefore empty; mount it with :ro)";
+        List<String> missing = cause.isEmpty() ? List.of() : new ComposeMounts(model).missingFiles(service);
+        if (!missing.isEmpty()) {
+            hint += " (it mounts " + String.join(", ", missing) + ", which does not exist)";
+        }
         reasons.putIfAbsent(service, reason + cause + hint);
         addDependents(service);
     }

@@ -2,7 +2,7 @@ package io.schism.docker.internal;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.system.ClusterIdentity.Member;
-import io.schism.docker.internal.ComposeModel.Substitute;
+import io.schism.docker.internal.ComposeMounts.Substitute;
 import io.schism.docker.internal.TrialStartResult.Connection;
 import io.schism.docker.internal.TrialStartResult.Replica;
 import java.util.ArrayList;
@@ -45,6 +45,16 @@ final class NodeSelection {
             Set<String> jobs,
             List<TrialStartResult> seen,
             List<String> notes) {
+        Result withNotes(List<String> further) {
+            return new Result(
+                    model,
+                    ports,
+                    needed,
+                    jobs,
+                    seen,
+                    Stream.concat(notes.stream(), further.stream()).toList());
+        }
+
         TrialStartResult observation(Replica replica) {
             return seen.stream()
                     .filter(it -> it.replica().equals(replica))
@@ -417,11 +427,13 @@ final class NodeSelection {
                                     .anyMatch(other -> containers.stream().anyMatch(other::isClientOf)));
         }
         for (String service : needed) {
-            model.mounts(service, Substitute.COPY)
+            new ComposeMounts(model)
+                    .mounts(service, Substitute.COPY)
                     .forEach(target ->
                             notes.add(target + " of service " + service + " starts with a copy of the mounted files"
                                     + "; old data among them can make a correct system invalid"));
-            model.mounts(service, Substitute.NOT_COPIED)
+            new ComposeMounts(model)
+                    .mounts(service, Substitute.NOT_COPIED)
                     .forEach(target ->
                             notes.add(target + " of service " + service + " is too large to copy, and starts empty"));
         }
@@ -472,11 +484,11 @@ final class NodeSelection {
     private void refuseOldData(TrialStartResult node) {
         String service = node.service();
         Optional<String> named = model.namedData().filter(path -> path.startsWith("/"));
-        Optional<String> old =
-                named.or(node.data()::likeliest).filter(directory -> model.hasCopiedFiles(service, directory));
+        Optional<String> old = named.or(node.data()::likeliest)
+                .filter(directory -> new ComposeMounts(model).hasCopiedFiles(service, directory));
         if (old.isEmpty() && named.isEmpty()) {
             old = node.data().added().stream()
-                    .filter(file -> DataFinder.mayBeData(file) && model.isCopiedFile(service, file))
+                    .filter(file -> DataFinder.mayBeData(file) && new ComposeMounts(model).isCopiedFile(service, file))
                     .findFirst();
         }
         model.refuseIf(

@@ -71,7 +71,7 @@ final class TrialStart {
                 model, named, system.name(), TestDefaults.of(system).defaultClientPort(), identity.isPresent());
         TrialStart trial = new TrialStart(model, selection, helperBase);
         List<String> images = trial.provideImages();
-        ObjectNode content = trial.leftOut.rest().isolated(Map.of(), trial.helperImage);
+        ObjectNode content = new ComposeIsolation(trial.leftOut.rest()).isolated(Map.of(), trial.helperImage);
         return RESULTS.computeIfAbsent(
                 List.of(model.file(), content, images, named, system.name()), key -> trial.run(identity));
     }
@@ -103,7 +103,7 @@ final class TrialStart {
     }
 
     private ObjectNode isolated() {
-        return leftOut.rest().isolated(DockerCleanup.labels(run), helperImage);
+        return new ComposeIsolation(leftOut.rest()).isolated(DockerCleanup.labels(run), helperImage);
     }
 
     private NodeSelection.Result run(Optional<ClusterIdentity> identity) {
@@ -128,7 +128,9 @@ final class TrialStart {
                             + String.valueOf(e.getMessage()).strip(),
                     e);
         } catch (EnvironmentException e) {
-            throw leftOut.rest().hasClosedNetwork() ? new EnvironmentException(e.getMessage() + CLOSED, e) : e;
+            throw new ComposeIsolation(leftOut.rest()).hasClosedNetwork()
+                    ? new EnvironmentException(e.getMessage() + CLOSED, e)
+                    : e;
         } finally {
             new DockerCleanup(engine).removeOwn(run);
             try {

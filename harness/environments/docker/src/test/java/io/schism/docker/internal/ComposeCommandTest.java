@@ -30,7 +30,9 @@ class ComposeCommandTest {
 
         ComposeCommand.restoreInternal(model, ComposeCommand.asWritten(file));
 
-        JsonNode networks = new ComposeModel(file, model).isolated(Map.of(), "").path("networks");
+        JsonNode networks = new ComposeIsolation(new ComposeModel(file, model))
+                .isolated(Map.of(), "")
+                .path("networks");
         assertThat(networks.properties())
                 .filteredOn(network -> !network.getValue().path("internal").asBoolean())
                 .extracting(Map.Entry::getKey)

@@ -40,14 +40,19 @@ class ComposeModelTest {
     void refusesServiceThatReachesBeyondTheTest(String setting, String expected) throws IOException {
         ComposeModel model = model("{services: {a: {" + setting + "}}}");
 
-        assertThat(model.obstacles("a")).singleElement().asString().contains(expected);
-        assertThatThrownBy(() -> model.isolated(Map.of(), "helper")).isInstanceOf(IllegalStateException.class);
+        assertThat(new ComposeIsolation(model).obstacles("a"))
+                .singleElement()
+                .asString()
+                .contains(expected);
+        assertThatThrownBy(() -> new ComposeIsolation(model).isolated(Map.of(), "helper"))
+                .isInstanceOf(IllegalStateException.class);
     }
 
     @ParameterizedTest
     @CsvSource({"'', true", "'internal: true', true", "'external: true', true", "'internal: false', false"})
     void closesNetworkUnlessFileOpensIt(String setting, boolean closed) throws IOException {
-        JsonNode network = model("{services: {a: {networks: {n: null}}}, networks: {n: {" + setting + "}}}")
+        JsonNode network = new ComposeIsolation(
+                        model("{services: {a: {networks: {n: null}}}, networks: {n: {" + setting + "}}}"))
                 .isolated(Map.of(), "helper")
                 .at("/networks/n");
 
@@ -64,7 +69,8 @@ class ComposeModelTest {
                   c: {image: "db", pull_policy: "always"}}}
                 """);
 
-        assertThat(model.isolated(Map.of(), "helper").toString()).doesNotContain("shop", "always");
+        assertThat(new ComposeIsolation(model).isolated(Map.of(), "helper").toString())
+                .doesNotContain("shop", "always");
         assertThat(model.without(List.of("a")).isBuilt("b")).isTrue();
         assertThat(model.image("c")).isEqualTo("db");
         assertThat(model.repository("a")).isEqualTo("shop");
@@ -78,26 +84,38 @@ class ComposeModelTest {
                 """;
         ComposeModel physical = model(file.formatted("macvlan"));
 
-        assertThat(physical.obstacles("a")).singleElement().asString().contains("physical network");
-        assertThat(physical.without(List.of("a")).isolated(Map.of(), "helper").toString())
+        assertThat(new ComposeIsolation(physical).obstacles("a"))
+                .singleElement()
+                .asString()
+                .contains("physical network");
+        assertThat(new ComposeIsolation(physical.without(List.of("a")))
+                        .isolated(Map.of(), "helper")
+                        .toString())
                 .doesNotContain("192.0.2.0");
-        assertThat(model(file.formatted("bridge")).isolated(Map.of(), "helper").toString())
+        assertThat(new ComposeIsolation(model(file.formatted("bridge")))
+                        .isolated(Map.of(), "helper")
+                        .toString())
                 .contains("192.0.2.0/24");
     }
 
     @ParameterizedTest
     @CsvSource({".gitkeep, 0, EMPTY", "config, 10, COPY", "wal, 64000000, NOT_COPIED"})
-    void neverMountsDirectoryWritable(String name, long bytes, ComposeModel.Substitute expected) throws IOException {
+    void neverMountsDirectoryWritable(String name, long bytes, ComposeMounts.Substitute expected) throws IOException {
         try (RandomAccessFile file =
                 new RandomAccessFile(directory.resolve(name).toFile(), "rw")) {
             file.setLength(bytes);
         }
         ComposeModel model = model("{services: {a: {volumes: [{type: \"bind\", source: \"DIR\", target: \"/x\"}]}}}");
 
-        assertThat(model.mounts("a", expected)).containsExactly("/x");
-        assertThat(model.isolated(Map.of(), "helper").findParents("source"))
+        assertThat(new ComposeMounts(model).mounts("a", expected)).containsExactly("/x");
+        assertThat(new ComposeIsolation(model)
+                        .isolated(Map.of(), "helper")
+                        .toString()
+                        .contains("cp --archive"))
+                .isEqualTo(expected == ComposeMounts.Substitute.COPY);
+        assertThat(new ComposeIsolation(model).isolated(Map.of(), "helper").findParents("source"))
                 .filteredOn(mount -> mount.path("type").asText().equals("bind"))
-                .hasSize(expected == ComposeModel.Substitute.COPY ? 1 : 0)
+                .hasSize(1)
                 .allMatch(mount -> mount.path("read_only").asBoolean());
     }
 
@@ -108,20 +126,20 @@ class ComposeModelTest {
                 Files.createDirectories(directory.resolve("group/current")).resolve("log"));
         ComposeModel model = model("{services: {a: {volumes: [{type: \"bind\", source: \"DIR\", target: \"/x\"}]}}}");
 
-        assertThat(model.hasCopiedFiles("a", data)).isEqualTo(expected);
+        assertThat(new ComposeMounts(model).hasCopiedFiles("a", data)).isEqualTo(expected);
     }
 
     @Test
     void replacesEverythingThatAnotherInstanceCouldShare() throws IOException {
         Files.createFile(directory.resolve("config"));
 
-        ObjectNode isolated = model("""
+        ObjectNode isolated = new ComposeIsolation(model("""
                 {name: "production",
                  services: {a: {container_name: "db", ports: [{target: 1}], networks: {net: null}, labels: {route: "production"},
                    volumes: [{type: "bind", source: "DIR/absent"}, {type: "bind", source: "DIR/config"}]}},
                  volumes: {data: {name: "production", external: true}, nfs: {driver_opts: {device: "production"}}},
                  networks: {net: {name: "production", external: true}}}
-                """).isolated(Map.of("run", "1"), "helper");
+                """)).isolated(Map.of("run", "1"), "helper");
 
         assertThat(isolated.toString()).doesNotContain("production", "external", "ports", "container_name", "absent");
         assertThat(isolated.at("/services/a/networks/net/aliases/0").asText()).isEqualTo("db");
@@ -146,7 +164,7 @@ class ComposeModelTest {
             throws IOException {
         String mount = "volumes: [{source: \"shared\", target: \"/data\"}]";
 
-        assertThat(model("{services: {" + services.replace("MOUNT", mount) + "}}")
+        assertThat(new ComposeMounts(model("{services: {" + services.replace("MOUNT", mount) + "}}"))
                         .otherUserOf("a", data, Set.of("a", "b"), Set.of("job")))
                 .isEqualTo(Optional.ofNullable(expected));
     }

@@ -6,11 +6,13 @@ import com.github.dockerjava.api.exception.DockerClientException;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.PullResponseItem;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.linux.spi.image.ImageSpec;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.testcontainers.utility.TestcontainersConfiguration;
 
 /** Pulls images with time limits. Stateless. */
 public final class ImagePull {
@@ -20,11 +22,42 @@ public final class ImagePull {
     private ImagePull() {}
 
     /**
-     * Pulls an image. Returns why that failed, or empty if it did not.
+     * Pulls an image. Returns why that failed, or empty if it did not. An image of Docker Hub comes from the mirror that
+     * Testcontainers is configured with, if any, and gets its own name too.
      *
      * @param responseTimeout the timeout for the registry's first response
      */
     public static Optional<String> pull(DockerClient client, String reference, Duration responseTimeout) {
+        String tagged = tagged(reference);
+        String source = source(tagged, mirror());
+        Optional<String> failure = download(client, source, responseTimeout);
+        if (failure.isEmpty() && !source.equals(tagged)) {
+            int colon = tagged.lastIndexOf(':');
+            client.tagImageCmd(source, tagged.substring(0, colon), tagged.substring(colon + 1))
+                    .exec();
+        }
+        return failure.map(reason -> source.equals(tagged) ? reason : "as " + source + ": " + reason);
+    }
+
+    /** Returns the prefix that stands for Docker Hub, or an empty string. */
+    static String mirror() {
+        return TestcontainersConfiguration.getInstance().getEnvVarOrProperty("hub.image.name.prefix", "");
+    }
+
+    /** Adds the default tag, without which the engine would pull every tag. */
+    static String tagged(String reference) {
+        return reference.substring(reference.lastIndexOf('/') + 1).contains(":") ? reference : reference + ":latest";
+    }
+
+    /** Returns the name under which to pull an image. One with a digest cannot be renamed, so it is pulled as it is. */
+    static String source(String reference, String mirror) {
+        boolean hasRegistry = reference.matches("([^/]*[.:][^/]*|localhost)/.*");
+        return hasRegistry || reference.contains("@") || reference.startsWith(ImageSpec.REPOSITORY_PREFIX)
+                ? reference
+                : mirror + reference;
+    }
+
+    private static Optional<String> download(DockerClient client, String reference, Duration responseTimeout) {
         try (PullCallback pull = client.pullImageCmd(reference).exec(new PullCallback())) {
             if (!pull.firstResponse.await(responseTimeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 return Optional.of("the registry did not respond within " + responseTimeout.toSeconds() + " s");

@@ -78,7 +78,15 @@ public final class LocalImages implements ImageStore, NodeImages.Catalog {
 
     @Override
     public String sidecar() {
-        ImageSpec spec = SidecarImage.standard(client.versionCmd().exec().getArch());
+        String architecture = client.versionCmd().exec().getArch();
+        ImageSpec spec = SidecarImage.standard(architecture);
+        if (!ImagePull.mirror().isEmpty() && architectureOf(spec.reference()).isEmpty()) {
+            // The build would pull its base from Docker Hub itself.
+            SidecarImage.publishedBase(architecture)
+                    .filter(base -> architectureOf(base).isEmpty())
+                    .flatMap(this::pull)
+                    .ifPresent(progress);
+        }
         try {
             return buildIfMissing(spec);
         } catch (EnvironmentException e) {

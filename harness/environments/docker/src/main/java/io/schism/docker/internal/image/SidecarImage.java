@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.jar.JarFile;
@@ -75,12 +76,21 @@ final class SidecarImage {
      */
     static ImageSpec standard(String engineArchitecture) {
         String dockerfile = dockerfile();
+        return publishedBase(engineArchitecture).isEmpty()
+                ? spec(dockerfile, "from local programs", SidecarImage::localPrograms)
+                : spec(dockerfile, "from Debian's packages", () -> new RootFilesystem(dockerfile));
+    }
+
+    /** Returns the image that the default image is built on, or empty if this machine's programs serve. */
+    static Optional<String> publishedBase(String engineArchitecture) {
         boolean local = matchesThisMachine(engineArchitecture)
                 && Stream.of("bash", "nft", "ip", "tc", "ss")
                         .allMatch(name -> SearchPath.findAnywhere(name).isPresent());
-        return local
-                ? spec(dockerfile, "from local programs", SidecarImage::localPrograms)
-                : spec(dockerfile, "from Debian's packages", () -> new RootFilesystem(dockerfile));
+        return dockerfile()
+                .lines()
+                .filter(line -> !local && line.startsWith("FROM "))
+                .map(line -> line.substring("FROM ".length()))
+                .findFirst();
     }
 
     private static ImageSpec spec(String base, String origin, Supplier<RootFilesystem> programs) {

@@ -3,6 +3,8 @@ package io.schism.linux.spi.clock;
 import io.schism.linux.spi.clock.TargetProcess.AddressRange;
 import io.schism.nemesis.control.ClockControl.Skew;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -76,7 +78,10 @@ final class SkewedProcess {
             stub.entries()
                     .forEach((name, entry) -> image.function(name).ifPresent(offset -> {
                         long from = range.start() + offset;
-                        jumps.put(offset, stub.jump(from, range.start() + end + entry));
+                        int firstWord = ByteBuffer.wrap(mapped)
+                                .order(ByteOrder.LITTLE_ENDIAN)
+                                .getInt(offset);
+                        jumps.put(offset, stub.redirect(firstWord, from, range.start() + end + entry));
                     }));
             if (jumps.isEmpty()) {
                 throw new IOException("the vDSO of " + process + " has none of the functions "

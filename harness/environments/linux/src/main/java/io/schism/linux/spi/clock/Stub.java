@@ -6,6 +6,7 @@ import java.nio.ByteOrder;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Machine code that replaces the time functions of the vDSO: it makes the real system call and skews the result. It is
@@ -33,7 +34,25 @@ enum Stub {
                     .putInt(0x14000000 | (distance & 0x03ffffff))
                     .array();
         }
+
+        @Override
+        byte[] redirect(int firstWord, long from, long to) {
+            if (!Set.of(BTI_C, BTI_JC, PACIASP, PACIBSP).contains(firstWord)) {
+                return jump(from, to);
+            }
+            // An indirect call must land on one of these. The last two would also sign the return address.
+            return ByteBuffer.allocate(8)
+                    .order(ByteOrder.LITTLE_ENDIAN)
+                    .putInt(firstWord == BTI_JC ? BTI_JC : BTI_C)
+                    .put(jump(from + 4, to))
+                    .array();
+        }
     };
+
+    private static final int BTI_C = 0xd503245f;
+    private static final int BTI_JC = 0xd50324df;
+    private static final int PACIASP = 0xd503233f;
+    private static final int PACIBSP = 0xd503237f;
 
     private static final int NO_ENTRY = 0;
 
@@ -73,6 +92,11 @@ enum Stub {
 
     /** Encodes an instruction at address {@code from} that jumps to address {@code to}. */
     abstract byte[] jump(long from, long to);
+
+    /** Returns what to write over the function at {@code from}, given its first four bytes, to continue at {@code to}. */
+    byte[] redirect(int firstWord, long from, long to) {
+        return jump(from, to);
+    }
 
     private int offset(int entry) {
         return ByteBuffer.wrap(code()).order(ByteOrder.LITTLE_ENDIAN).getInt(entry * Integer.BYTES);

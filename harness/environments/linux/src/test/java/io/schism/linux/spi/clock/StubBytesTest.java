@@ -16,6 +16,19 @@ class StubBytesTest {
     }
 
     @Test
+    void keepsLandingInstructionOnArm() {
+        int btiC = 0xd503245f;
+        int paciasp = 0xd503233f;
+        int storePair = 0xa9bf7bfd;
+
+        for (int landing : new int[] {btiC, paciasp}) {
+            assertThat(Stub.AARCH64.redirect(landing, 0x1000, 0x1540))
+                    .containsExactly(0x5f, 0x24, 0x03, 0xd5, 0x4f, 0x01, 0, 0x14);
+        }
+        assertThat(Stub.AARCH64.redirect(storePair, 0x1000, 0x1540)).containsExactly(0x50, 0x01, 0, 0x14);
+    }
+
+    @Test
     void endsWithParameterBlock() {
         for (Stub stub : Stub.values()) {
             assertThat(stub.parametersOffset() + ClockParameters.BYTES).isEqualTo(stub.code().length);

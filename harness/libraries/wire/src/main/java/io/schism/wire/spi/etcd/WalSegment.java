@@ -56,6 +56,9 @@ final class WalSegment implements RaftDecoder.FileDecoder {
         if (frame == null) {
             return false;
         }
+        if (!frame.hasRemaining()) {
+            return true; // a program that copies the file also writes preallocated space
+        }
         ProtoFields record = new ProtoFields(frame);
         int type = (int) record.number(1);
         ProtoFields data = record.message(3);

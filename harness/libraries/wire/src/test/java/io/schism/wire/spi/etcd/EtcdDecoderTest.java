@@ -226,6 +226,17 @@ final class EtcdDecoderTest {
     }
 
     @Test
+    void continuesAWalThatWasCopiedWithItsPreallocatedSpace() throws IOException {
+        DecoderFixture content = new DecoderFixture();
+        var file = new EtcdDecoder().file(N1, "member/wal/0.wal", content);
+
+        file.write(0, concat(WAL, new byte[4096]));
+        file.write(WAL.length, record(2, proto(2, 2, 3, 5)));
+
+        assertThat(content.records).hasSize(4).endsWith(new LogEntry(2, 5, 0, null));
+    }
+
+    @Test
     void ignoresOnlyTheChangesOfTermOne() throws IOException {
         DecoderFixture content = new DecoderFixture();
         byte[] addition = proto(3, 0x44);
