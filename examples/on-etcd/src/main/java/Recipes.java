@@ -1,15 +1,18 @@
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.etcd.jetcd.Client;
+import io.etcd.jetcd.ClientBuilder;
 import io.etcd.jetcd.kv.GetResponse;
 import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchResponse;
+import java.io.File;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
 
 /** A lock, an election, a registry and a watched value on jetcd. Each has one common bug if {@code buggy} is set. */
 public class Recipes {
@@ -17,9 +20,25 @@ public class Recipes {
     private final boolean buggy;
     private final AtomicReference<Session> session = new AtomicReference<>();
 
-    public Recipes(String[] endpoints, boolean buggy) {
-        this.etcd = Client.builder().endpoints(endpoints).retryMaxAttempts(0).build();
+    public Recipes(String[] endpoints, boolean buggy) throws SSLException {
+        ClientBuilder builder = Client.builder().endpoints(endpoints).retryMaxAttempts(0);
+        // A cluster with TLS or users is described by etcdctl's environment variables.
+        if (endpoints[0].startsWith("https:")) {
+            builder.sslContext(tls -> tls.trustManager(file("CACERT")).keyManager(file("CERT"), file("KEY")));
+        }
+        if (variable("PASSWORD") != null) {
+            builder.user(Session.bytes(variable("USER"))).password(Session.bytes(variable("PASSWORD")));
+        }
+        this.etcd = builder.build();
         this.buggy = buggy;
+    }
+
+    private static String variable(String name) {
+        return System.getenv("ETCDCTL_" + name);
+    }
+
+    private static File file(String name) {
+        return variable(name) == null ? null : new File(variable(name));
     }
 
     public void lock() throws InterruptedException {

@@ -1,3 +1,4 @@
+import io.schism.core.ClusterTest;
 import io.schism.roles.Etcd;
 import io.schism.roles.RoleTest;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,13 @@ class RecipesTest {
     @Test
     void lockHasOneHolder() {
         lock(Boolean.getBoolean("buggy")).verify();
+    }
+
+    @Test
+    void lockHasOneHolderWithTlsAndAUser() {
+        lock(Boolean.getBoolean("buggy"))
+                .on(ClusterTest.of("etcd").nodes(3).set("tls", "mutual").set("auth", "on"))
+                .verify();
     }
 
     @Test

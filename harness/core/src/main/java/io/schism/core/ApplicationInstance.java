@@ -1,6 +1,7 @@
 package io.schism.core;
 
 import io.schism.api.cluster.ApplicationProcess;
+import io.schism.api.spi.system.ClientAccess;
 import io.schism.base.spi.text.Formats;
 import io.schism.base.spi.thread.Deadline;
 import io.schism.core.RunningCluster.InjectedFault;
@@ -17,9 +18,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +57,10 @@ public final class ApplicationInstance {
     private final BlockingQueue<String> unread = new LinkedBlockingQueue<>(MAX_UNREAD);
     private final Map<String, InjectedFault> active = new HashMap<>();
     private @Nullable ApplicationProcess process;
+    private ClientAccess.@Nullable Grant grant;
+    private Map<String, String> variables = Map.of();
+    private final Set<String> loggedRefusals = ConcurrentHashMap.newKeySet();
+    private final AtomicReference<Optional<String>> lastRefusal = new AtomicReference<>(Optional.empty());
     private volatile boolean closed;
 
     ApplicationInstance(String name, LiveCluster cluster, ApplicationLog log) {
@@ -67,8 +75,51 @@ public final class ApplicationInstance {
                 .filter(node -> !cluster.environment().clientAddress(node).isUnresolved())
                 .map(node -> links.to(node.name(), cluster.environment().clientAddress(node)))
                 .toList();
+        Map<String, String> credentials = variables();
         own.start(new ApplicationProcess.Context(
-                cluster.directory().path(), addresses, line -> log.output(name, line), this::event));
+                cluster.directory().path(),
+                addresses,
+                line -> log.output(name, line),
+                this::event,
+                credentials,
+                grant == null ? List.of() : grant.files()));
+    }
+
+    /**
+     * Returns the instance's endpoints, certificates and user, or nothing if the cluster has neither TLS nor users. For
+     * etcd, these are {@code ETCDCTL_ENDPOINTS}, {@code ETCDCTL_CACERT}, {@code ETCDCTL_CERT}, {@code ETCDCTL_KEY} (PKCS
+     * #8), {@code ETCDCTL_USER} and {@code ETCDCTL_PASSWORD}. A JVM or a container that Schism starts has them in its
+     * environment.
+     *
+     * <p>The certificates are temporary, and valid only at these endpoints, where Schism ends TLS and goes on with the
+     * cluster's credentials. The {@link #addresses} pass TLS through instead. Faults apply to both.
+     */
+    public synchronized Map<String, String> variables() {
+        if (grant == null && !closed && cluster.system() instanceof ClientAccess access) {
+            access.grantAccess(cluster.environment(), this::refused).ifPresent(granted -> {
+                grant = granted;
+                variables = Map.copyOf(granted.variables(cluster.environment().nodes().stream()
+                        .map(node -> links.through(granted, node.name(), cluster.clientAddress(node.name())))
+                        .map(address -> address.getHostString() + ":" + address.getPort())
+                        .toList()));
+            });
+        }
+        return variables;
+    }
+
+    private void refused(String reason) {
+        lastRefusal.set(Optional.of(reason));
+        if (!closed && loggedRefusals.add(reason)) {
+            log.event(name, reason);
+        }
+    }
+
+    /**
+     * Returns why the instance was last turned away at the endpoints of its {@link #variables}, if that has happened
+     * since the previous call: a failed handshake, a failed login or a missing permission.
+     */
+    public Optional<String> takeRefusal() {
+        return lastRefusal.getAndSet(Optional.empty());
     }
 
     /** Like {@link RunningCluster#address}, but for this instance alone, so that {@link #isolate} applies to it too. */
@@ -117,7 +168,8 @@ public final class ApplicationInstance {
             String event = unread.poll(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
             if (event == null) {
                 throw new AssertionError(name + " had no event that matches \"" + regex + "\" within "
-                        + Formats.duration(timeout.toNanos()));
+                        + Formats.duration(timeout.toNanos())
+                        + takeRefusal().map(reason -> ". It " + reason).orElse(""));
             }
             if (pattern.matcher(event).find()) {
                 return event;
@@ -251,6 +303,7 @@ public final class ApplicationInstance {
     /** Heals the faults and releases the process. */
     synchronized void close() {
         try (links;
+                ClientAccess.Grant granted = grant;
                 ApplicationProcess own = process) {
             List.copyOf(active.values()).forEach(InjectedFault::close);
         } finally {

@@ -10,6 +10,7 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.process.ProcessCluster;
 import io.schism.api.spi.client.ClientWorkloads;
+import io.schism.api.spi.system.Credentialed;
 import io.schism.api.system.ContractReport;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
@@ -34,6 +35,8 @@ import io.schism.core.spi.verdict.PassedTest;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.results.spi.report.ConsoleSummary;
 import io.schism.results.spi.run.RunRecord;
+import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.results.spi.verdict.Status;
@@ -207,6 +210,47 @@ public final class ClusterTest {
     /** Selects the container image of the nodes, like {@code --image}. By default, Schism builds one. */
     public ClusterTest image(String reference) {
         options.image(reference);
+        return this;
+    }
+
+    /**
+     * Sets an option of {@code schism test} that describes the cluster, such as {@code compose}, {@code from}, {@code
+     * data} or {@code ready-timeout}. A relative path starts in the working directory.
+     *
+     * @param name the option without its dashes
+     * @throws UsageException if there is no such option, or the value is malformed
+     */
+    public ClusterTest option(String name, String value) {
+        List<TestKey<?>> keys = TestKey.all().stream()
+                .filter(key -> key.section() == TestKey.Section.CLUSTER)
+                .filter(key ->
+                        !List.of(TestKey.SYSTEM, TestKey.SET, TestKey.CLIENT).contains(key))
+                .toList();
+        TestKey<?> option = TestKey.named(name)
+                .filter(keys::contains)
+                .orElseThrow(() ->
+                        new UsageException("option (" + name + ") does not describe a cluster; use one of " + keys));
+        try {
+            options.with(TestSpec.ofArguments(Map.of(option, List.of(value))));
+        } catch (InputException e) {
+            throw new UsageException(String.valueOf(e.getMessage()), e);
+        }
+        return this;
+    }
+
+    /**
+     * Gives the credentials of your own containers, in place of the environment variables that {@code schism test}
+     * reads. For etcd, these are {@code ETCDCTL_CACERT}, {@code ETCDCTL_CERT}, {@code ETCDCTL_KEY}, {@code ETCDCTL_USER}
+     * and {@code ETCDCTL_PASSWORD}. They are not stored.
+     *
+     * @throws UsageException if the system reads no such variable
+     */
+    public ClusterTest credentials(Map<String, String> variables) {
+        if (!(system instanceof Credentialed reader)) {
+            throw new UsageException(system.name() + " reads no credentials from variables; give them to its client");
+        }
+        Secrets.watch(variables);
+        system = reader.withCredentials(variables);
         return this;
     }
 

@@ -70,6 +70,11 @@ public final class RunningCluster implements AutoCloseable {
         this.cluster = run.start();
     }
 
+    /** Returns the run beneath this cluster, for Schism's own modules. Its type can change in any release. */
+    public LiveCluster live() {
+        return cluster;
+    }
+
     /** Returns the names of the nodes. */
     public List<String> nodes() {
         return cluster.environment().nodes().stream().map(Node::name).toList();
@@ -111,10 +116,11 @@ public final class RunningCluster implements AutoCloseable {
     /**
      * Waits until every node serves requests.
      *
-     * @throws io.schism.api.environment.EnvironmentException if that takes more than 30 s
+     * @throws io.schism.api.environment.EnvironmentException if that takes longer than {@code ready-timeout}, by default 60 s
      */
     public void awaitReady() {
-        var unused = Readiness.await(cluster.environment(), cluster.system(), TIMEOUT);
+        var unused = Readiness.await(
+                cluster.environment(), cluster.system(), cluster.configuration().readyTimeout());
     }
 
     /** Returns whether the time limit has yet to pass, so that the scheduled faults and the workload still run. */

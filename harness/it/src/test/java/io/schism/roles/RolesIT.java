@@ -17,11 +17,13 @@ import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -127,6 +129,61 @@ class RolesIT {
         } finally {
             TestResult passed = control.join();
             assertThat(passed.verdict()).as(ClusterTest.explanation(passed)).isEqualTo(Verdict.VALID);
+        }
+    }
+
+    private ClusterTest secureEtcd() {
+        return etcd().set("tls", "mutual").set("auth", "on");
+    }
+
+    @Test
+    void detectsTheSeededBugOfALockWithTlsAndAUser() throws Exception {
+        assertFinds(test("RecipesTest", "lock", true).on(secureEtcd()).run(), "holder-not-notified");
+    }
+
+    @Test
+    void passesTheCorrectLockWithTlsAndAUser() throws Exception {
+        TestResult run = test("RecipesTest", "lock", false)
+                .on(secureEtcd())
+                .timeLimit(Duration.ofSeconds(60))
+                .verify();
+
+        assertThat(run.result().reason()).contains("outlasted a lease");
+    }
+
+    @Test
+    void saysWhyAnInstanceCannotConnect() {
+        TestResult run = Etcd.election((self, worked) ->
+                        new Thread(() -> work(self.endpoints()[0].replace("https:", "http:"), worked)).start())
+                .on(secureEtcd())
+                .run();
+
+        assertThat(run.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(run.result().reason())
+                .contains("failed its TLS handshake", "ETCDCTL_CACERT")
+                .doesNotContain("without faults");
+    }
+
+    @Test
+    void storesNoPasswordThatAnInstancePrints() throws Exception {
+        Map<String, String> variables;
+        Path directory;
+        try (RunningCluster cluster = secureEtcd().workload("none").start()) {
+            ApplicationInstance a =
+                    cluster.instance("a", self -> self.event("has " + System.getenv("ETCDCTL_PASSWORD")));
+            a.awaitEvent("has [0-9a-f-]{36}");
+            variables = a.variables();
+            directory = cluster.directory();
+            assertThat(Path.of(variables.get("ETCDCTL_KEY"))).content().contains("BEGIN PRIVATE KEY");
+        }
+
+        assertThat(Path.of(variables.get("ETCDCTL_KEY"))).doesNotExist();
+        for (Path file : filesIn(directory, "")) {
+            if (Files.isRegularFile(file)) {
+                assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
+                        .as("%s", file)
+                        .doesNotContain(variables.get("ETCDCTL_PASSWORD"));
+            }
         }
     }
 

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
@@ -146,6 +147,14 @@ final class ConsistencyExtension implements InvocationInterceptor, ParameterReso
             throw new ExtensionConfigurationException(
                     clusterField + " is null; assign the cluster before the test starts");
         }
+        if (system instanceof ClusterTest
+                && !isShared(context)
+                && (Modifier.isStatic(clusterField.getModifiers())
+                        || context.getTestInstanceLifecycle().equals(Optional.of(Lifecycle.PER_CLASS)))) {
+            throw new ExtensionConfigurationException(
+                    clusterField.getName()
+                            + " would carry one test's settings into the next; make it a field of each test's instance, or a @SharedCluster");
+        }
         Optional<String> skipReason = unsupportedReason(system);
         if (skipReason.isPresent()) {
             throw new TestAbortedException("skipped: " + skipReason.get());
@@ -176,6 +185,9 @@ final class ConsistencyExtension implements InvocationInterceptor, ParameterReso
     }
 
     private static ClusterTest testOf(Object system) {
+        if (system instanceof ClusterTest test) {
+            return test;
+        }
         if (system instanceof DatabaseProvider provider) {
             return ClusterTest.ofProvider(provider);
         }
@@ -221,9 +233,14 @@ final class ConsistencyExtension implements InvocationInterceptor, ParameterReso
                 field -> Stream.of(Cluster.class, Database.class, DatabaseProvider.class)
                         .anyMatch(type -> type.isAssignableFrom(field.getType())),
                 HierarchyTraversalMode.BOTTOM_UP);
+        if (fields.isEmpty()) {
+            fields = ReflectionSupport.findFields(
+                    testClass, field -> field.getType() == ClusterTest.class, HierarchyTraversalMode.BOTTOM_UP);
+        }
         if (fields.size() != 1) {
-            throw new ExtensionConfigurationException(testClass.getSimpleName() + " has " + fields.size()
-                    + " fields of type Cluster, Database or DatabaseProvider; a consistency test needs exactly one");
+            throw new ExtensionConfigurationException(
+                    testClass.getSimpleName() + " has " + fields.size()
+                            + " fields of type Cluster, Database, DatabaseProvider or ClusterTest; a consistency test needs exactly one");
         }
         fields.get(0).setAccessible(true);
         return fields.get(0);

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * test. On a class, it applies to every method annotated with {@link Test}.
  *
  * <p>The test class must have exactly one field that is a {@link Database} (such as a {@code ProcessCluster}), a
- * {@link DatabaseProvider} or a {@link Cluster}. Each test starts new nodes, except that a {@code Cluster} in a static
+ * {@link DatabaseProvider} or a {@link Cluster}, or else a {@link ClusterTest}, which can name a Compose file, an image
+ * or credentials. The annotation sets the faults, the time limit and the rate. Each test starts new nodes, except that a {@code Cluster} in a static
  * field is started once and shared by all tests of the class. A method with a {@link RunningCluster} parameter runs
  * beside the workload and its faults, like a {@link FaultTest}. Any other method runs afterwards, and only if the
  * verdict is valid.

@@ -84,6 +84,23 @@ class ConsistencyExtensionIT {
     }
 
     @Test
+    void takesTheClusterFromAClusterTestUnlessTestsWouldShareIt() {
+        assertThat(execute(Configured.class).getFailures().get(0).getException())
+                .hasMessageContaining("colour=green");
+        assertThat(execute(ConfiguredOnce.class).getFailures().get(0).getException())
+                .hasMessageContaining("a @SharedCluster");
+    }
+
+    @Test
+    void acceptsOnlyOptionsAndCredentialsThatDescribeTheCluster() {
+        ClusterTest test = new Configured().cluster;
+
+        assertThatThrownBy(() -> test.option("faults", "kill")).hasMessageContainingAll("(faults)", "compose");
+        assertThatThrownBy(() -> test.option("ready-timeout", "soon")).hasMessageContaining("soon");
+        assertThatThrownBy(() -> test.credentials(Map.of("USER", "me"))).hasMessageContaining("reads no credentials");
+    }
+
+    @Test
     void runsMethodWhileFaultsAreInjected() {
         TestExecutionSummary summary = execute(OwnCode.class);
 
@@ -273,6 +290,21 @@ class ConsistencyExtensionIT {
         public boolean ready(String node) {
             return alive;
         }
+    }
+
+    static class Configured {
+        final ClusterTest cluster =
+                ClusterTest.of(new WithSetting().cluster).set("colour", "green").option("ready-timeout", "5s");
+
+        @ConsistencyTest
+        void doesNotStart() {}
+    }
+
+    static class ConfiguredOnce {
+        static final ClusterTest CLUSTER = new Configured().cluster;
+
+        @ConsistencyTest
+        void doesNotStart() {}
     }
 
     static class WithSetting {

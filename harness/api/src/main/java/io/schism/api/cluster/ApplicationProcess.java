@@ -4,6 +4,7 @@ import io.schism.nemesis.ActiveFault;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -20,9 +21,16 @@ public interface ApplicationProcess extends AutoCloseable {
      * @param addresses the instance's own loopback address of each node whose client port is known
      * @param output receives a line for the merged log
      * @param events receives a line for both the merged log and the timeline
+     * @param variables the environment variables with the instance's endpoints and credentials, if it needs any
+     * @param files the files that those variables name
      */
     record Context(
-            Path directory, List<InetSocketAddress> addresses, Consumer<String> output, Consumer<String> events) {}
+            Path directory,
+            List<InetSocketAddress> addresses,
+            Consumer<String> output,
+            Consumer<String> events,
+            Map<String, String> variables,
+            List<Path> files) {}
 
     /** Starts the process, or attaches to it if it is running. */
     void start(Context context);

@@ -5,6 +5,7 @@ import io.schism.docker.internal.InstanceContainer;
 import io.schism.docker.internal.TestcontainersLibrary;
 import io.schism.nemesis.ActiveFault;
 import java.net.InetSocketAddress;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -13,6 +14,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.testcontainers.containers.GenericContainer;
+import org.testcontainers.utility.MountableFile;
 
 /**
  * An instance of your application in a Testcontainers container, which a test can pause and kill. Its output appears in
@@ -26,6 +28,11 @@ import org.testcontainers.containers.GenericContainer;
  * <p>Each object serves one instance. Not thread-safe.
  */
 public final class ApplicationContainer implements ApplicationProcess {
+    private static final Pattern LOOPBACK_URL = Pattern.compile("://127\\.0\\.0\\.1:(\\d+)");
+
+    /** The mode of a file that the container's user can read, whoever that is. */
+    private static final int READ_ONLY = 0444;
+
     private final Function<List<String>, GenericContainer<?>> definition;
     private final boolean running;
     private Predicate<String> isEvent = line -> false;
@@ -38,7 +45,8 @@ public final class ApplicationContainer implements ApplicationProcess {
     }
 
     /**
-     * Returns a container that Schism starts, and removes after the test.
+     * Returns a container that Schism starts, and removes after the test. If the cluster has TLS or users, it gets the
+     * {@linkplain io.schism.core.ApplicationInstance#variables variables} of its instance, and their files.
      *
      * @param definition receives the {@code host:port} at which the container reaches each node, and returns a new
      *     container that has not been started
@@ -68,17 +76,36 @@ public final class ApplicationContainer implements ApplicationProcess {
         }
         List<Integer> ports =
                 context.addresses().stream().map(InetSocketAddress::getPort).toList();
+        GenericContainer<?> defined = definition.apply(ports.stream()
+                .map(port -> InstanceContainer.GATEWAY + ":" + port)
+                .toList());
         container = new InstanceContainer(
-                definition.apply(ports.stream()
-                        .map(port -> InstanceContainer.GATEWAY + ":" + port)
-                        .toList()),
+                defined,
                 context.directory(),
                 line -> (isEvent.test(line) ? context.events() : context.output()).accept(line));
         if (running) {
             container.borrow();
         } else {
-            container.start(Set.copyOf(ports));
+            Set<Integer> forwarded = new HashSet<>(ports);
+            forwarded.addAll(passCredentials(context, defined));
+            container.start(forwarded);
         }
+    }
+
+    /** Adds the variables that the container does not set itself, and their files. Returns the ports in them. */
+    private static Set<Integer> passCredentials(Context context, GenericContainer<?> defined) {
+        Set<Integer> ports = new HashSet<>();
+        context.variables().forEach((name, value) -> {
+            String inside = LOOPBACK_URL.matcher(value).replaceAll(url -> {
+                ports.add(Integer.valueOf(url.group(1)));
+                return "://" + InstanceContainer.GATEWAY + ":$1";
+            });
+            defined.addEnv(name, defined.getEnvMap().getOrDefault(name, inside));
+        });
+        context.files()
+                .forEach(file ->
+                        defined.withCopyToContainer(MountableFile.forHostPath(file, READ_ONLY), file.toString()));
+        return ports;
     }
 
     @Override

@@ -81,7 +81,8 @@ public class ContainerCluster implements Cluster, OwnEnvironment {
      * final Cluster cluster = ContainerCluster.of("etcd", ETCD.cluster().containers());
      * }</pre>
      *
-     * @param system a value of {@code --system}; its nodes must serve clients on their usual port, without TLS
+     * @param system a value of {@code --system}; its nodes must serve clients on their usual port. If they have TLS or
+     *     users, see {@link io.schism.core.ClusterTest#credentials}.
      */
     public static ContainerCluster of(String system, List<? extends GenericContainer<?>> nodes) {
         return new OfKnownSystem(system, nodes);

@@ -30,7 +30,8 @@ public final class Etcd {
 
         /**
          * Returns the URL of each member of etcd. Faults apply only to these, so turn off endpoint discovery. Each
-         * instance has another member first.
+         * instance has another member first. If the cluster has TLS or users, the JVM's environment has the
+         * {@linkplain io.schism.core.ApplicationInstance#variables certificates and the user}.
          */
         String[] endpoints();
 

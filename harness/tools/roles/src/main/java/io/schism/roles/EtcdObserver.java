@@ -2,11 +2,13 @@ package io.schism.roles;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.schism.api.spi.system.ClientAccess;
 import io.schism.base.spi.thread.Deadline;
+import io.schism.core.spi.run.LiveCluster;
+import io.schism.grpc.spi.ChannelSource;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.roles.RoleHistory.LeasedKey;
 import io.schism.workloads.client.StoreException;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -37,6 +39,7 @@ import shaded.schism.io.etcd.jetcd.api.WatchCreateRequest;
 import shaded.schism.io.etcd.jetcd.api.WatchGrpc;
 import shaded.schism.io.etcd.jetcd.api.WatchRequest;
 import shaded.schism.io.etcd.jetcd.api.WatchResponse;
+import shaded.schism.io.grpc.Status;
 
 /**
  * Follows every key and its lease, and writes for the test. It watches all members, and takes each revision from the
@@ -63,6 +66,12 @@ final class EtcdObserver implements AutoCloseable {
     private Optional<String> faulty = Optional.empty();
     private long revision;
 
+    /** The prefix of a user who may not read all keys. */
+    private final Optional<String> permitted;
+
+    private Optional<String> prefix = Optional.empty();
+    private volatile boolean cancelled;
+
     private record Arrival(long time, WatchResponse response) {}
 
     private static final class Lease {
@@ -87,26 +96,81 @@ final class EtcdObserver implements AutoCloseable {
     }
 
     /**
-     * Connects to the members.
+     * Connects to the members, with the credentials of the run.
      *
      * @param sender returns the instance that was the first to send any of some byte sequences to etcd
      */
     EtcdObserver(
-            Map<String, InetSocketAddress> addresses,
+            LiveCluster cluster,
             RoleRecorder recorder,
             RoleRecorder.Timeline timeline,
             Function<List<byte[]>, Optional<String>> sender) {
         this.recorder = recorder;
         this.timeline = timeline;
         this.sender = sender;
-        addresses.forEach((name, address) ->
-                members.put(name, PinnedChannel.open(address, CALL_TIMEOUT, PinnedChannel::transportError)));
+        ChannelSource source = cluster.system() instanceof ChannelSource own
+                ? own
+                : (address, timeout) -> PinnedChannel.open(address, timeout, PinnedChannel::transportError);
+        cluster.environment()
+                .nodes()
+                .forEach(node ->
+                        members.put(node.name(), source.channel(cluster.clientAddress(node.name()), CALL_TIMEOUT)));
+        permitted = cluster.system() instanceof ClientAccess access ? access.keyPrefix() : Optional.empty();
     }
 
-    /** Begins at the current revision. */
+    /**
+     * Begins at the current revision, with all keys if the user may read them.
+     *
+     * @throws IllegalStateException if the user may not, and has no known prefix
+     */
     void start() {
-        revision = read(COMPACTION_KEY).getHeader().getRevision();
+        RangeRequest all = RangeRequest.newBuilder()
+                .setKey(EVERY_KEY)
+                .setRangeEnd(EVERY_KEY)
+                .setCountOnly(true)
+                .build();
+        if (!isPermitted(channel -> channel.call(KVGrpc.getRangeMethod(), all))) {
+            prefix = Optional.of(permitted.orElseThrow(() -> new IllegalStateException(
+                    "the user may not read all keys; name those of the application with set(\"prefix\", ...)")));
+        }
+        revision = currentRevision();
         update();
+    }
+
+    /** Returns the prefix to which the user is confined, if any. */
+    Optional<String> prefix() {
+        return prefix;
+    }
+
+    /** Reads the revision linearizably, which also shows that etcd is available. */
+    long currentRevision() {
+        return read(compactionKey()).getHeader().getRevision();
+    }
+
+    private String compactionKey() {
+        return prefix.map(own -> own + COMPACTION_KEY.substring(1)).orElse(COMPACTION_KEY);
+    }
+
+    /** Makes a call, and returns false if it is denied. */
+    private boolean isPermitted(Function<PinnedChannel, ?> request) {
+        return call(channel -> {
+            try {
+                var unused = request.apply(channel);
+                return true;
+            } catch (StoreException e) {
+                if (Status.fromThrowable(e).getCode() != Status.Code.PERMISSION_DENIED) {
+                    throw e;
+                }
+                return false;
+            }
+        });
+    }
+
+    /** Returns the first key after all that start with a prefix. No byte of UTF-8 is 0xff. */
+    private static ByteString endOf(String prefix) {
+        byte[] end = ByteString.copyFromUtf8(prefix).toByteArray();
+        end[end.length - 1]++;
+        return ByteString.copyFrom(end);
     }
 
     /** Sets the member that gets no requests. */
@@ -125,6 +189,10 @@ final class EtcdObserver implements AutoCloseable {
                 }
             }
         }
+        if (cancelled) {
+            cancelled = false;
+            var unused = currentRevision(); // only a call renews a token that a member no longer accepts
+        }
         members.forEach((name, channel) -> {
             if (watched.add(name)) {
                 watch(name, channel);
@@ -134,14 +202,15 @@ final class EtcdObserver implements AutoCloseable {
 
     private void watch(String member, PinnedChannel channel) {
         WatchCreateRequest.Builder everything = WatchCreateRequest.newBuilder()
-                .setKey(EVERY_KEY)
-                .setRangeEnd(EVERY_KEY)
+                .setKey(prefix.map(ByteString::copyFromUtf8).orElse(EVERY_KEY))
+                .setRangeEnd(prefix.map(EtcdObserver::endOf).orElse(EVERY_KEY))
                 .setStartRevision(revision + 1);
         channel.stream(
                         WatchGrpc.getWatchMethod(),
                         response -> {
                             arrivals.add(new Arrival(recorder.now(), response));
                             if (response.getCanceled()) {
+                                cancelled = true;
                                 watched.remove(member);
                             }
                         },
@@ -231,18 +300,19 @@ final class EtcdObserver implements AutoCloseable {
         var unused = call(channel -> channel.call(KVGrpc.getTxnMethod(), request));
     }
 
-    /** Compacts every revision so far. A watch can resume at the compacted revision, so this first adds two. */
-    void compact() {
-        write(COMPACTION_KEY, "1");
-        write(COMPACTION_KEY, "2");
-        CompactionRequest request = CompactionRequest.newBuilder()
-                .setRevision(read(COMPACTION_KEY).getHeader().getRevision())
-                .build();
-        var unused = call(channel -> channel.call(KVGrpc.getCompactMethod(), request));
+    /**
+     * Compacts every revision so far, and returns false if the user may not. A watch can resume at the compacted
+     * revision, so this first adds two.
+     */
+    boolean compact() {
+        write(compactionKey(), "1");
+        write(compactionKey(), "2");
+        CompactionRequest request =
+                CompactionRequest.newBuilder().setRevision(currentRevision()).build();
+        return isPermitted(channel -> channel.call(KVGrpc.getCompactMethod(), request));
     }
 
-    /** Reads a key linearizably, which also shows that etcd is available. */
-    RangeResponse read(String key) {
+    private RangeResponse read(String key) {
         return call(channel -> channel.call(
                 KVGrpc.getRangeMethod(),
                 RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build()));

@@ -4,10 +4,12 @@ import io.schism.base.spi.thread.DaemonThread;
 import io.schism.core.spi.instance.InstanceJvm;
 import io.schism.nemesis.Polling;
 import io.schism.roles.RoleHistory.Kind;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** Schism's side of an instance's JVM. It reports to {@link RoleInstance}. Thread-safe. */
@@ -16,26 +18,32 @@ final class InstanceAgent implements Etcd.Instance {
 
     private final InstanceJvm jvm;
     private final String id;
+    private final List<String> urls;
     private final AtomicReference<String> lastFailure = new AtomicReference<>("");
 
-    /** The program of every instance. Its first message is its ID. */
+    /** The program of every instance. Its first message is its ID, and its second one its endpoints. */
     record Main(Role role) implements InstanceJvm.Program {
         @Override
         public void run(InstanceJvm jvm) throws Exception {
             jvm.report(Kind.STARTED + " ");
-            InstanceAgent self = new InstanceAgent(jvm, jvm.receive());
+            InstanceAgent self =
+                    new InstanceAgent(jvm, jvm.receive(), List.of(jvm.receive().split(",")));
             var unused = DaemonThread.start("schism-heartbeat", () -> {
                 while (Polling.sleep(HEARTBEAT)) {
                     self.report(Kind.HEARTBEAT, "");
                 }
             });
+            if (self.endpoints()[0].startsWith("https:")) {
+                StandInTrust.install(Path.of(Objects.requireNonNull(System.getenv("ETCDCTL_CACERT"))));
+            }
             role.play(self);
         }
     }
 
-    private InstanceAgent(InstanceJvm jvm, String id) {
+    private InstanceAgent(InstanceJvm jvm, String id, List<String> urls) {
         this.jvm = jvm;
         this.id = id;
+        this.urls = urls;
     }
 
     @Override
@@ -50,9 +58,9 @@ final class InstanceAgent implements Etcd.Instance {
 
     @Override
     public String[] endpoints() {
-        List<String> addresses = new ArrayList<>(jvm.addresses());
+        List<String> addresses = new ArrayList<>(urls);
         Collections.rotate(addresses, 'a' - name().charAt(0));
-        return addresses.stream().map(address -> "http://" + address).toArray(String[]::new);
+        return addresses.toArray(String[]::new);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.schism.core.RunningCluster;
 import io.schism.core.spi.instance.JvmProcess;
 import io.schism.roles.RoleHistory.Kind;
 import io.schism.roles.RoleHistory.Report;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
@@ -23,6 +24,11 @@ final class RoleInstance implements JvmProcess.Listener {
 
     private static final int IDS_PER_BYTE = 100;
 
+    /** How long an application may be turned away, as it would be if it tried one way to connect and then another. */
+    private static final Duration PATIENCE = Duration.ofSeconds(3);
+
+    private volatile Optional<String> refusal = Optional.empty();
+    private volatile long firstRefused = Long.MAX_VALUE;
     private final String name;
     private final RoleRecorder recorder;
     private final AtomicInteger starts;
@@ -82,6 +88,22 @@ final class RoleInstance implements JvmProcess.Listener {
         return exit.getAndSet(Optional.empty());
     }
 
+    /** Returns why the instance was last turned away. */
+    Optional<String> refusal() {
+        var unused = isRefusedPersistently();
+        return refusal;
+    }
+
+    /** Returns whether it has been turned away again some seconds after the first time. Only the test calls this. */
+    boolean isRefusedPersistently() {
+        Optional<String> again = faults().takeRefusal();
+        if (again.isPresent()) {
+            firstRefused = Math.min(firstRefused, recorder.now());
+            refusal = again;
+        }
+        return again.isPresent() && recorder.now() - firstRefused > PATIENCE.toNanos();
+    }
+
     void restart() {
         process.launch();
     }
@@ -94,6 +116,8 @@ final class RoleInstance implements JvmProcess.Listener {
             int number = starts.getAndIncrement();
             text = "198.18." + (100 + number / IDS_PER_BYTE % IDS_PER_BYTE) + "." + (100 + number % IDS_PER_BYTE);
             process.send(text);
+            process.send(faults().variables()
+                    .getOrDefault("ETCDCTL_ENDPOINTS", "http://" + String.join(",http://", faults().addresses())));
         }
         recorder.add(new Report(kind, name, recorder.sinceStart(nanoTime), text));
     }

@@ -15,8 +15,6 @@ import io.schism.roles.RoleHistory.Kind;
 import io.schism.roles.RoleHistory.LeasedKey;
 import io.schism.roles.RoleHistory.Report;
 import io.schism.workloads.client.StoreException;
-import java.net.InetSocketAddress;
-import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -43,7 +41,6 @@ final class RoleRun {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final Duration DISTURB_INTERVAL = Duration.ofMillis(500);
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration MIN_RECOVERY_TIMEOUT = Duration.ofSeconds(30);
 
     /** Stands in for the TTL if the instances have no leases. */
@@ -87,7 +84,7 @@ final class RoleRun {
     private Optional<RoleInstance> lastDeposed = Optional.empty();
     private long faultStart;
     private int disturbances;
-    private Duration recoveryTimeout = START_TIMEOUT;
+    private Duration recoveryTimeout;
 
     RoleRun(Role role, ClassLoader loader, Options options, RunningCluster cluster) {
         this.role = role;
@@ -100,12 +97,8 @@ final class RoleRun {
         for (char name = 'a'; instances.size() < options.instances(); name++) {
             instances.put(String.valueOf(name), new RoleInstance(String.valueOf(name), role, loader, recorder, starts));
         }
-        Map<String, InetSocketAddress> members = new LinkedHashMap<>();
-        for (String node : cluster.nodes()) {
-            URI address = URI.create("http://" + cluster.address(node));
-            members.put(node, new InetSocketAddress(address.getHost(), address.getPort()));
-        }
-        etcd = new EtcdObserver(members, recorder, this::show, this::firstSenderOf);
+        recoveryTimeout = cluster.live().configuration().readyTimeout();
+        etcd = new EtcdObserver(cluster.live(), recorder, this::show, this::firstSenderOf);
     }
 
     /** Runs the test, and finishes the cluster with its result. */
@@ -146,6 +139,13 @@ final class RoleRun {
         role.awaitRecovery(this);
         started = true;
         List<LeasedKey> keys = history().keys();
+        if (role.usesLeases() && keys.isEmpty() && etcd.prefix().isPresent()) {
+            sleep(Duration.ofNanos(RoleHistory.LAG));
+            if (history().keys().isEmpty()) {
+                throw unknown("no key under " + etcd.prefix().get()
+                        + " has a lease; name the application's keys with set(\"prefix\", ...)");
+            }
+        }
         if (!role.usesLeases() || keys.isEmpty()) {
             return;
         }
@@ -260,7 +260,15 @@ final class RoleRun {
         Set<Scenario> missing = applicable();
         played.forEach(missing::remove);
         if (!missing.isEmpty()) {
-            notes.add("Not injected, for lack of time or of a suitable link: " + labels(List.copyOf(missing)) + ".");
+            notes.add("Not injected, for lack of time, of a suitable link or of a permission: "
+                    + labels(List.copyOf(missing)) + ".");
+        }
+        etcd.prefix()
+                .ifPresent(prefix -> notes.add(
+                        "Only the keys under " + prefix + " were observed, because the user may not read all."));
+        if (instance("a").faults().variables().containsKey("ETCDCTL_CACERT")) {
+            notes.add(
+                    "Schism ended the instances' TLS to see their leases, so their handshake with etcd itself was not tested.");
         }
         List<String> limits = role.check(history(), options.grace()).limits();
         if (!limits.isEmpty()) {
@@ -334,13 +342,13 @@ final class RoleRun {
 
     /** Waits until the user's code has started in every instance. */
     void awaitReady() {
-        recoveryTimeout = START_TIMEOUT;
+        recoveryTimeout = cluster.live().configuration().readyTimeout();
         await(history -> names().stream()
                 .filter(name -> history.latest(name, Kind.READY).isEmpty())
                 .findFirst()
                 .map(name -> new RoleViolation(
                         "instance-not-ready",
-                        "Instance not ready: the code that starts " + name + " had not returned",
+                        "Instance not ready: the code that starts " + name + " had not returned within ready-timeout",
                         now(),
                         List.of(name))));
     }
@@ -356,10 +364,15 @@ final class RoleRun {
     void await(Function<RoleHistory, Optional<RoleViolation>> unmet) {
         long since = now();
         for (Optional<RoleViolation> left = unmet.apply(check()); left.isPresent(); left = unmet.apply(check())) {
+            for (RoleInstance instance : instances.values()) {
+                if (!started && instance.isRefusedPersistently()) {
+                    throw unknown(instance.name() + " " + instance.refusal().orElseThrow());
+                }
+            }
             if (now() > history().deadline(since, recoveryTimeout, names().toArray(String[]::new))) {
                 RoleViolation last = left.get();
                 String message = last.message() + ", after " + Formats.duration(now() - since) + " without faults";
-                var unused = etcd.read(TEST); // throws unless etcd is available
+                var unused = etcd.currentRevision(); // throws unless etcd is available
                 throw started
                         ? invalid(new RoleViolation(last.anomaly(), message, last.time(), last.instances()))
                         : unknown("the " + subject + " did not work before the first fault. " + message
@@ -370,6 +383,11 @@ final class RoleRun {
     }
 
     private String connectionHint() {
+        for (RoleInstance instance : instances.values()) {
+            if (instance.refusal().isPresent()) {
+                return ". " + instance.name() + " " + instance.refusal().get();
+            }
+        }
         return instances.values().stream()
                         .allMatch(instance -> instance.faults().responses() == 0)
                 ? ". No instance has connected through self.endpoints()"
@@ -396,7 +414,10 @@ final class RoleRun {
         for (RoleInstance instance : instances.values()) {
             instance.takeExit().ifPresent(reason -> {
                 if (!started) {
-                    throw unknown(instance.name() + " " + reason + " before the first fault");
+                    throw unknown(instance.name() + " " + reason + " before the first fault"
+                            + instance.refusal()
+                                    .map(refusal -> ". It " + refusal)
+                                    .orElse(""));
                 }
                 exits.add(instance.name() + " " + reason);
                 instance.restart();

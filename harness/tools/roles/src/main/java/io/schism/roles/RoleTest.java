@@ -35,8 +35,9 @@ public final class RoleTest {
     }
 
     /**
-     * Selects the cluster, such as {@code ClusterTest.of("etcd").binary("3.6").environment("docker")}. It must not need
-     * TLS or authentication. Its workload, faults, name and seed are replaced.
+     * Selects the cluster, such as {@code ClusterTest.of("etcd").binary("3.6").environment("docker")}. If it has TLS or
+     * users, each instance's JVM has {@linkplain io.schism.core.ApplicationInstance#variables etcdctl's variables}. Its
+     * {@code ready-timeout} also limits the start of an instance. Its workload, faults, name and seed are replaced.
      */
     public RoleTest on(ClusterTest cluster) {
         etcd = Optional.of(cluster);

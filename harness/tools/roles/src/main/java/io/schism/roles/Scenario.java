@@ -183,7 +183,9 @@ enum Scenario {
     private static boolean compactBehind(RoleRun run, RoleInstance target) {
         try (var unused = target.faults().refuse()) {
             run.hold(target, run.fractionOfTtl());
-            run.etcd().compact();
+            if (!run.etcd().compact()) {
+                return false;
+            }
             run.record(new Report(Kind.COMPACTED, target.name(), run.now(), ""));
         }
         return true;

@@ -1,5 +1,6 @@
 package io.schism.core.internal.request;
 
+import io.schism.base.spi.secret.Secrets;
 import io.schism.base.spi.text.Texts;
 import io.schism.core.spi.run.LiveCluster;
 import io.schism.results.spi.ApplicationEvents;
@@ -57,7 +58,7 @@ public final class ApplicationLog {
     public synchronized void output(String instance, String line) {
         Instant now = origin.plusNanos(clock.getAsLong());
         try {
-            fileOf(instance).write((now + " " + line + "\n").getBytes(StandardCharsets.UTF_8));
+            fileOf(instance).write((now + " " + Secrets.blankProse(line) + "\n").getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write the log in " + directory.resolve(instance), e);
         }

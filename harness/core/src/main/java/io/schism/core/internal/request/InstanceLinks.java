@@ -2,6 +2,7 @@ package io.schism.core.internal.request;
 
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.relay.TcpRelay;
+import io.schism.api.spi.system.ClientAccess;
 import io.schism.base.spi.text.Formats;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Verification;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -41,8 +43,12 @@ public final class InstanceLinks implements AutoCloseable {
         volatile long lastUsed = System.nanoTime();
 
         Link(InetSocketAddress node) {
+            address = listen(node);
+        }
+
+        InetSocketAddress listen(InetSocketAddress target) {
             try {
-                address = relay.listen(new InetSocketAddress(LOOPBACK, 0), server -> server.connect(node));
+                return relay.listen(new InetSocketAddress(LOOPBACK, 0), server -> server.connect(target));
             } catch (IOException e) {
                 throw new EnvironmentException("cannot listen on " + LOOPBACK + ": " + e.getMessage(), e);
             }
@@ -71,6 +77,13 @@ public final class InstanceLinks implements AutoCloseable {
             link.relay.hold();
         }
         return link.address;
+    }
+
+    /** Returns a second address of a node, with the same faults, that leads through a port of a grant. */
+    public synchronized InetSocketAddress through(ClientAccess.Grant grant, String node, InetSocketAddress address) {
+        var unused = to(node, address);
+        Link link = Objects.requireNonNull(links.get(node));
+        return link.listen(grant.open(address, link::forwarded));
     }
 
     /** Returns the nodes to which a connection is open, beginning with the one that had traffic last. */

@@ -133,6 +133,7 @@ public final class JvmProcess implements ApplicationProcess {
         command.addAll(List.of(InstanceJvm.class.getName(), name));
         run.addresses().forEach(address -> command.add(address.getHostString() + ":" + address.getPort()));
         ProcessBuilder builder = JvmOptions.withoutInherited(new ProcessBuilder(command).redirectErrorStream(true));
+        builder.environment().putAll(run.variables());
         builder.environment().put("CLASSPATH", classPath);
         Shell.withoutProxies(builder.environment());
         try {

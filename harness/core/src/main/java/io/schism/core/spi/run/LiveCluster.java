@@ -7,6 +7,7 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.core.internal.cause.Causes;
+import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.protocol.MessageGate;
 import io.schism.core.spi.recording.InterimVerdict;
 import io.schism.core.spi.recording.RunRecording;
@@ -85,6 +86,11 @@ public final class LiveCluster {
     /** Returns the system under test. */
     public Database system() {
         return run.system();
+    }
+
+    /** Returns how the run was configured. */
+    public RunConfiguration configuration() {
+        return run.configuration();
     }
 
     /** Returns the parameters of the run. */

@@ -4,6 +4,7 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.model.Capability;
 import com.github.dockerjava.api.model.HostConfig;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.system.ClientAccess;
 import io.schism.checkers.UsageException;
 import io.schism.docker.internal.image.LocalImages;
 import io.schism.docker.internal.owned.OwnedResources;
@@ -33,7 +34,7 @@ public final class InstanceContainer implements AutoCloseable {
     /**
      * The name under which the container reaches its gateway, a helper whose ports lead to the instance's addresses.
      */
-    public static final String GATEWAY = "schism-gateway";
+    public static final String GATEWAY = ClientAccess.GATEWAY;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

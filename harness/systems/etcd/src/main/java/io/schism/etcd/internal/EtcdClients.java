@@ -5,11 +5,13 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.admin.OperatorClient;
 import io.schism.api.spi.event.EventStream;
 import io.schism.api.spi.event.RunExtension;
+import io.schism.api.spi.system.ClientAccess;
 import io.schism.api.spi.system.Settings;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.CompositeSession;
 import io.schism.checkers.Guarantee;
 import io.schism.checkers.history.ExemptionRule;
+import io.schism.etcd.internal.access.EtcdAccess;
 import io.schism.etcd.internal.admin.EtcdReplica;
 import io.schism.etcd.internal.external.ExternalEtcd;
 import io.schism.etcd.internal.external.Sandbox;
@@ -18,6 +20,7 @@ import io.schism.etcd.internal.jetcd.ReleasedJetcd;
 import io.schism.etcd.internal.security.ContainerTls;
 import io.schism.etcd.internal.security.EtcdAuth;
 import io.schism.etcd.internal.security.EtcdCertificates;
+import io.schism.etcd.internal.security.EtcdLogin;
 import io.schism.etcd.internal.security.UserAccess;
 import io.schism.etcd.spi.client.EarlyWatchEvents;
 import io.schism.etcd.spi.client.EtcdErrors;
@@ -53,6 +56,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import shaded.schism.io.etcd.jetcd.api.StatusResponse;
 import shaded.schism.io.grpc.ClientInterceptor;
@@ -81,6 +85,7 @@ final class EtcdClients {
     private final boolean direct;
 
     private final Optional<ReleasedJetcd> jetcd;
+    private final EtcdAccess instances = new EtcdAccess();
     private final Set<EtcdIssue> checkedIssues = EnumSet.allOf(EtcdIssue.class);
     private final Map<Environment, OperatorClient<PinnedChannel>> operators = new ConcurrentHashMap<>();
 
@@ -272,6 +277,20 @@ final class EtcdClients {
         return proxies.filter(any -> context.workload().isPresent())
                 .map(all -> all.address(context))
                 .orElse(context.address());
+    }
+
+    /** Gives an instance of the user's application the certificates and the user of these clients. */
+    Optional<ClientAccess.Grant> grantAccess(Environment environment, Consumer<String> refusals) {
+        InetSocketAddress first = environment.clientAddress(environment.nodes().get(0));
+        return instances.grant(
+                environment,
+                user.flatMap(own -> own.tls(first))
+                        .map(ContainerTls::sockets)
+                        .or(() -> certificates
+                                .filter(EtcdCertificates::secureClients)
+                                .map(EtcdCertificates::socketFactory)),
+                user.flatMap(own -> new EtcdLogin(own.variables()).request()).or(() -> auth.map(EtcdAuth::clientLogin)),
+                refusals);
     }
 
     OperatorClient<PinnedChannel> operator(Environment environment) {

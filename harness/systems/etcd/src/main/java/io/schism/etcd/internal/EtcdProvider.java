@@ -9,6 +9,7 @@ import io.schism.api.spi.image.ImagePrograms;
 import io.schism.api.spi.system.Attachable;
 import io.schism.api.spi.system.ClusterIdentity;
 import io.schism.api.spi.system.ComposeSettings;
+import io.schism.api.spi.system.Credentialed;
 import io.schism.api.spi.system.Documented;
 import io.schism.api.spi.system.TrialSettings;
 import io.schism.api.spi.system.VariedSettings;
@@ -69,6 +70,7 @@ public final class EtcdProvider
         implements DatabaseProvider,
                 Attachable,
                 ClusterIdentity,
+                Credentialed,
                 ComposeSettings,
                 TrialSettings,
                 Tunable,
@@ -263,6 +265,15 @@ public final class EtcdProvider
     public Database createForCompose(SystemOptions options) {
         UserAccess access = forTrial(options.settings()).access();
         return EtcdSystem.configuredByUser(EtcdRelease.of(options), EtcdSettings.of(options.settings()), access);
+    }
+
+    @Override
+    public EtcdProvider withCredentials(Map<String, String> credentials) {
+        if (!credentials.keySet().stream().allMatch(name -> name.startsWith("ETCDCTL_"))) {
+            throw new UsageException("etcd's credentials are named like etcdctl's variables; use ETCDCTL_CACERT,"
+                    + " ETCDCTL_CERT, ETCDCTL_KEY, ETCDCTL_USER and ETCDCTL_PASSWORD");
+        }
+        return new EtcdProvider(Map.copyOf(credentials), prefix);
     }
 
     private UserAccess access() {

@@ -11,6 +11,7 @@ import io.schism.api.spi.event.RunEvent;
 import io.schism.api.spi.event.RunExtension;
 import io.schism.api.spi.system.AdminRequests;
 import io.schism.api.spi.system.CapabilityProbe;
+import io.schism.api.spi.system.ClientAccess;
 import io.schism.api.spi.system.FaultControls;
 import io.schism.api.spi.system.Settings;
 import io.schism.api.spi.system.Snapshots;
@@ -51,6 +52,7 @@ import io.schism.etcd.spi.server.EtcdVersion;
 import io.schism.etcd.spi.settings.EtcdFlags;
 import io.schism.etcd.spi.settings.EtcdIssue;
 import io.schism.etcd.spi.settings.EtcdSettings;
+import io.schism.grpc.spi.ChannelSource;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.control.AdminControl;
 import io.schism.nemesis.control.MembershipControl;
@@ -63,6 +65,7 @@ import io.schism.nemesis.family.Controls;
 import io.schism.results.RoleChange.Role;
 import io.schism.workloads.client.RevisionedStore.Feature;
 import io.schism.workloads.client.Session;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -74,6 +77,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -93,6 +97,8 @@ public final class EtcdSystem
                 Lifecycle,
                 StoreFeatures,
                 CapabilityProbe,
+                ClientAccess,
+                ChannelSource,
                 Membership,
                 Administration,
                 AdminRequests,
@@ -467,6 +473,21 @@ public final class EtcdSystem
                 etcdOperator(context.environment()).noticeAlarms(context.node(), status, channel);
             }
         });
+    }
+
+    @Override
+    public PinnedChannel channel(InetSocketAddress address, Duration timeout) {
+        return clients.channel(address, timeout);
+    }
+
+    @Override
+    public Optional<Grant> grantAccess(Environment environment, Consumer<String> refusals) {
+        return clients.grantAccess(environment, refusals);
+    }
+
+    @Override
+    public Optional<String> keyPrefix() {
+        return clients.user().flatMap(UserAccess::prefix);
     }
 
     @Override

@@ -70,6 +70,14 @@ public final class EtcdAuth implements ClientInterceptor {
         return Objects.requireNonNull(signingKey, "writeTo() must be called before nodes are started");
     }
 
+    /** Returns the login of the user who may read and write all keys. */
+    public AuthenticateRequest clientLogin() {
+        return AuthenticateRequest.newBuilder()
+                .setName(CLIENT)
+                .setPassword(password)
+                .build();
+    }
+
     /** Returns the flags of every member. */
     public List<String> flags() {
         return List.of("--auth-token=jwt,sign-method=HS256,ttl=8760h,priv-key=" + signingKey(), "--bcrypt-cost=4");

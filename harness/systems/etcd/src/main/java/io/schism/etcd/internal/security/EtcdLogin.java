@@ -65,6 +65,11 @@ public final class EtcdLogin implements ClientInterceptor {
         return user.map(AuthenticateRequest::getName);
     }
 
+    /** Returns the user and the password, which must not be stored or printed. */
+    public Optional<AuthenticateRequest> request() {
+        return user;
+    }
+
     /**
      * Obtains the first token. Does nothing if there is no user, or if the cluster does not use authentication.
      *
