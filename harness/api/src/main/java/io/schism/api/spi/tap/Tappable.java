@@ -45,7 +45,7 @@ public interface Tappable {
     }
 
     /**
-     * A direct connection between two nodes, which no fault affects and no tap sees.
+     * A connection between two nodes that no tap can read. If it is direct, no fault affects it either.
      *
      * @param message names the nodes and the port, with a hint
      * @param partial whether the proxy may carry other traffic of the same protocol, so that a tap sees only a part
@@ -54,6 +54,17 @@ public interface Tappable {
 
     /** Installs the tap. Call this before the first node starts. */
     void tap(Tap tap);
+
+    /** Makes the proxy terminate TLS between the nodes, where it can. Call this before the first node starts. */
+    default void terminateTls(PeerTls system) {}
+
+    /**
+     * Returns why the proxy has passed TLS through despite {@link #terminateTls}, if it has. The result is partial if
+     * it has also terminated some. Takes milliseconds. Thread-safe.
+     */
+    default Optional<Bypass> tlsPassedThrough() {
+        return Optional.empty();
+    }
 
     /**
      * Starts recording the writes and syncs of the nodes that have mounted disks. Call this once, before they start.
@@ -73,6 +84,12 @@ public interface Tappable {
 
         /** Shows all later connections between two nodes to the tap. */
         void tap(Tap tap);
+
+        /** See {@link Tappable#terminateTls}. */
+        void terminateTls(PeerKeys.Source keys);
+
+        /** See {@link Tappable#tlsPassedThrough}. */
+        Optional<Bypass> tlsPassedThrough();
 
         /** Opens a port on the loopback interface through which clients reach a node, and returns it. */
         InetSocketAddress openClientPort(Node node, InetSocketAddress target);

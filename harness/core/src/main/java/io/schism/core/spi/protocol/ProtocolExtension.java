@@ -5,6 +5,7 @@ import io.schism.api.spi.event.EventChecker;
 import io.schism.api.spi.event.EventStream;
 import io.schism.api.spi.event.RunEvent;
 import io.schism.api.spi.event.RunExtension;
+import io.schism.api.spi.tap.PeerTls;
 import io.schism.api.spi.tap.RaftEventSource;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.api.spi.tap.WireProtocol;
@@ -35,8 +36,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +68,8 @@ public final class ProtocolExtension implements RunExtension {
     private volatile BooleanSupplier behind = () -> false;
     private volatile ProtocolReport report = ProtocolReport.notChecked("the system supplies no Raft events");
     private volatile @Nullable ApplicableBugs excusable;
+    private volatile Optional<Tappable.Bypass> passedThrough = Optional.empty();
+    private Supplier<Optional<Tappable.Bypass>> tlsPassedThrough = Optional::empty;
     private volatile int groupCount;
     private volatile boolean detached;
 
@@ -225,8 +230,15 @@ public final class ProtocolExtension implements RunExtension {
         Tappable.Tap also = system instanceof RaftProtocol ? Tappable.Tap.NONE : supplied;
         DecodingTap tap = new DecodingTap(assembler, also, journal, gate, run.events()::nanos, capacity);
         environment.tap(tap);
+        if (system instanceof PeerTls certificates) {
+            environment.terminateTls(certificates);
+            tlsPassedThrough = environment::tlsPassedThrough;
+        }
         behind = tap::behind;
-        BypassGuard guard = new BypassGuard(environment::bypasses, POLL_INTERVAL);
+        BypassGuard guard = new BypassGuard(
+                () -> Stream.concat(environment.bypasses().stream(), askPassedThrough().stream())
+                        .toList(),
+                POLL_INTERVAL);
         CompletableFuture<Void> done = CompletableFuture.runAsync(
                 () -> {
                     try {
@@ -285,7 +297,17 @@ public final class ProtocolExtension implements RunExtension {
     }
 
     private String whyUnrecognized() {
-        return configuration.nodes() == 1 ? ProtocolReport.SINGLE_VOTER : traffic.whyUnrecognized();
+        return configuration.nodes() == 1
+                ? ProtocolReport.SINGLE_VOTER
+                : passedThrough.map(Tappable.Bypass::message).orElseGet(traffic::whyUnrecognized);
+    }
+
+    private Optional<Tappable.Bypass> askPassedThrough() {
+        Optional<Tappable.Bypass> found = tlsPassedThrough.get();
+        if (found.isPresent()) {
+            passedThrough = found;
+        }
+        return passedThrough;
     }
 
     private ProtocolReport excuse(ProtocolReport found) {
@@ -311,8 +333,10 @@ public final class ProtocolExtension implements RunExtension {
             return Optional.empty();
         }
         if (system instanceof RaftProtocol) {
-            // The system does not know whether the user's containers turn on TLS between peers.
-            if (traffic.library().isEmpty() && traffic.isOpaque()) {
+            // Only the running nodes show whether the proxy can terminate their TLS.
+            boolean partial =
+                    askPassedThrough().filter(Tappable.Bypass::partial).isPresent();
+            if (partial || (traffic.library().isEmpty() && traffic.isOpaque())) {
                 gate.withdraw(whyUnrecognized());
             }
             return Optional.empty();

@@ -5,6 +5,7 @@ import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.Capability;
 import com.github.dockerjava.api.model.HostConfig;
 import io.schism.api.environment.InternalFailure;
+import io.schism.api.spi.tap.PeerTls;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.base.spi.thread.DaemonThread;
 import io.schism.docker.internal.agent.AgentChannel;
@@ -26,8 +27,10 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The container in which the {@link io.schism.docker.internal.agent.Agent} runs, and the connection to it. That is a
@@ -50,6 +53,7 @@ final class AgentContainer implements AutoCloseable {
     private final Map<Long, FileListener> listeners = new ConcurrentHashMap<>();
     private final AtomicLong lastListener = new AtomicLong();
     private final CompletableFuture<InternalFailure> failure = new CompletableFuture<>();
+    private volatile BiFunction<Node, Integer, Optional<PeerTls.Setup>> keys = (node, port) -> Optional.empty();
 
     /**
      * Starts the agent in a container that runs {@link #IDLE}, without waiting for it.
@@ -64,7 +68,7 @@ final class AgentContainer implements AutoCloseable {
         trace = new TraceReceiver(channel::post, this::catchUp);
         var unused = DaemonThread.start("schism-agent", () -> {
             try {
-                channel.serve(AgentControl.Listeners.class, this::dispatch, trace);
+                channel.serve(AgentControl.Listeners.class, new Callbacks(), trace);
             } finally {
                 onExit.run();
             }
@@ -96,6 +100,21 @@ final class AgentContainer implements AutoCloseable {
         tap.watchInterception(enabled -> attempt(() -> control.intercept(enabled)));
     }
 
+    /** See {@link Tappable#terminateTls}. {@code sender} acts like {@link KeyReader#send}. */
+    void terminateTls(BiFunction<Node, Integer, Optional<PeerTls.Setup>> sender) {
+        keys = sender;
+        control.terminateTls();
+    }
+
+    /** See {@link Tappable#tlsPassedThrough}. */
+    Optional<Tappable.Bypass> tlsPassedThrough() {
+        try {
+            return Optional.ofNullable(control.tlsPassedThrough());
+        } catch (FaultException e) {
+            return Optional.empty(); // the agent has ended, which internalFailure() reports
+        }
+    }
+
     /** See {@link Tappable#journal}. */
     Tappable.Journal journal(Pattern files) throws IOException {
         try {
@@ -122,11 +141,19 @@ final class AgentContainer implements AutoCloseable {
         };
     }
 
-    private FileListener.Decision dispatch(long listener, DiskControl.FileOperation operation)
-            throws InterruptedException {
-        return listeners
-                .getOrDefault(listener, any -> FileListener.Decision.PROCEED)
-                .on(operation);
+    private final class Callbacks implements AgentControl.Listeners {
+        @Override
+        public PeerTls.@Nullable Setup sendKeys(Node node, int port) {
+            return keys.apply(node, port).orElse(null);
+        }
+
+        @Override
+        public FileListener.Decision on(long listener, DiskControl.FileOperation operation)
+                throws InterruptedException {
+            return listeners
+                    .getOrDefault(listener, any -> FileListener.Decision.PROCEED)
+                    .on(operation);
+        }
     }
 
     /** Returns the first internal error of the proxy or the disks, or the failure of the agent itself. */

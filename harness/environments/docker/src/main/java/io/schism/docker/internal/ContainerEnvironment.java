@@ -5,6 +5,7 @@ import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.InternalFailure;
 import io.schism.api.spi.event.RunExtension;
+import io.schism.api.spi.tap.PeerTls;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.base.spi.thread.DaemonThread;
 import io.schism.docker.internal.image.LocalImages;
@@ -93,6 +94,7 @@ abstract class ContainerEnvironment implements Environment, Tappable, RunExtensi
     private final ContainerLimits limits;
     private final CpuLimits cpu;
     private volatile Set<Control<?>> requiredControls = Set.of();
+    private volatile Optional<KeyReader> keyReader = Optional.empty();
 
     /**
      * What all container environments need; see {@link DockerOptions}.
@@ -196,6 +198,18 @@ abstract class ContainerEnvironment implements Environment, Tappable, RunExtensi
     @Override
     public void tap(Tap newTap) {
         instrumentation.tap(newTap);
+    }
+
+    @Override
+    public void terminateTls(PeerTls system) {
+        KeyReader reader = new KeyReader(client, helpers, clients.sidecarId(), system);
+        keyReader = Optional.of(reader);
+        instrumentation.agent().orElseThrow().terminateTls((node, port) -> reader.send(sidecar(node), port));
+    }
+
+    @Override
+    public Optional<Bypass> tlsPassedThrough() {
+        return instrumentation.agent().flatMap(AgentContainer::tlsPassedThrough);
     }
 
     @Override
@@ -398,6 +412,7 @@ abstract class ContainerEnvironment implements Environment, Tappable, RunExtensi
     @Override
     public void close() {
         lost.cancel(false);
+        keyReader.ifPresent(KeyReader::close);
         finishAll();
         instrumentation.agent().ifPresent(AgentContainer::catchUp);
         tunnel.ifPresent(PortForwarder::close);

@@ -89,11 +89,16 @@ final class Helpers {
      * whatever their user. Sidecars stay out of that namespace, because the node would inherit their orphans.
      */
     String tracer(String name, String container) {
+        return tracer(name, container, "none");
+    }
+
+    /** Starts a tracer with the given network mode. */
+    String tracer(String name, String container, String networkMode) {
         return start(create(
                 name + "-" + attachments.incrementAndGet() + DockerCleanup.TRACER_SUFFIX,
                 HostConfig.newHostConfig()
                         .withPidMode("container:" + container)
-                        .withNetworkMode("none")
+                        .withNetworkMode(networkMode)
                         .withReadonlyRootfs(true)
                         .withSecurityOpts(List.of("no-new-privileges"))
                         .withCapDrop(Capability.ALL)

@@ -85,7 +85,7 @@ final class Tracers {
         tracer(node, pid).shell.run("signal_all " + signal);
     }
 
-    private static String functions() {
+    static String functions() {
         return ResourceText.read(Tracers.class, "tracer.sh");
     }
 

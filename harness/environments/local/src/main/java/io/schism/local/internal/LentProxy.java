@@ -1,6 +1,7 @@
 package io.schism.local.internal;
 
 import io.schism.api.environment.InternalFailure;
+import io.schism.api.spi.tap.PeerKeys;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.local.internal.proxy.LinkProxy;
 import io.schism.nemesis.control.Link;
@@ -23,6 +24,16 @@ final class LentProxy implements Tappable.Relay {
     @Override
     public void tap(Tappable.Tap tap) {
         proxy.tap(tap);
+    }
+
+    @Override
+    public void terminateTls(PeerKeys.Source keys) {
+        proxy.terminateTls(keys);
+    }
+
+    @Override
+    public Optional<Tappable.Bypass> tlsPassedThrough() {
+        return proxy.tlsPassedThrough();
     }
 
     @Override

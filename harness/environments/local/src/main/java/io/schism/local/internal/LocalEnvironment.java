@@ -3,11 +3,14 @@ package io.schism.local.internal;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.InternalFailure;
+import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.Launcher;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.environment.NodeUsage;
 import io.schism.api.environment.Provisioning;
 import io.schism.api.spi.environment.UnsupportedNetwork;
+import io.schism.api.spi.tap.PeerKeys;
+import io.schism.api.spi.tap.PeerTls;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.api.system.DataLayout;
 import io.schism.api.system.NodeRequirements;
@@ -28,6 +31,7 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -182,6 +186,20 @@ public final class LocalEnvironment implements Environment, Tappable {
         proxy.tap(tap);
         processes.tap(tap);
         disks.ifPresent(all -> all.tap(tap));
+    }
+
+    @Override
+    public void terminateTls(PeerTls system) {
+        PeerTls.NodeFiles files = path -> Files.readAllBytes(Path.of(path));
+        proxy.terminateTls(node -> {
+            LaunchSpec launch = processes.lastLaunch(node);
+            return Optional.of(PeerKeys.read(system.peerTls(launch.command(), launch.environment(), files), files));
+        });
+    }
+
+    @Override
+    public Optional<Bypass> tlsPassedThrough() {
+        return proxy.tlsPassedThrough();
     }
 
     @Override

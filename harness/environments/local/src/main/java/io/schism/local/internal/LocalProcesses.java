@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,6 +49,7 @@ final class LocalProcesses implements ProcessControl {
     private final Function<NodeConfig, NodeProcess> processFactory;
     private final Map<Node, NodeConfig> sitesByNode = new ConcurrentHashMap<>();
     private final Map<Node, NodeProcess> processes = new ConcurrentSkipListMap<>();
+    private final Map<Node, LaunchSpec> launches = new ConcurrentHashMap<>();
     private final Consumer<Node> onStarted;
     private final ExitWatch exits = new ExitWatch(this::withNodeLock, node -> of(node).termination());
     private volatile @Nullable Launcher launcher;
@@ -89,6 +91,11 @@ final class LocalProcesses implements ProcessControl {
         return tap;
     }
 
+    /** Returns how a node that has been started was last started. */
+    LaunchSpec lastLaunch(Node node) {
+        return Objects.requireNonNull(launches.get(node), node + " has not been started");
+    }
+
     /** Prevents further starts, so that a fault that heals late cannot restart a node after the run. */
     void preventStarts() {
         launcher = null;
@@ -119,6 +126,7 @@ final class LocalProcesses implements ProcessControl {
             requireFree(site, site.peerPort());
             requireFree(site, site.clientPort());
             LaunchSpec launch = withVariables(current.launch(site, withAdded(site)));
+            launches.put(node, launch);
             tap.changed(node, Tappable.NodeChange.STARTING);
             process.start(launch, () -> exits.watch(node), () -> updateClientPort(node));
             updateClientPort(node);

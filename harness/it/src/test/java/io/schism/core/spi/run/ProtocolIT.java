@@ -20,6 +20,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The check of the Raft protocol on real clusters. */
 @Timeout(600)
@@ -41,6 +43,24 @@ final class ProtocolIT {
                 .containsEntry("sha256", Sha256.of(SearchPath.find("etcd").orElseThrow()));
 
         RunOutcome unsynced = WholeRun.of(strict.protocol(ProtocolMode.AUTO).settings(Map.of("unsafe-no-fsync", "on")));
+        assertThat(unsynced.result().verdict()).as(unsynced.result().reason()).isEqualTo(Verdict.INVALID);
+        assertThat(protocol(unsynced).findings())
+                .isNotEmpty()
+                .allMatch(finding -> finding.rule().endsWith("-synced"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"mutual", "auto"})
+    void detectsMissingSyncsUnderPeerTls(String kind) throws IOException {
+        Requires.etcd();
+        Requires.fuse();
+        RunOptions strict = configuration().faults("none").protocol(ProtocolMode.STRICT);
+
+        RunOutcome control = WholeRun.of(strict.settings(Map.of("peer-tls", kind)));
+        assertThat(control.result().verdict()).as(control.result().reason()).isEqualTo(Verdict.VALID);
+        assertThat(protocol(control).cases().get("ack-synced")).isPositive();
+
+        RunOutcome unsynced = WholeRun.of(strict.settings(Map.of("peer-tls", kind, "unsafe-no-fsync", "on")));
         assertThat(unsynced.result().verdict()).as(unsynced.result().reason()).isEqualTo(Verdict.INVALID);
         assertThat(protocol(unsynced).findings())
                 .isNotEmpty()

@@ -17,6 +17,7 @@ import io.schism.api.spi.system.Settings;
 import io.schism.api.spi.system.Snapshots;
 import io.schism.api.spi.system.StoreFeatures;
 import io.schism.api.spi.system.Upgrades;
+import io.schism.api.spi.tap.PeerTls;
 import io.schism.api.system.Administration;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.DataFiles;
@@ -46,6 +47,7 @@ import io.schism.etcd.internal.operator.OperatorCheck;
 import io.schism.etcd.internal.release.EtcdRelease;
 import io.schism.etcd.internal.security.EtcdAuth;
 import io.schism.etcd.internal.security.EtcdCertificates;
+import io.schism.etcd.internal.security.MemberTls;
 import io.schism.etcd.internal.security.UserAccess;
 import io.schism.etcd.spi.client.EtcdMembers;
 import io.schism.etcd.spi.server.EtcdVersion;
@@ -65,6 +67,7 @@ import io.schism.nemesis.family.Controls;
 import io.schism.results.RoleChange.Role;
 import io.schism.workloads.client.RevisionedStore.Feature;
 import io.schism.workloads.client.Session;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -106,6 +109,7 @@ public final class EtcdSystem
                 Upgrades,
                 FaultControls,
                 RunExtension,
+                PeerTls,
                 RaftProtocol {
 
     private static final Duration START_STAGGER = Duration.ofMillis(150);
@@ -284,9 +288,8 @@ public final class EtcdSystem
     }
 
     @Override
-    public Optional<String> raftUnsupportedReason() {
-        return Optional.of("peer traffic is encrypted; use --set peer-tls=none")
-                .filter(any -> EtcdSettings.peerTls(settings) != EtcdSettings.PeerTls.NONE);
+    public Setup peerTls(List<String> command, Map<String, String> variables, NodeFiles files) throws IOException {
+        return MemberTls.of(command, variables, files);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.schism.docker.internal.agent;
 
+import io.schism.api.spi.tap.Tappable.Bypass;
 import io.schism.api.spi.tap.Tappable.Relay;
 import io.schism.api.system.DataFiles;
 import io.schism.base.spi.thread.DaemonThread;
@@ -115,6 +116,16 @@ public final class Agent implements AgentControl {
     public void tap() {
         relay.orElseThrow().tap(trace);
         var unused = DaemonThread.start("schism-trace", trace::run);
+    }
+
+    @Override
+    public void terminateTls() {
+        relay.orElseThrow().terminateTls(new KeyReceiver(listeners));
+    }
+
+    @Override
+    public @Nullable Bypass tlsPassedThrough() {
+        return relay.flatMap(Relay::tlsPassedThrough).orElse(null);
     }
 
     @Override

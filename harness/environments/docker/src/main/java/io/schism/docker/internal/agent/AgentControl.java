@@ -1,5 +1,7 @@
 package io.schism.docker.internal.agent;
 
+import io.schism.api.spi.tap.PeerTls;
+import io.schism.api.spi.tap.Tappable.Bypass;
 import io.schism.api.system.DataFiles;
 import io.schism.nemesis.control.Damage;
 import io.schism.nemesis.control.DiskControl;
@@ -43,6 +45,11 @@ public interface AgentControl {
 
     /** Starts to send the traffic between nodes to the {@link TraceReceiver}. */
     void tap();
+
+    /** Makes the proxy terminate TLS, with keys that it gets through {@link Listeners#sendKeys}. */
+    void terminateTls();
+
+    @Nullable Bypass tlsPassedThrough();
 
     /** Sets whether the proxy holds peer traffic until the harness forwards it, drops it or resets its connection. */
     void intercept(boolean enabled);
@@ -97,5 +104,11 @@ public interface AgentControl {
     interface Listeners {
         /** Passes a file operation to a listener, which may hold it for any time. */
         Decision on(long listener, DiskControl.FileOperation operation) throws InterruptedException;
+
+        /**
+         * Has a helper send the files of a node to a loopback port of the agent, each as a line of Base64. Returns
+         * their paths once they are sent, or null if the node is not running.
+         */
+        PeerTls.@Nullable Setup sendKeys(Node node, int port);
     }
 }

@@ -34,12 +34,25 @@ import java.util.zip.ZipEntry;
  * and what loads JNA for them, are the only Schism code in it, so other code changes do not trigger a rebuild.
  */
 final class SidecarImage {
-    private static final String MODULES = "java.base,java.logging,jdk.unsupported";
+    private static final String MODULES = "java.base,java.logging,jdk.unsupported,jdk.crypto.ec";
     private static final String HOME = "/opt/shaper";
     private static final String CLASSES = HOME + "/classes";
 
     private static final List<String> COREUTILS = List.of(
-            "base64", "cat", "chmod", "chown", "cp", "dd", "du", "mkdir", "mv", "rm", "rmdir", "sleep", "sync",
+            "base64",
+            "cat",
+            "chmod",
+            "chown",
+            "cp",
+            "dd",
+            "du",
+            "mkdir",
+            "mv",
+            "readlink",
+            "rm",
+            "rmdir",
+            "sleep",
+            "sync",
             "timeout");
 
     private static final Pattern EXTENSION = Pattern.compile("libxt_(NFQUEUE|mark|standard)\\.so");

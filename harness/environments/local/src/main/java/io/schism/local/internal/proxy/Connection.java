@@ -1,6 +1,7 @@
 package io.schism.local.internal.proxy;
 
 import io.schism.api.spi.tap.Tappable;
+import io.schism.nemesis.control.Link;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardProtocolFamily;
@@ -8,6 +9,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * {@link Pipe} per direction. The proxy connects to the target only when the links in both directions would let a
  * handshake through. Until then the initiator gets no response, as if its SYN were lost, although the kernel has
  * accepted the connection. If the target refuses, the initiator is reset and none of its bytes have been forwarded.
- * Confined to the event loop.
+ * Between nodes that may use TLS, a {@link Handshake} comes before the pipes. Confined to the event loop.
  */
 final class Connection {
     private final EventLoop loop;
@@ -28,6 +31,9 @@ final class Connection {
     private @Nullable ProxySocket far;
     private @Nullable Pipe inbound;
     private @Nullable Long dialAt;
+    private @Nullable Handshake handshake;
+    private boolean connected;
+    private boolean greeted;
     private boolean closed;
 
     Connection(EventLoop loop, ProxySocket near, Route route) {
@@ -58,6 +64,13 @@ final class Connection {
         if (!route.preamble().isEmpty()) {
             outbound.prepend(bytes(route.preamble()));
         }
+        if (route.preamble().isEmpty()) {
+            handshake = route.tls()
+                    .get()
+                    .map(tls -> new Handshake(
+                            loop, tls.keys(), tls.link(), route.target().getPort(), near, this::shakeHands))
+                    .orElse(null);
+        }
         outbound.flush();
         dial();
     }
@@ -85,6 +98,7 @@ final class Connection {
     void resume() {
         if (inbound == null) {
             dial();
+            shakeHands();
             return;
         }
         outbound.flush();
@@ -128,7 +142,7 @@ final class Connection {
             far = new ProxySocket(channel, loop, this::farReady);
             mark();
             if (channel.connect(route.target())) {
-                open(far);
+                onConnected(far);
                 return;
             }
             far.setInterest(SelectionKey.OP_CONNECT, true);
@@ -137,18 +151,93 @@ final class Connection {
         }
     }
 
-    private void open(ProxySocket target) {
+    private void onConnected(ProxySocket target) {
         target.setInterest(SelectionKey.OP_CONNECT, false);
+        connected = true;
+        if (handshake == null) {
+            open(target);
+        } else {
+            shakeHands();
+        }
+    }
+
+    /** Continues the handshake, of which nothing passes while either link is dropped. */
+    private void shakeHands() {
+        Handshake current = handshake;
+        if (closed || current == null) {
+            return;
+        }
+        ProxySocket target = connected ? far : null;
+        if (target != null && (route.forward().dropped() || route.backward().dropped())) {
+            target.awaitOnly(0);
+            target = null;
+        }
+        if (target != null && !greeted) {
+            greeted = true;
+            try {
+                near.write(bytes(route.greeting())); // an unused socket has room for it
+            } catch (IOException e) {
+                reset();
+                return;
+            }
+        }
+        switch (current.advance(target)) {
+            case WAIT -> {}
+            case RESET -> reset();
+            case REDIAL -> redial();
+            case REDIAL_AND_PASS -> {
+                connected = false;
+                pass(current);
+                redial();
+            }
+            case PASS -> pass(current);
+            case OPEN -> {
+                handshake = null;
+                // Data may have arrived together with the end of a handshake.
+                open(Objects.requireNonNull(target)).readable();
+                if (!closed) {
+                    outbound.readable();
+                }
+            }
+        }
+    }
+
+    /** Ends the handshake, and carries the connection's bytes as they are. */
+    private void pass(Handshake abandoned) {
+        handshake = null;
+        if (abandoned.hello().hasRemaining()) {
+            outbound.prepend(abandoned.hello());
+        }
+        outbound.flush();
+        if (connected) {
+            open(Objects.requireNonNull(far));
+        }
+    }
+
+    private void redial() {
+        Objects.requireNonNull(far).close();
+        far = null;
+        connected = false;
+        dial();
+    }
+
+    /** Starts both pipes, and returns the one from the target. */
+    private Pipe open(ProxySocket target) {
         inbound = new Pipe(this, loop, route.backward(), target);
-        if (!route.greeting().isEmpty()) {
+        if (!greeted && !route.greeting().isEmpty()) {
             inbound.prepend(bytes(route.greeting()));
         }
         inbound.observe(observer.accepted());
         inbound.open(near);
         outbound.open(target);
+        return inbound;
     }
 
     private void nearReady(SelectionKey key) {
+        if (handshake != null) {
+            shakeHands();
+            return;
+        }
         if (key.isReadable()) {
             outbound.readable();
             if (inbound == null && outbound.ended()) {
@@ -169,10 +258,18 @@ final class Connection {
         if (key.isConnectable()) {
             try {
                 if (target.channel().finishConnect()) {
-                    open(target);
+                    onConnected(target);
                 }
             } catch (IOException e) {
                 reset();
+            }
+            return;
+        }
+        if (handshake != null) {
+            if (handshake.hello().hasRemaining()) {
+                shakeHands();
+            } else {
+                pass(handshake); // the target has spoken first, or closed
             }
             return;
         }
@@ -244,6 +341,7 @@ final class Connection {
      * @param observer creates the observer of each connection
      * @param preamble sent to the target before any other data, as ISO-8859-1
      * @param greeting sent to the initiator once the target has accepted, as ISO-8859-1
+     * @param tls supplies a value if the proxy terminates TLS on this route
      */
     record Route(
             LinkState forward,
@@ -251,11 +349,15 @@ final class Connection {
             InetSocketAddress target,
             Supplier<Tappable.Flow> observer,
             String preamble,
-            String greeting) {
+            String greeting,
+            Supplier<Optional<Termination>> tls) {
         Route(LinkState forward, LinkState backward, InetSocketAddress target, Supplier<Tappable.Flow> observer) {
-            this(forward, backward, target, observer, "", "");
+            this(forward, backward, target, observer, "", "", Optional::empty);
         }
     }
+
+    /** The nodes at the ends of a route, and their keys. */
+    record Termination(Link link, KeyRing keys) {}
 
     static ByteBuffer bytes(String text) {
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.ISO_8859_1));

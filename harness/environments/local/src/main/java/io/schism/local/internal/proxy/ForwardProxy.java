@@ -82,7 +82,8 @@ final class ForwardProxy {
                 baseRoute.target(),
                 baseRoute.observer(),
                 request.rewritten() + body,
-                request.tunnel() ? ESTABLISHED : "");
+                request.tunnel() ? ESTABLISHED : "",
+                baseRoute.tls());
         new Connection(loop, near, route).start();
     }
 

@@ -1,6 +1,7 @@
 package io.schism.local.internal.proxy;
 
 import io.schism.api.environment.InternalFailure;
+import io.schism.api.spi.tap.PeerKeys;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.base.spi.thread.DaemonThread;
 import io.schism.local.internal.proxy.Connection.Route;
@@ -74,6 +75,8 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
     private final RandomGenerator random;
     private volatile Tappable.Tap tap = Tappable.Tap.NONE;
 
+    private volatile Optional<KeyRing> keys = Optional.empty();
+
     private LinkProxy(List<Node> nodes, RandomGenerator random) {
         this.random = random;
         selfLinks.put(Node.CLIENTS, new LinkState());
@@ -104,6 +107,16 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
     /** Shows all later connections between two nodes to the tap. */
     public void tap(Tappable.Tap newTap) {
         tap = newTap;
+    }
+
+    /** Terminates TLS on all later connections between two nodes, where it can; see {@link Handshake}. */
+    public void terminateTls(PeerKeys.Source source) {
+        keys = Optional.of(new KeyRing(loop, source));
+    }
+
+    /** See {@link Tappable#tlsPassedThrough}. */
+    public Optional<Tappable.Bypass> tlsPassedThrough() {
+        return keys.flatMap(KeyRing::passedThrough);
     }
 
     /** A node and the real address that one of its advertised addresses maps to. */
@@ -139,7 +152,11 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
                 link(owner, peer.node()),
                 link(peer.node(), owner),
                 peer.address(),
-                () -> betweenPeers ? tap.connecting(owner, peer.node()) : Tappable.Flow.NONE);
+                () -> betweenPeers ? tap.connecting(owner, peer.node()) : Tappable.Flow.NONE,
+                "",
+                "",
+                () -> keys.filter(any -> betweenPeers)
+                        .map(ring -> new Connection.Termination(new Link(owner, peer.node()), ring)));
     }
 
     /**

@@ -155,17 +155,17 @@ final class Pipe {
         ByteBuffer bytes = loop.scratch();
         int count;
         try {
-            count = source.channel().read(bytes);
+            count = source.read(bytes);
         } catch (IOException e) {
             fail();
             return;
         }
-        if (count < 0) {
-            end(Kind.END);
-            return;
+        if (count > 0) {
+            accept(bytes.flip());
         }
-        bytes.flip();
-        accept(bytes);
+        if (!ended && (count < 0 || source.notified())) {
+            end(Kind.END);
+        }
     }
 
     /** Queues a reset for the destination after the source has failed. */
@@ -311,7 +311,7 @@ final class Pipe {
         try {
             // Report it first, because the receiver can act on the bytes before write() returns.
             observer.delivering(delivered + bytes.remaining());
-            delivered += target.channel().write(bytes);
+            delivered += target.write(bytes);
             return true;
         } catch (IOException e) {
             queue.clear();
@@ -325,11 +325,18 @@ final class Pipe {
     }
 
     private void deliverEnd(ProxySocket target) {
+        boolean broken = false;
+        try {
+            if (!target.shutdownOutput(source.notified())) {
+                target.setInterest(SelectionKey.OP_WRITE, true);
+                return;
+            }
+        } catch (IOException e) {
+            broken = true;
+        }
         queue.clear();
         finished = true;
-        try {
-            target.channel().shutdownOutput();
-        } catch (IOException e) {
+        if (broken) {
             connection.onPipeBroken(this);
         }
         connection.pipeFinished();

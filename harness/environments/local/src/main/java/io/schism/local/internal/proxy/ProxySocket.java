@@ -4,15 +4,18 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** One socket of a connection, with its selector registration. Confined to the event loop. */
 final class ProxySocket {
     private final SocketChannel channel;
     private final SelectionKey key;
     private int typeOfService;
+    private @Nullable TlsLayer tls;
 
     ProxySocket(SocketChannel channel, EventLoop loop, EventLoop.Handler handler) throws IOException {
         this.channel = channel;
@@ -23,6 +26,33 @@ final class ProxySocket {
 
     SocketChannel channel() {
         return channel;
+    }
+
+    /** Makes {@link #read} and {@link #write} use TLS, whose handshake is complete. */
+    void secure(TlsLayer layer) {
+        tls = layer;
+    }
+
+    int read(ByteBuffer bytes) throws IOException {
+        return tls == null ? channel.read(bytes) : tls.read(bytes);
+    }
+
+    int write(ByteBuffer bytes) throws IOException {
+        return tls == null ? channel.write(bytes) : tls.write(bytes);
+    }
+
+    /** Returns whether the other end has sent TLS's close_notify. */
+    boolean notified() {
+        return tls != null && tls.notified();
+    }
+
+    /** Sends a FIN, after close_notify if {@code notify}. Returns false if the socket is too full for that now. */
+    boolean shutdownOutput(boolean notify) throws IOException {
+        if (notify && tls != null && !tls.notifyClose()) {
+            return false;
+        }
+        channel.shutdownOutput();
+        return true;
     }
 
     /** Returns the remote port, or 0 if the connection is closed. */
@@ -52,6 +82,13 @@ final class ProxySocket {
         int after = enabled ? before | operation : before & ~operation;
         if (after != before) {
             key.interestOps(after);
+        }
+    }
+
+    /** Replaces all interests. */
+    void awaitOnly(int operations) {
+        if (key.isValid()) {
+            key.interestOps(operations);
         }
     }
 
