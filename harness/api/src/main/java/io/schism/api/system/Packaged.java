@@ -2,6 +2,7 @@ package io.schism.api.system;
 
 import io.schism.api.environment.LaunchSpec;
 import io.schism.api.environment.NodeConfig;
+import io.schism.nemesis.control.Node;
 import java.util.Optional;
 
 /**
@@ -38,6 +39,11 @@ public interface Packaged {
 
     /** Returns a published container image to run instead of building one. Empty by default. */
     default Optional<String> image() {
+        return Optional.empty();
+    }
+
+    /** Returns the image that a node runs at its next start, if an upgrade can change it. Empty by default. */
+    default Optional<String> image(Node node) {
         return Optional.empty();
     }
 

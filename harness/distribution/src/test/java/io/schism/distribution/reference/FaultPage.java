@@ -86,7 +86,7 @@ final class FaultPage {
               With `disk:full`, every write fails, even to preallocated space.
             - `clock` needs Linux.
             - `maintenance:compact`, `maintenance:defragment` and `upgrade` exist for etcd only. `upgrade` uses the newest installed release of the next
-              minor version, or `--set upgrade-to=VERSION|PATH`.
+              minor version, or `--set upgrade-to=VERSION|PATH|IMAGE`.
 
             Administrative operations (`membership`, `wipe`, `leadership`, `maintenance`, `restart:rolling`, `upgrade`, `restore`) run while clients and
             other faults are active. If the cluster rejects a change because too few members are reachable, the change is skipped, and the

@@ -88,6 +88,8 @@ record RollingUpgrade(List<Node> order, Duration gap, String change, Controls co
                 }
             }
             if (!ended.get()) {
+                // The verification has seen only the first nodes.
+                versions.requireChanged(order);
                 upgrades.end();
                 ended.set(true);
             }

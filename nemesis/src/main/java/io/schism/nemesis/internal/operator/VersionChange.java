@@ -68,6 +68,15 @@ final class VersionChange {
         return Readings.ofRunning(nodes, controls.processes(), this::read);
     }
 
+    /** Throws a {@link FaultException} if a node that was changed reports another version than the new one. */
+    void requireChanged(List<Node> nodes) {
+        for (Node node : nodes) {
+            upgrades.version(node).filter(version -> !version.equals(to)).ifPresent(version -> {
+                throw new FaultException(node + " runs version " + version + " instead of " + to);
+            });
+        }
+    }
+
     private Reading read(Node node) {
         upgrades.version(node).ifPresent(version -> reportedVersions.put(node, version));
         String version = reportedVersions.getOrDefault(node, "unknown");

@@ -282,7 +282,7 @@ public final class TestKey<T> {
             .declare(
                     "Name from which the ids of failures are derived (default: the system, its version, its settings and the environment).");
 
-    public static final TestKey<String> AGAINST = key(Section.COMPARISON, "against", ValueTypes.PROGRAM)
+    public static final TestKey<String> AGAINST = key(Section.COMPARISON, "against", ValueTypes.PROGRAM_OR_IMAGE)
             .label("BUILD")
             .withTraits(Trait.EXTERNAL, Trait.OPERATIONAL)
             .declare(

@@ -84,6 +84,10 @@ final class ValueTypes {
     /** A path if it has a slash, and otherwise a version or a program on the {@code PATH}. */
     static final ValueType<String> PROGRAM = new Location(text -> text.contains("/"), text -> false);
 
+    /** A {@link #PROGRAM}, or an image. A tag or a digest tells an image with a slash from a relative path. */
+    static final ValueType<String> PROGRAM_OR_IMAGE =
+            new Location(text -> text.contains("/") && !text.matches("\\w.*[:@][^/]+"), text -> false);
+
     private ValueTypes() {}
 
     /** Returns the type of text that matches a regular expression. */

@@ -372,7 +372,7 @@ public final class RunConfiguration {
     }
 
     /** Returns the options for creating the system under test. */
-    SystemOptions systemOptions(boolean changesVersions, Consumer<String> progress) {
+    public SystemOptions systemOptions(boolean changesVersions, Consumer<String> progress) {
         Optional<ContainerImages> images =
                 environmentProvider() instanceof ContainerImages engine ? Optional.of(engine) : Optional.empty();
         return new SystemOptions(

@@ -7,6 +7,7 @@ import io.schism.api.environment.NodeConfig;
 import io.schism.api.environment.Provisioning;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.api.system.NodeRequirements;
+import io.schism.api.system.Packaged;
 import io.schism.base.spi.thread.Deadline;
 import io.schism.docker.internal.sidecar.Sidecar;
 import io.schism.nemesis.FaultException;
@@ -83,8 +84,10 @@ final class ContainerProvisioning implements Provisioning {
             throw new FaultException("cannot start " + node + ": the environment is not running");
         }
         LaunchSpec localLaunch = current.launch(environment.nodeConfig(node), configsIncluding(node));
-        String image = options.images()
-                .map(images -> images.apply(localLaunch.command().get(0)))
+        Optional<String> installed = current instanceof Packaged packaged ? packaged.image(node) : Optional.empty();
+        String image = installed
+                .or(() -> options.images()
+                        .map(images -> images.apply(localLaunch.command().get(0))))
                 .orElse(options.image());
         ContainerSpec spec = new ContainerSpec(image, options.inImage().apply(localLaunch));
         if (spec.equals(specs.get(node))) {
@@ -224,7 +227,8 @@ final class ContainerProvisioning implements Provisioning {
     @Override
     public Optional<String> binaryUnsupportedReason(String program) {
         if (options.images().isEmpty()) {
-            return Optional.of("--image fixes the image of every node; omit it, or use --env local");
+            return Optional.of(
+                    "the nodes run an image, so they cannot change to a program; name another image as the target");
         }
         try {
             var unused = options.images().get().apply(program);

@@ -12,6 +12,7 @@ import io.schism.api.spi.system.ComposeSettings;
 import io.schism.api.spi.system.Credentialed;
 import io.schism.api.spi.system.Documented;
 import io.schism.api.spi.system.TrialSettings;
+import io.schism.api.spi.system.UpgradePaths;
 import io.schism.api.spi.system.VariedSettings;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.BuildFiles;
@@ -26,6 +27,7 @@ import io.schism.api.system.timeouts.Tunable;
 import io.schism.base.spi.process.SearchPath;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.UsageException;
+import io.schism.etcd.internal.admin.EtcdUpgradePath;
 import io.schism.etcd.internal.bugs.EtcdMatchers;
 import io.schism.etcd.internal.bugs.LeaseExpiryCause;
 import io.schism.etcd.internal.bugs.SerializableReads;
@@ -79,6 +81,7 @@ public final class EtcdProvider
                 Binaries,
                 KnownBugs,
                 VariedSettings,
+                UpgradePaths,
                 EtcdBuilds,
                 LogFormat {
     /** The port that IANA has assigned to etcd's clients. */
@@ -331,6 +334,16 @@ public final class EtcdProvider
                 build.isUnmodified()
                         ? program.orElse(EtcdRelease.PROGRAM)
                         : build.version().upstream());
+    }
+
+    @Override
+    public String versionOf(SystemOptions options) {
+        return EtcdRelease.of(options).version().text();
+    }
+
+    @Override
+    public UpgradePath upgradePath(SystemOptions older, SystemOptions newer) {
+        return EtcdUpgradePath.of(older, newer);
     }
 
     @Override

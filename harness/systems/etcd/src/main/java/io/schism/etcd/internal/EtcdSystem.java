@@ -219,6 +219,11 @@ public final class EtcdSystem
     }
 
     @Override
+    public Optional<String> image(Node node) {
+        return roster.release(node).image();
+    }
+
+    @Override
     public Packaging packaging() {
         return packaging(release.program());
     }

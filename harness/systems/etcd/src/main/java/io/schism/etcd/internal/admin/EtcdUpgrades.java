@@ -51,7 +51,7 @@ public final class EtcdUpgrades implements UpgradeControl {
     /**
      * Creates the upgrade control and resolves the release to upgrade to.
      *
-     * @param selector a version, a path, or {@link EtcdSettings#NEWEST}
+     * @param selector a version, a path, an image if the old release is in one, or {@link EtcdSettings#NEWEST}
      * @param cancellations receives each acknowledged cancellation of a downgrade
      */
     public static EtcdUpgrades of(
@@ -85,6 +85,9 @@ public final class EtcdUpgrades implements UpgradeControl {
      * @throws EnvironmentException if an explicitly requested release is missing
      */
     public static Optional<EtcdRelease> target(EtcdRelease old, String selector) {
+        if (old.engine().isPresent() && !selector.equals(EtcdSettings.NEWEST)) {
+            return Optional.of(EtcdRelease.ofImage(old.engine().get(), selector));
+        }
         EtcdReleases releases = EtcdReleases.ofThisMachine();
         return (selector.equals(EtcdSettings.NEWEST)
                         ? releases.upgradeTarget(old.version())
@@ -100,7 +103,9 @@ public final class EtcdUpgrades implements UpgradeControl {
         return incompatibility(old.version(), target.version())
                 .or(() -> operator.environment()
                         .provisioning()
-                        .map(provisioning -> provisioning.binaryUnsupportedReason(target().program()))
+                        .map(provisioning -> target().image().isPresent()
+                                ? Optional.<String>empty()
+                                : provisioning.binaryUnsupportedReason(target().program()))
                         .orElse(Optional.of(Provisioning.UNSUPPORTED_REASON)));
     }
 
@@ -110,13 +115,21 @@ public final class EtcdUpgrades implements UpgradeControl {
             return Optional.of("--set upgrade-to names etcd " + to.text()
                     + ", which is already under test; choose another version");
         }
+        String hint = Math.abs(to.minor() - from.minor()) > 1
+                ? "start from another --binary"
+                : "swap --binary and --set upgrade-to";
+        return obstacle(from, to).map(reason -> reason + "; " + hint);
+    }
+
+    /** Returns why etcd does not support a change between two different versions, or empty if it does. */
+    static Optional<String> obstacle(EtcdVersion from, EtcdVersion to) {
         if (Math.abs(to.minor() - from.minor()) > 1) {
             return Optional.of("cannot change etcd from " + from.text() + " to " + to.text()
-                    + ": it changes by one minor version at a time; start from another --binary");
+                    + ": it changes by one minor version at a time");
         }
         return to.minor() < from.minor() && !from.atLeast(3, 6)
                 ? Optional.of("etcd " + from.text() + " cannot be downgraded to " + to.text()
-                        + ": downgrades need 3.6 or later; swap --binary and --set upgrade-to")
+                        + ": downgrades need 3.6 or later")
                 : Optional.empty();
     }
 

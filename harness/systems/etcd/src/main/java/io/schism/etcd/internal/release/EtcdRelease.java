@@ -21,8 +21,10 @@ import java.util.stream.Stream;
  * @param program its path, or its name if it is on the PATH
  * @param version the version that it reports
  * @param image the image that contains it; empty for a local binary
+ * @param engine the engine that has the image
  */
-public record EtcdRelease(String program, EtcdVersion version, Optional<String> image) {
+public record EtcdRelease(
+        String program, EtcdVersion version, Optional<String> image, Optional<ContainerImages> engine) {
     /** The binary that is tested by default. */
     public static final String PROGRAM = "etcd";
 
@@ -33,6 +35,11 @@ public record EtcdRelease(String program, EtcdVersion version, Optional<String> 
 
     private static final Duration PULL_TIMEOUT = Duration.ofSeconds(20);
     private static final Set<String> ANNOUNCED = ConcurrentHashMap.newKeySet();
+
+    /** Creates a release without an engine. */
+    public EtcdRelease(String program, EtcdVersion version, Optional<String> image) {
+        this(program, version, image, Optional.empty());
+    }
 
     /**
      * Resolves the release that a run tests. The default is the etcd on the PATH, or else the newest that was fetched,
@@ -65,9 +72,11 @@ public record EtcdRelease(String program, EtcdVersion version, Optional<String> 
         return new EtcdRelease(program, EtcdVersion.of(program), Optional.empty());
     }
 
-    private static EtcdRelease ofImage(ContainerImages images, String image) {
+    /** Runs the binary in an image to read its version. */
+    public static EtcdRelease ofImage(ContainerImages images, String image) {
         String output = images.run(image, List.of(PROGRAM, "--version"));
-        return new EtcdRelease(PROGRAM, EtcdVersion.parse("etcd in image " + image, output), Optional.of(image));
+        return new EtcdRelease(
+                PROGRAM, EtcdVersion.parse("etcd in image " + image, output), Optional.of(image), Optional.of(images));
     }
 
     /**

@@ -126,7 +126,36 @@ public final class EtcdFlags {
                     .map(flag -> translate(version, flag))
                     .forEach(flags::add);
         }
-        return flags;
+        String omitted = settings.get(EtcdSettings.OMIT_FLAGS);
+        return omitted.isEmpty() ? flags : EtcdArgument.without(Set.copyOf(List.of(omitted.split(","))), flags);
+    }
+
+    /** Returns the flags and gates that the user has spelled out, before any translation. */
+    public static List<EtcdArgument> asWritten(Settings settings) {
+        List<String> words = new ArrayList<>();
+        settings.matching(EtcdSettings.NATIVE).forEach((setting, value) -> {
+            String name = setting.substring(setting.indexOf('.') + 1);
+            words.add((Character.isUpperCase(name.charAt(0)) ? "--feature-gates=" : "--") + name + "=" + value);
+        });
+        if (!settings.get(EtcdSettings.FEATURE_GATES).isEmpty()) {
+            words.add("--feature-gates=" + settings.get(EtcdSettings.FEATURE_GATES));
+        }
+        Stream.of(settings.get(EtcdSettings.FLAG).split(" "))
+                .filter(word -> !word.isEmpty())
+                .forEach(words::add);
+        return EtcdArgument.parse(words);
+    }
+
+    /** Returns the flag that Schism passes to a version in place of one that another version has. */
+    public static Optional<EtcdArgument> respelled(EtcdVersion version, EtcdArgument flag) {
+        Optional<String> ofGate = Stream.of(EtcdFeature.values())
+                .filter(gate -> gate.toString().equals(flag.name()))
+                .findFirst()
+                .flatMap(gate -> gate.flag(version, "true"));
+        return EtcdArgument.parse(List.of(
+                        ofGate.orElseGet(() -> translate(version, flag.words().get(0)))))
+                .stream()
+                .findFirst();
     }
 
     /** Returns the flag for a native setting, or empty if it is known that this version lacks it. */

@@ -73,7 +73,7 @@ public final class EtcdSettings {
     public static final Parameter<String> UPGRADE_TO = Parameter.text(
             "upgrade-to",
             NEWEST,
-            "Target of the `upgrade` fault: a version, a path, or `newest` for the newest installed release of the next minor"
+            "Target of the `upgrade` fault: a version, a path, an image (with `--image`), or `newest` for the newest installed release of the next minor"
                     + " version. Since 3.6, the previous minor version is also allowed (a downgrade).");
     public static final Parameter<Client> CLIENT = Parameter.choice(
             "client",
@@ -107,6 +107,10 @@ public final class EtcdSettings {
             "",
             "Extra flags for every member: `--set flag=\"--max-wals=3 --snapshot-catchup-entries=10\"`. Flags that were experimental"
                     + " before 3.6 are translated to each version's spelling.");
+    public static final Parameter<String> OMIT_FLAGS = Parameter.text(
+            "omit-flags",
+            "",
+            "Flags and feature gates that no member gets, such as `enable-v2,proxy`. A campaign lists those that a version rejects.");
     public static final Parameter<String> NATIVE = new Parameter<>(
             "etcd.*",
             "",
@@ -144,6 +148,7 @@ public final class EtcdSettings {
             CORRUPT_CHECK,
             NATIVE,
             FLAG,
+            OMIT_FLAGS,
             PROXY,
             PREFIX);
 

@@ -238,7 +238,9 @@ public final class CampaignAssessment {
                     && kind.reproducer().isEmpty()
                     && !kind.failure().exceedsLimit()) {
                 Stream.concat(Stream.of(kind.representative()), runs.stream())
-                        .filter(run -> run.plannedTest() && run.fingerprints().contains(kind.id()))
+                        .filter(run -> run.plannedTest()
+                                && !run.rehearsal()
+                                && run.fingerprints().contains(kind.id()))
                         .findFirst()
                         .ifPresent(run -> selected.put(kind.id(), run));
             }

@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param leftOut the faults that no run could use
  * @param references a line per target that says what it is compared with
  * @param knownBugs the bugs of the catalog that the versions and settings of the targets have
+ * @param upgrades the answer for each target that compares two versions
  * @param lostNodes the Kubernetes nodes that stopped responding while they ran a shard
  */
 public record CampaignScope(
@@ -24,18 +25,20 @@ public record CampaignScope(
         List<LeftOut> leftOut,
         List<String> references,
         List<ListedBug> knownBugs,
+        List<UpgradeAnswer> upgrades,
         List<String> lostNodes) {
     public CampaignScope {
         omitted = List.copyOf(omitted);
         leftOut = List.copyOf(leftOut);
         references = List.copyOf(references);
         knownBugs = List.copyOf(knownBugs);
+        upgrades = List.copyOf(upgrades);
         lostNodes = List.copyOf(lostNodes);
     }
 
     /** Returns a copy with other lost nodes. */
     public CampaignScope withLostNodes(List<String> nodes) {
-        return new CampaignScope(missing, tested, omitted, leftOut, references, knownBugs, nodes);
+        return new CampaignScope(missing, tested, omitted, leftOut, references, knownBugs, upgrades, nodes);
     }
 
     /** Returns a line for each kind of check that a target cannot get, with the reason. */

@@ -2,6 +2,7 @@ package io.schism.nightly.internal.execute;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.availability.AvailabilityMetrics;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.StatusRule;
@@ -13,12 +14,14 @@ import io.schism.nightly.internal.store.CampaignMetrics;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.CampaignRun.Explanation;
 import io.schism.nightly.internal.store.Purpose;
+import io.schism.nightly.internal.store.Rollouts;
 import io.schism.nightly.internal.store.RunExecution;
 import io.schism.nightly.internal.store.RunFindings;
 import io.schism.nightly.internal.store.RunRequest;
 import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.report.CommandLine;
 import io.schism.results.spi.result.RunScope;
+import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.Needs;
 import io.schism.results.spi.spec.TestFile;
 import io.schism.results.spi.spec.TestSpec;
@@ -94,10 +97,17 @@ record FinishedRun(
             Plugins plugins,
             PinnedBuilds builds) {
         Optional<ReferenceComparison> search = stored.flatMap(run -> RunFile.COMPARISON.read(run.path()));
-        stored.ifPresent(builds.tested()::requireUsedBy);
+        PinnedBuilds.Build initial = planned.rehearsal() ? builds.older() : builds.tested();
+        stored.ifPresent(initial::requireUsedBy);
         search.ifPresent(
                 found -> builds.reference().requireDigest(found.reference().sha256()));
         Map<String, Double> metrics = new HashMap<>(CampaignMetrics.of(result.orElse(null)));
+        if (planned.rehearsal()) {
+            stored.ifPresent(run -> metrics.putAll(Rollouts.metrics(
+                    run.readInfo().map(RunInfo::softwareVersion).orElse(""),
+                    run.readFaults(),
+                    AvailabilityMetrics.in(result.orElse(null)))));
+        }
         search.map(ReferenceComparison::episodes)
                 .or(() -> searched.map(SearchCounts::episodes))
                 .ifPresent(episodes -> metrics.put(CampaignMetrics.EPISODES, episodes.doubleValue()));
@@ -129,9 +139,9 @@ record FinishedRun(
                         failures,
                         incomplete.orElse("")),
                 stored.filter(found -> !(purpose instanceof Purpose.Canary))
-                        .map(found -> builds.tested().sha256().isEmpty()
+                        .map(found -> initial.sha256().isEmpty()
                                 ? Explanation.of(found)
-                                : Explanation.of(found, builds.tested().description()))
+                                : Explanation.of(found, initial.description()))
                         .map(found -> diagnosed(found, stored.get(), result, failures, plugins))
                         .orElse(Explanation.NONE)
                         .withObstacles(result.map(Assessment::obstacles).orElse(List.of())));

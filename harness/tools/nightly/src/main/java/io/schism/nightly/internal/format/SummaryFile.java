@@ -29,12 +29,28 @@ public record SummaryFile(
         List<String> omitted,
         List<LeftOut> leftOut,
         List<String> lostNodes,
-        @Omissible List<Item> scope) {
+        @Omissible List<Item> scope,
+        @Omissible List<Upgrade> upgrades) {
     public static final StoredFormat<SummaryFile> FORMAT = StoredFormat.of(SummaryFile.class);
 
     /** What the searches on one target have learned about its change. */
     public record Change(
             String target, long episodes, List<String> newFailures, boolean conclusive, StoredChange report) {}
+
+    /** The answer about the upgrade of one target. Each outcome is held, failed, unknown or unsupported. */
+    public record Upgrade(
+            String target,
+            String from,
+            String to,
+            String upgrade,
+            String rollback,
+            long upgrades,
+            long rollbacks,
+            @Omissible @Nullable Double longestOutageMs,
+            List<String> failures,
+            List<TargetLine.RejectedFlag> rejectedFlags,
+            List<String> bugsGone,
+            List<String> bugsCome) {}
 
     /** The failures with one id on one target. */
     public record Failure(

@@ -4,6 +4,7 @@ import io.schism.results.spi.format.Omissible;
 import io.schism.results.spi.format.StoredFormat;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** A line of {@code targets.jsonl}, and a target in {@link CampaignPlanFile}. A change needs a migration of both formats. */
 public record TargetLine(
@@ -21,7 +22,27 @@ public record TargetLine(
 
     /** The tested build and its reference. */
     public record Builds(
-            Build tested, Build reference, String against, boolean released, boolean identical, String problem) {}
+            Build tested,
+            Build reference,
+            String against,
+            boolean released,
+            boolean identical,
+            String problem,
+            @Omissible @Nullable Upgrade upgrade) {}
+
+    /** The upgrade between two {@link Builds} of different versions. */
+    public record Upgrade(
+            String from,
+            String to,
+            String start,
+            Map<String, String> settings,
+            String noUpgrade,
+            String noRollback,
+            int flags,
+            List<RejectedFlag> rejected) {}
+
+    /** A flag that one version of an {@link Upgrade} rejects. */
+    public record RejectedFlag(String version, String flag, String replacement) {}
 
     /** One of the {@link Builds}. */
     public record Build(String description, String version, String sha256) {}

@@ -18,6 +18,7 @@ import io.schism.nightly.internal.store.RunRequest;
 import io.schism.results.spi.result.CheckKind;
 import io.schism.results.spi.result.Omission;
 import io.schism.results.spi.result.Omission.Cause;
+import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.JsonLines;
@@ -97,17 +98,12 @@ public record CampaignTarget(
 
     /** Returns a copy with the builds that are now on this machine. */
     public CampaignTarget pinned(Plugins plugins) {
+        return builds.equals(PinnedBuilds.UNKNOWN) ? with(PinnedBuilds.of(plugins, options)) : this;
+    }
+
+    CampaignTarget with(PinnedBuilds pinned) {
         return new CampaignTarget(
-                name,
-                options,
-                workloads,
-                faults,
-                weight,
-                leftOut,
-                exploredAs,
-                PinnedBuilds.of(plugins, options),
-                software,
-                causes);
+                name, options, workloads, faults, weight, leftOut, exploredAs, pinned, software, causes);
     }
 
     /** Returns the target that has a name, in real time or in lock-step. */
@@ -212,6 +208,14 @@ public record CampaignTarget(
     /** Returns the bugs of the catalog that the version and the settings of this target have. */
     List<ListedBug> knownBugs(Plugins plugins) {
         String version = builds.tested().version();
+        return bugsOfAnyVersion(plugins).stream()
+                .filter(bug -> bug.affects(version))
+                .map(bug -> new ListedBug(bug, version))
+                .toList();
+    }
+
+    /** Returns the bugs of the catalog that some version has with the settings of this target. */
+    List<KnownBug> bugsOfAnyVersion(Plugins plugins) {
         return options.find(TestKey.SYSTEM).flatMap(plugins::findSystem).stream()
                 .flatMap(system -> {
                     Map<String, String> settings = Settings.of(system.parameters(), options.get(TestKey.SET))
@@ -219,9 +223,12 @@ public record CampaignTarget(
                     return KnownBugs.listedBy(system).stream()
                             .filter(bug -> bug.namesVersionsOrSettings() && bug.appliesTo(settings));
                 })
-                .filter(bug -> bug.affects(version))
-                .map(bug -> new ListedBug(bug, version))
                 .toList();
+    }
+
+    /** Returns a test that runs on the reference. */
+    public TestSpec onReference(TestSpec test) {
+        return test.with(BuildPair.buildKey(options), builds.against());
     }
 
     /** Returns whether some runs use {@code schism explore}. */
@@ -318,6 +325,9 @@ public record CampaignTarget(
 
     /** Returns whether a run can use this value of {@code --faults}. */
     boolean offers(List<String> labels) {
+        if (labels.equals(List.of(CampaignRun.REHEARSAL))) {
+            return builds.rehearses();
+        }
         if (labels.equals(List.of(Scenarios.ID))) {
             return allowsTargetedFaults();
         }

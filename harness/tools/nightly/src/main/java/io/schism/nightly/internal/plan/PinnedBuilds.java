@@ -10,29 +10,45 @@ import io.schism.base.spi.file.Sha256;
 import io.schism.base.spi.process.SearchPath;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.nightly.internal.assess.Upgrade;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.RunDirectory;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 
 /**
  * The build that a target tests and the reference that it is compared with, as they were when the campaign was planned.
  * Immutable.
  *
- * @param against the value of {@code --binary} that selects the reference; empty if there is none
+ * @param against the value of {@code --binary} or {@code --image} that selects the reference; empty if there is none
  * @param released whether the reference is the release from which the tested build derives
  * @param identical whether the reference is the tested build itself
- * @param problem why the default reference is unavailable, which keeps the campaign from passing; otherwise empty
+ * @param problem what keeps the campaign from passing, such as an unavailable default reference; otherwise empty
+ * @param upgrade the upgrade between them; null unless the user compares two versions
  */
 public record PinnedBuilds(
-        Build tested, Build reference, String against, boolean released, boolean identical, String problem) {
+        Build tested,
+        Build reference,
+        String against,
+        boolean released,
+        boolean identical,
+        String problem,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Upgrade upgrade) {
     /** The builds of a target that is not probed, or whose programs are in the user's images. */
     public static final PinnedBuilds UNKNOWN = new PinnedBuilds(Build.UNKNOWN, Build.UNKNOWN, "", false, false, "");
 
     /** The value of {@code --against} with which every failure counts. */
     static final String NO_REFERENCE = "none";
+
+    /** Creates builds between which nothing is upgraded. */
+    public PinnedBuilds(
+            Build tested, Build reference, String against, boolean released, boolean identical, String problem) {
+        this(tested, reference, against, released, identical, problem, null);
+    }
 
     /**
      * One build.
@@ -82,7 +98,10 @@ public record PinnedBuilds(
         boolean declined = named.equals(Optional.of(NO_REFERENCE));
         if (target.has(TestKey.COMPOSE) || target.has(TestKey.IMAGE)) {
             if (named.isPresent() && !declined) {
-                throw new UsageException("--against compares binaries, but this target runs images; remove it");
+                throw new UsageException(
+                        target.has(TestKey.COMPOSE)
+                                ? "--against cannot change the images of a Compose file; give a member's settings with --from FILE instead"
+                                : "--against cannot compare images of " + target.get(TestKey.SYSTEM) + "; remove it");
             }
             return UNKNOWN;
         }
@@ -166,6 +185,16 @@ public record PinnedBuilds(
         } catch (InputException | EnvironmentException missing) {
             return false;
         }
+    }
+
+    /** Returns whether some runs rehearse the upgrade. */
+    public boolean rehearses() {
+        return upgrade != null && upgrade.noUpgrade().isEmpty();
+    }
+
+    /** Returns the build on which a rehearsal starts. */
+    public Build older() {
+        return upgrade != null && upgrade.from().equals(tested.version) ? tested : reference;
     }
 
     public boolean hasReference() {

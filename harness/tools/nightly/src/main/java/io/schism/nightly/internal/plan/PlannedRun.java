@@ -5,6 +5,7 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.run.Replayer;
 import io.schism.nemesis.spi.crash.CrashPointSweep;
 import io.schism.nemesis.spi.run.Scenarios;
+import io.schism.nightly.internal.assess.Upgrade;
 import io.schism.nightly.internal.process.SharingRules;
 import io.schism.nightly.internal.store.CampaignMetrics;
 import io.schism.nightly.internal.store.CampaignRun;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -39,6 +41,7 @@ public record PlannedRun(
     static final List<String> SNAPSHOT_FAULTS = List.of("partition@one");
 
     private static final Duration SNAPSHOT_TIME_LIMIT = Duration.ofSeconds(42);
+    private static final Duration REHEARSAL_TIME_LIMIT = Duration.ofSeconds(60);
     private static final Duration RANDOM_FAULT_INTERVAL = Duration.ofSeconds(2);
 
     /** The time limit of a run with random faults, which is the shortest kind. */
@@ -93,6 +96,9 @@ public record PlannedRun(
     static PlannedRun of(Plugins plugins, CampaignTarget target, String workload, List<String> faults, long seed) {
         if (CampaignRun.isExploration(workload, faults)) {
             return exploring(target, seed);
+        }
+        if (faults.contains(CampaignRun.REHEARSAL)) {
+            return rehearsing(target, workload, seed);
         }
         TestSpec test = target.options()
                 .without(TestKey.AGAINST)
@@ -185,6 +191,22 @@ public record PlannedRun(
                 !test.has(TestKey.TIME_LIMIT));
     }
 
+    /** Returns a run that starts on the older build of a target, with the user's settings, and changes back and forth. */
+    static PlannedRun rehearsing(CampaignTarget target, String workload, long seed) {
+        Upgrade upgrade = Objects.requireNonNull(target.builds().upgrade());
+        TestKey<String> build = BuildPair.buildKey(target.options());
+        TestSpec test = target.options()
+                .without(TestKey.AGAINST, build)
+                .withOptional(build, Optional.of(upgrade.start()).filter(name -> !name.isEmpty()))
+                .withSettings(upgrade.settings())
+                .with(TestKey.WORKLOAD, workload)
+                .withPlan(new FaultPlan.Reference(TestSpec.BUILTIN + CampaignRun.REHEARSAL))
+                .with(TestKey.TIME_LIMIT, REHEARSAL_TIME_LIMIT)
+                .with(TestKey.SEED, seed);
+        return new PlannedRun(
+                target.name(), workload, List.of(CampaignRun.REHEARSAL), List.of(CampaignRun.TEST), test, false);
+    }
+
     /** Returns the replay of a regression file on a target. */
     static PlannedRun replaying(CampaignTarget target, Path file, Replayer.Recording recording) {
         boolean lockStep = recording.lockStep();
@@ -203,6 +225,11 @@ public record PlannedRun(
                 List.of(CampaignRun.REPLAY, file.toString()),
                 lockStep ? overrides.without(TestKey.ENV) : overrides,
                 false);
+    }
+
+    /** See {@link CampaignRun#rehearsal}. */
+    public boolean rehearsal() {
+        return faults.contains(CampaignRun.REHEARSAL);
     }
 
     public boolean exploration() {

@@ -38,6 +38,8 @@ final class RunChooser {
 
     /** A target that is explored has one exploration for this many other runs, which is about a fifth of its time. */
     private static final int EXPLORE_PERIOD = 4;
+    /** A target with an upgrade starts with a rehearsal, and has another after this many other real-time runs. */
+    private static final int REHEARSAL_PERIOD = 3;
 
     /**
      * The faults of the first runs on each target: repeated leader loss, loss of all nodes, and restarts that force
@@ -66,6 +68,7 @@ final class RunChooser {
     private final Map<String, Long> runs = new HashMap<>();
 
     private final Map<String, Long> campaignRuns = new HashMap<>();
+    private final Map<String, Long> rehearsals = new HashMap<>();
     private long totalRuns;
     private Optional<PlannedRun> afterExploration = Optional.empty();
 
@@ -123,6 +126,16 @@ final class RunChooser {
         CampaignTarget target = targets.stream()
                 .min(Comparator.comparingDouble(this::weightedRuns))
                 .orElseThrow();
+        long rehearsed = rehearsals.getOrDefault(target.name(), 0L);
+        if (target.builds().rehearses()
+                && rehearsed * REHEARSAL_PERIOD <= campaignRuns.getOrDefault(target.name(), 0L)) {
+            rehearsals.put(target.name(), rehearsed + 1);
+            List<String> workloads = Stream.concat(general(target).stream(), target.workloads().stream())
+                    .distinct()
+                    .toList();
+            return PlannedRun.rehearsing(
+                    target, workloads.get((int) (rehearsed % workloads.size())), random.nextInt(1_000_000));
+        }
         int previousRuns = runs.getOrDefault(target.name(), 0L).intValue();
         List<String> general = general(target);
         if (general.size() == 1

@@ -2,6 +2,7 @@ package io.schism.nightly.internal.plan;
 
 import io.schism.nightly.internal.assess.CampaignScope;
 import io.schism.nightly.internal.assess.Gate;
+import io.schism.nightly.internal.assess.UpgradeAnswer;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.result.CheckKind;
@@ -53,7 +54,14 @@ public final class ScopeAssembler {
         List<ScopeItem> unmet = usable.stream()
                 .flatMap(target -> matrix.requirements().unmet(matrix.plugins(), target, runs).stream())
                 .toList();
+        List<UpgradeAnswer> upgrades = usable.stream()
+                .flatMap(target -> Stream.ofNullable(target.builds().upgrade())
+                        .map(upgrade -> UpgradeAnswer.of(
+                                target.name(), upgrade, runs, gate, target.bugsOfAnyVersion(matrix.plugins()))))
+                .toList();
         if (!isShard) {
+            scope = scope.plus(new Scope(
+                    upgrades.stream().flatMap(answer -> answer.scope().stream()).toList()));
             scope = scope.plus(requested(scope, targets, runs)).plus(isShort ? realTime(runs) : new Scope(unmet));
         }
         return new CampaignScope(
@@ -70,6 +78,7 @@ public final class ScopeAssembler {
                 usable.stream()
                         .flatMap(target -> target.knownBugs(matrix.plugins()).stream())
                         .toList(),
+                upgrades,
                 List.of());
     }
 

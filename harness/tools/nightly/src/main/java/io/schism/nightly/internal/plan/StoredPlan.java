@@ -6,7 +6,6 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.assess.EarlierCampaigns;
 import io.schism.nightly.internal.assess.Gate;
 import io.schism.nightly.internal.store.CampaignDirectory;
-import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.format.FormatException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,7 +42,7 @@ public record StoredPlan(
                 seed.isPresent() ? new EarlierCampaigns(List.of()) : EarlierCampaigns.before(campaign);
         RunChooser chooser = new RunChooser(plugins, targets, 0);
         earlier.runs().stream()
-                .filter(CampaignRun::plannedTest)
+                .filter(run -> run.plannedTest() && !run.rehearsal())
                 .forEach(run -> chooser.remember(
                         run.target(), run.workload(), run.request().faults()));
         List<Rerun> reruns = earlier.unresolvedFailures(gate).stream()

@@ -102,7 +102,7 @@ public final class TargetResolver {
             check(matrix.plugins().system(entry.system()), entry, i, matrix.file(), probe);
             CampaignTarget target;
             try {
-                target = probe ? probed(entry) : unprobed(entry);
+                target = probe ? probedWithReference(entry) : unprobed(entry);
             } catch (EnvironmentException | InputException e) {
                 throw matrix.file().invalid(i, TestKey.ENV, String.valueOf(e.getMessage()));
             }
@@ -190,6 +190,13 @@ public final class TargetResolver {
             }
         }
         return targets;
+    }
+
+    /** Asks the reference first, because the answer can change the tested image and the settings. */
+    private CampaignTarget probedWithReference(Entry entry) {
+        Optional<BuildPair> pair = trusted ? BuildPair.of(matrix.plugins(), entry.test(), progress) : Optional.empty();
+        return pair.map(both -> probed(new Entry(both.test(), entry.weight())).with(both.builds()))
+                .orElseGet(() -> probed(entry));
     }
 
     /**

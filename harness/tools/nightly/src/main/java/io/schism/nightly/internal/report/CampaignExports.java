@@ -10,7 +10,9 @@ import io.schism.nightly.internal.assess.Completeness;
 import io.schism.nightly.internal.assess.EarlierCampaigns;
 import io.schism.nightly.internal.assess.FindingCard;
 import io.schism.nightly.internal.assess.TargetChange;
+import io.schism.nightly.internal.assess.UpgradeAnswer;
 import io.schism.nightly.internal.format.SummaryFile;
+import io.schism.nightly.internal.format.TargetLine;
 import io.schism.nightly.internal.store.CampaignMetrics;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.comparison.SideBySide;
@@ -21,6 +23,7 @@ import io.schism.results.spi.report.OpeningText;
 import io.schism.results.spi.result.Omission;
 import io.schism.results.spi.result.Opening;
 import io.schism.results.spi.result.ScopeItem;
+import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.store.StoredJson;
 import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.Failure;
@@ -250,7 +253,10 @@ final class CampaignExports {
                                 assessed.scope().lostNodes(),
                                 assessed.scope().tested().items().stream()
                                         .map(CampaignExports::stored)
-                                        .toList()))))
+                                        .toList()),
+                        assessed.scope().upgrades().stream()
+                                .map(CampaignExports::stored)
+                                .toList())))
                 + "\n";
     }
 
@@ -264,7 +270,26 @@ final class CampaignExports {
             List<String> firstCampaignOn,
             List<TargetChange> changes,
             @JsonUnwrapped FailureLists found,
-            @JsonUnwrapped UntestedWork untested) {}
+            @JsonUnwrapped UntestedWork untested,
+            List<SummaryFile.Upgrade> upgrades) {}
+
+    private static SummaryFile.Upgrade stored(UpgradeAnswer answer) {
+        return new SummaryFile.Upgrade(
+                answer.target(),
+                answer.upgrade().from(),
+                answer.upgrade().to(),
+                answer.upgradeOutcome().name().toLowerCase(Locale.ROOT),
+                answer.rollbackOutcome().name().toLowerCase(Locale.ROOT),
+                answer.upgrades(),
+                answer.rollbacks(),
+                answer.outageMs(),
+                answer.failures(),
+                answer.upgrade().rejected().stream()
+                        .map(flag -> new TargetLine.RejectedFlag(flag.version(), flag.flag(), flag.replacement()))
+                        .toList(),
+                answer.gone().stream().map(KnownBug::id).toList(),
+                answer.come().stream().map(KnownBug::id).toList());
+    }
 
     private record FailureLists(
             List<FailureSummary> failures,

@@ -8,6 +8,7 @@ import io.schism.nightly.internal.assess.FindingCard;
 import io.schism.nightly.internal.assess.Sighting;
 import io.schism.nightly.internal.assess.Sighting.Exposure;
 import io.schism.nightly.internal.assess.Survey;
+import io.schism.nightly.internal.assess.UpgradeAnswer;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.ClientHarm;
 import io.schism.results.spi.verdict.Diagnosis;
@@ -23,12 +24,13 @@ import java.util.stream.Stream;
  * The first screen of a campaign, which the page, the console and the Markdown summary share. It answers three
  * questions in at most {@value #MAX_ROWS} rows. Immutable.
  *
+ * @param upgrades does the upgrade hold? One answer for each target that compares two versions
  * @param news is anything new?
  * @param risks what can hurt a cluster with the user's settings?
  * @param untested what was not tested?
  * @param further the rows that are one click away
  */
-record Overview(Answer news, Answer risks, Answer untested, List<Answer> further) {
+record Overview(List<Answer> upgrades, Answer news, Answer risks, Answer untested, List<Answer> further) {
     static final int MAX_ROWS = 7;
 
     /** New failures leave this many rows for the second question. */
@@ -117,6 +119,7 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
                 .filter(answer -> !answer.rows.isEmpty())
                 .toList();
         return new Overview(
+                describeUpgrades(assessed.scope().upgrades()),
                 new Answer("news", "Is anything new?", describeNews(campaign, news), news.subList(0, shownNews)),
                 new Answer(
                         RISKS,
@@ -128,6 +131,18 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
                                 .toList()),
                 new Answer("untested", "What was not tested?", campaign.summarizeUntested(), List.of()),
                 further);
+    }
+
+    private static List<Answer> describeUpgrades(List<UpgradeAnswer> upgrades) {
+        List<Answer> answers = new ArrayList<>();
+        for (UpgradeAnswer upgrade : upgrades) {
+            answers.add(new Answer(
+                    "upgrade-" + (answers.size() + 1),
+                    upgrade.heading() + (upgrades.size() == 1 ? "" : " (" + upgrade.target() + ")"),
+                    upgrade.clauses().stream().map(Overview::sentence).toList(),
+                    List.of()));
+        }
+        return answers;
     }
 
     /** Returns whether a known bug has a row among the news, because it counts against the same software elsewhere. */
@@ -292,9 +307,10 @@ record Overview(Answer news, Answer risks, Answer untested, List<Answer> further
         return Stream.concat(answers().stream(), further.stream()).anyMatch(answer -> !answer.rows.isEmpty());
     }
 
-    /** Returns the three answers, in order. */
+    /** Returns the answers, in order. */
     List<Answer> answers() {
-        return List.of(news, risks, untested);
+        return Stream.concat(upgrades.stream(), Stream.of(news, risks, untested))
+                .toList();
     }
 
     /** Counts the {@link #further} rows in one line; empty if there are none. */

@@ -83,8 +83,7 @@ public record CampaignRun(
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Failure.Card> cards,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> obstacles,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            ReferenceComparison search,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ReferenceComparison search,
 
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean referenceInconclusive,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Diagnosis> diagnoses,
@@ -198,6 +197,9 @@ public record CampaignRun(
      * The command that plays a regression file. With the name of the file, it stands for the workload of such a run.
      */
     public static final String REPLAY = "replay";
+
+    /** Stands for the faults of a run that rehearses an upgrade and its rollback, and names their built-in plan. */
+    public static final String REHEARSAL = "upgrade-rehearsal";
 
     private static final Pattern RUN_DIRECTORY = Pattern.compile("(part-\\d+[/\\\\])?runs[/\\\\].+");
 
@@ -466,6 +468,11 @@ public record CampaignRun(
     /** Returns whether this is a run of {@code schism explore}. */
     public boolean exploration() {
         return isExploration(workload(), request.faults());
+    }
+
+    /** Returns whether this run has started on the older build of its target, to change to the newer one. */
+    public boolean rehearsal() {
+        return request.faults().contains(REHEARSAL);
     }
 
     /** Returns whether this is a search, or the replay of a schedule. */

@@ -317,8 +317,9 @@ public final class ReferenceTrials {
 
     private ReplayedRun playOnReference(RunReproducer recorded) {
         CampaignTarget target = reference.target();
-        TestSpec test = new RunReplay(recorded, options)
-                .test(Optional.of(target.builds().against()));
+        TestSpec test = target.onReference(new RunReplay(recorded, options)
+                .test(Optional.of(target.builds().against())
+                        .filter(any -> !target.options().has(TestKey.IMAGE))));
         ReplayedRun replay = context.play(
                 ReferenceBuild.without(target.changedSettings(), test),
                 target.builds().reference());

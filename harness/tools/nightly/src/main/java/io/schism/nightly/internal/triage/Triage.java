@@ -179,7 +179,8 @@ public final class Triage {
                 presumed = presumed.withComparison(decision.failures(), new ReferenceEvidence.KnownInReference());
             } else if (target.unchanged()) {
                 presumed = presumed.withComparison(decision.failures(), new ReferenceEvidence.SameBuild());
-            } else if (!run.canary() && !decision.passes()) {
+            } else if (!run.canary() && !run.rehearsal() && !decision.passes()) {
+                // A rehearsal runs both builds, so no trial could blame one of them.
                 presumed = presumed.withComparison(decision.failures(), ReferenceEvidence.Sampled.PENDING);
             }
         }
@@ -268,6 +269,7 @@ public final class Triage {
     public boolean isComparable(CampaignRun run) {
         return run.trustedDirectory().isPresent()
                 && run.plannedTest()
+                && !run.rehearsal()
                 && CampaignTarget.named(run.target(), targets)
                         .filter(target -> target.builds().hasReference() && !target.unchanged())
                         .isPresent();
@@ -284,8 +286,8 @@ public final class Triage {
         Optional<TestSpec> test = Rerun.of(run)
                 .flatMap(rerun -> rerun.plan(plugins, targets))
                 .map(planned -> planned.test()
-                        .overriddenBy(run.request().test().only(Set.of(TestKey.TIME_LIMIT, TestKey.RATE)::contains))
-                        .with(TestKey.BINARY, target.builds().against()));
+                        .overriddenBy(run.request().test().only(Set.of(TestKey.TIME_LIMIT, TestKey.RATE)::contains)))
+                .map(target::onReference);
         try {
             List<String> obstacles = run.explanation().obstacles();
             if (test.isEmpty() || obstacles.isEmpty() || !time.allowsTrial()) {
@@ -334,7 +336,7 @@ public final class Triage {
     /** Returns the evidence against an accepted failure whose entry has a reproducer that passes. */
     private Optional<ReferenceEvidence> lapse(CampaignRun run, String id, Baseline baseline) {
         CampaignTarget target = CampaignTarget.named(run.target(), targets).orElse(null);
-        if (target == null || !run.plannedTest() || time.stopped()) {
+        if (target == null || !run.plannedTest() || run.rehearsal() || time.stopped()) {
             return Optional.empty();
         }
         Optional<KnownBug> own = baseline.find(id)

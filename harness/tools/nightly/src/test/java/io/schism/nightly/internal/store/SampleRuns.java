@@ -47,7 +47,7 @@ public final class SampleRuns {
     }
 
     public static CampaignScope scope(Optional<String> missing, List<CampaignScope.LeftOut> leftOut) {
-        return new CampaignScope(missing, Scope.EMPTY, List.of(), leftOut, List.of(), List.of(), List.of());
+        return new CampaignScope(missing, Scope.EMPTY, List.of(), leftOut, List.of(), List.of(), List.of(), List.of());
     }
 
     public static CampaignRun obstructed(int number, String incomplete, String obstacle) {

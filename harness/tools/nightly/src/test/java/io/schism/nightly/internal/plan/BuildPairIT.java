@@ -1,0 +1,75 @@
+package io.schism.nightly.internal.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.nightly.internal.assess.Upgrade;
+import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+@DisabledOnOs(OS.WINDOWS)
+class BuildPairIT {
+    private static final String FLAGS = "--max-wals=3 --enable-v2=true --experimental-max-learners=2";
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void asksTheNewerProgramWhichFlagsItRejectsAndGoesOnWithoutThem() throws IOException {
+        BuildPair pair = pair(etcd("3.7.0", "--enable-v2*|--experimental-*"), etcd("3.6.0", "--none"))
+                .orElseThrow();
+
+        assertThat(Objects.requireNonNull(pair.builds().upgrade()).describeFlags())
+                .containsExactly(
+                        "3.7.0 rejects --enable-v2; the runs go without it",
+                        "3.7.0 rejects --experimental-max-learners; the runs give it --max-learners instead");
+        assertThat(pair.test().get(TestKey.SET)).containsEntry("omit-flags", "enable-v2");
+        assertThat(pair.builds().problem()).contains("rejects --enable-v2");
+    }
+
+    @Test
+    void startsOnTheOlderProgramEvenIfThatIsTheTestedOne() throws IOException {
+        String older = etcd("3.4.0", "--none");
+        PinnedBuilds builds = pair(older, etcd("3.5.0", "--none")).orElseThrow().builds();
+
+        Upgrade upgrade = Objects.requireNonNull(builds.upgrade());
+        assertThat(upgrade.start()).isEqualTo(older);
+        assertThat(upgrade.noRollback()).contains("cannot be downgraded");
+        assertThat(upgrade.describeFlags()).containsExactly("3.5.0 accepts your 3 flags");
+        assertThat(builds.problem()).isEmpty();
+    }
+
+    @Test
+    void aPatchedBuildOfTheSameVersionIsNoUpgrade() throws IOException {
+        assertThat(pair(etcd("3.7.0", "--some"), etcd("3.7.0", "--none"))).isEmpty();
+    }
+
+    private static Optional<BuildPair> pair(String tested, String reference) {
+        return BuildPair.of(
+                Plugins.installed(),
+                TestSpec.parse("--system etcd")
+                        .with(TestKey.BINARY, tested)
+                        .with(TestKey.AGAINST, reference)
+                        .withSettings(Map.of("flag", FLAGS)),
+                line -> {});
+    }
+
+    private String etcd(String version, String rejected) throws IOException {
+        Path script = Files.writeString(
+                Files.createTempDirectory(directory, "etcd").resolve("etcd"),
+                "#!/bin/sh\nfor flag; do case $flag in " + rejected + ") exit 2;; esac; done\necho etcd Version: "
+                        + version + "\n");
+        assertThat(script.toFile().setExecutable(true)).isTrue();
+        return script.toString();
+    }
+}
