@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.schism.api.Await;
 import io.schism.api.cluster.ClusterClient;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.core.ClusterTest;
 import io.schism.core.RunningCluster;
 import io.schism.core.TestRecords;
@@ -96,6 +97,36 @@ class ContainerClusterIT {
             assertThat(TestRecords.of(cluster.finish()).faults()).hasSize(6).allMatch(fault -> fault.verified());
             assertThat(cluster.directory().resolve("raft.jsonl.gz")).isNotEmptyFile();
             assertThat(members).allMatch(member -> member.getExposedPorts().equals(List.of(PORT)));
+        }
+    }
+
+    /** The keys are on the members' disks, where only their owner may read them. */
+    @Test
+    void checksRaftUnderPeerTls() throws Exception {
+        try (Network network = Network.newNetwork()) {
+            List<GenericContainer<?>> members = members(network, "a", "b", "c");
+            for (GenericContainer<?> member : members) {
+                member.withEnv("ETCD_PEER_AUTO_TLS", "true")
+                        .setCommand(Stream.of(member.getCommandParts())
+                                .map(word -> word.endsWith(":2380") ? word.replace("http:", "https:") : word)
+                                .toArray(String[]::new));
+            }
+
+            ClusterTest.TestResult outcome = ClusterTest.of(ContainerCluster.of("etcd", members))
+                    .faults("none")
+                    .timeLimit(Duration.ofSeconds(5))
+                    .runs(runs)
+                    .run();
+
+            assertThat(outcome.result().parts().stream()
+                            .filter(part -> part.checker().equals(ProtocolReport.NAME))
+                            .flatMap(part -> part.details(ProtocolReport.class).stream()))
+                    .singleElement()
+                    .satisfies(raft -> {
+                        assertThat(raft.notChecked()).isEmpty();
+                        assertThat(raft.findings()).isEmpty();
+                        assertThat(raft.cases().get("ack-synced")).isPositive();
+                    });
         }
     }
 

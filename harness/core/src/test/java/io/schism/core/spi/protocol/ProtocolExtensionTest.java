@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.spi.event.RunExtension;
+import io.schism.api.spi.tap.PeerTls;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.api.system.Database;
 import io.schism.api.system.RaftProtocol;
@@ -46,12 +47,29 @@ class ProtocolExtensionTest {
         assertThat(protocol.gate().unsupportedReason()).get().asString().contains("encrypted");
     }
 
+    @Test
+    void offersNoMessageFaultsAndSaysWhyIfTheProxyTerminatesOnlySomeTls(@TempDir Path directory) {
+        Environment environment = (Environment) fake(Environment.class, Tappable.class);
+        Database system = (Database) fake(Database.class, RaftProtocol.class, PeerTls.class);
+        ProtocolExtension protocol =
+                new ProtocolExtension(ScriptedRun.options().build(), environment, system, event -> {});
+        try (EventBus events = new EventBus(Duration.ofMinutes(1))) {
+            events.start();
+            protocol.attach(new RunExtension.Run(events, environment, system, directory));
+            assertThat(protocol.awaitRecognition(line -> {})).isEmpty();
+            protocol.detach();
+        }
+
+        assertThat(protocol.gate().unsupportedReason()).contains("n2 has an unusable key");
+    }
+
     private Object fake(Class<?>... types) {
         InvocationHandler handler = (proxy, method, arguments) -> switch (method.getName()) {
             case "nodes" -> NODES;
             case "description" -> Map.of();
             case "disks" -> Optional.empty();
             case "journal" -> Tappable.Journal.NONE;
+            case "tlsPassedThrough" -> Optional.of(new Tappable.Bypass("n2 has an unusable key", true));
             case "tap" -> taps.add((Tappable.Tap) arguments[0]);
             default -> InvocationHandler.invokeDefault(proxy, method, arguments);
         };

@@ -193,7 +193,14 @@ public final class LocalEnvironment implements Environment, Tappable {
         PeerTls.NodeFiles files = path -> Files.readAllBytes(Path.of(path));
         proxy.terminateTls(node -> {
             LaunchSpec launch = processes.lastLaunch(node);
-            return Optional.of(PeerKeys.read(system.peerTls(launch.command(), launch.environment(), files), files));
+            try {
+                return Optional.of(PeerKeys.read(system.peerTls(launch.command(), launch.environment(), files), files));
+            } catch (IOException e) {
+                if (processes.pid(node).isEmpty()) {
+                    return Optional.empty(); // a fault may have removed the files with the node's data
+                }
+                throw e;
+            }
         });
     }
 

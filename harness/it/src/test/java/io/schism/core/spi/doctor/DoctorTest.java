@@ -3,12 +3,10 @@ package io.schism.core.spi.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.schism.api.environment.DoctorCheck;
 import io.schism.core.spi.plugin.Plugins;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 class DoctorTest {
@@ -41,14 +39,13 @@ class DoctorTest {
     void asksTheSystemWithTheSettingsOfTheRun() {
         Doctor doctor = new Doctor(Plugins.installed(), Optional.empty(), List.of());
         assumeTrue(doctor.faults("local", "etcd").size() > 1, "needs etcd");
-        Predicate<DoctorCheck> messageFault =
-                check -> check.passed() && check.name().startsWith("message:");
 
-        assertThat(doctor.faults("local", "etcd")).anyMatch(messageFault);
         assertThat(doctor.faultsOfAnySize(
-                        doctor.options("local", "etcd").settings(Map.of("tls", "mutual")), line -> {}))
-                .anyMatch(check -> check.message().contains("encrypted"))
-                .noneMatch(messageFault);
+                        doctor.options("local", "etcd")
+                                .settings(Map.of("tls", "mutual", "upgrade-to", "/nowhere/etcd")),
+                        line -> {}))
+                .anyMatch(check -> !check.passed() && check.message().contains("/nowhere/etcd"))
+                .anyMatch(check -> check.passed() && check.name().startsWith("message:"));
     }
 
     @Test

@@ -1,10 +1,12 @@
 package io.schism.local.internal.proxy;
 
 import io.schism.api.spi.tap.PeerKeys;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.nemesis.control.Link;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -28,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class Handshake {
     private static final byte HANDSHAKE_RECORD = 22;
     private static final int HEADER_BYTES = 5;
+    private static final Duration MAX_IDLE_TIME = Duration.ofSeconds(1);
 
     /** What the connection must do next. */
     enum Next {
@@ -53,6 +56,10 @@ final class Handshake {
     private final Set<String> refusedSuites = new HashSet<>();
     private KeyRing.@Nullable Entry ofTarget;
     private KeyRing.@Nullable Entry ofInitiator;
+
+    /** Set while keys are being loaded, during which the target may close its idle connection. */
+    private @Nullable Deadline targetPatience;
+
     private @Nullable Side dialing;
     private @Nullable Side answering;
 
@@ -125,6 +132,11 @@ final class Handshake {
         if (initiator.keys.isEmpty()) {
             return withoutKeys(initiator);
         }
+        if (dialing == null && targetPatience != null && targetPatience.passed()) {
+            targetPatience = null;
+            return Next.REDIAL;
+        }
+        targetPatience = null;
         try {
             Next next = shakeHands(
                     far, initiator.keys.get().client(), target.keys.get().server());
@@ -141,6 +153,7 @@ final class Handshake {
 
     private Next withoutKeys(KeyRing.Entry entry) {
         if (!entry.loaded) {
+            targetPatience = targetPatience == null ? Deadline.after(MAX_IDLE_TIME) : targetPatience;
             return Next.WAIT;
         }
         entry.problem.ifPresent(problem -> ring.giveUp(link, problem));
