@@ -10,6 +10,7 @@ import io.schism.cli.spi.console.LivePage;
 import io.schism.cli.spi.console.RunSeries;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.TestOptions;
+import io.schism.core.spi.configuration.FromFile;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.options.TestNames;
@@ -89,9 +90,11 @@ final class TestCommand extends Subcommand {
             return 0;
         }
         TestSpec given = TestOptions.given(spec);
-        TestSpec test = file.map(path -> TestFile.read(path, input -> TestNames.read(input, given, plugins())))
+        TestSpec written = file.map(path -> TestFile.read(path, input -> TestNames.read(input, given, plugins())))
                 .orElse(TestSpec.EMPTY)
                 .overriddenBy(given);
+        TestSpec test = FromFile.resolve(written, plugins(), json ? line -> {} : err()::println);
+        err().flush();
         Optional<Baseline> baseline = BaselineReader.load(plugins(), baselines, json ? line -> {} : err()::println);
         Optional<LivePage> page = live ? Optional.of(installedPage()) : Optional.empty();
         RunSeries series = new RunSeries(out(), err(), json, repeat, page, baseline);

@@ -1,10 +1,12 @@
 package io.schism.core.spi.configuration;
 
+import io.schism.api.spi.system.ConfigurationImport.Syntax;
 import io.schism.base.spi.text.InputLimit;
 import io.schism.core.spi.configuration.Section.Kind;
 import io.schism.core.spi.configuration.Section.Overrides;
-import io.schism.core.spi.configuration.Section.Syntax;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -26,6 +28,10 @@ final class CommandParser {
 
     private final ConfigurationParser parser;
     private final String program;
+
+    /** The flags of commands such as {@code mkdir -p}, which a server in the same script does not inherit. */
+    private final Set<Section.Entry> ofOtherCommands = Collections.newSetFromMap(new IdentityHashMap<>());
+
     private long expanded;
 
     CommandParser(ConfigurationParser parser, String program) {
@@ -92,15 +98,29 @@ final class CommandParser {
             words.stream()
                     .filter(word -> word.matches("[^=]*\\.sh"))
                     .forEach(script -> section.refer(script, Overrides.NOTHING));
+            int earlier = section.entries.size();
             readArguments(words, section);
+            if (!words.isEmpty() && !words.get(0).matches("(?s)-.*|\\w+=.*|export")) {
+                section.entries.stream()
+                        .skip(earlier)
+                        .filter(Section.Entry::flag)
+                        .forEach(ofOtherCommands::add);
+            }
             return;
         }
         Section server = parser.open(section.kind == Kind.KEYS ? nameIn(words) : section.name, Kind.SERVER);
         parser.count(section.entries.size());
         server.include(section);
+        server.entries.removeIf(ofOtherCommands::contains);
+        int inherited = server.entries.size();
         server.replicas = section.replicas;
         section.replicas = 0; // another start in the same script is the same member
-        readArguments(words.subList(0, start.get()), server);
+        List<String> launcher = words.subList(0, start.get());
+        boolean inContainer = launcher.stream().anyMatch(word -> word.matches("(?:.*/)?(?:docker|podman)"));
+        server.image = inContainer ? imageIn(words.subList(0, start.get() + 1)) : section.image;
+        readArguments(launcher, server);
+        // The launcher's own flags are not the server's.
+        server.entries.subList(inherited, server.entries.size()).removeIf(Section.Entry::flag);
         readFlags(words.subList(start.get() + 1, words.size()), server);
     }
 
@@ -166,6 +186,15 @@ final class CommandParser {
     private static boolean isListing(List<String> before) {
         return before.get(before.size() - 1).matches("[\\d-]+:[\\d:.]+|.*[$#]")
                 || (before.size() == 1 && before.get(0).matches("\\d+"));
+    }
+
+    /** Returns the image among the words of {@code docker run}, which end with the image or the executable. */
+    private String imageIn(List<String> words) {
+        String last = words.get(words.size() - 1);
+        String previous = words.get(words.size() - 2);
+        boolean executable = last.startsWith("/")
+                || (last.equals(program) && previous.matches("[^-/=][^=]*" + program + "[^=/]*|\\$.*"));
+        return executable ? previous : last;
     }
 
     private static String nameIn(List<String> words) {

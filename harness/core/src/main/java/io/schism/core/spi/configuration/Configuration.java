@@ -41,7 +41,7 @@ public record Configuration(
      *     members that differ. The message continues a sentence about the file, such as "refers to etcd.env".
      */
     public static Configuration read(String path, String text, TimeoutModel system, Optional<DeploymentProfile> known) {
-        return new ConfigurationReader(path, text, system, known).read();
+        return new ConfigurationReader(path, text, system, known, Optional.empty()).read();
     }
 
     /** Returns a copy with only the timeouts and the size. */

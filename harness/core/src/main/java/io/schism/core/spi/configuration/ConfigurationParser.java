@@ -1,12 +1,12 @@
 package io.schism.core.spi.configuration;
 
+import io.schism.api.spi.system.ConfigurationImport.Syntax;
 import io.schism.base.InputException;
 import io.schism.base.spi.input.YamlText;
 import io.schism.base.spi.text.InputLimit;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.configuration.Section.Kind;
 import io.schism.core.spi.configuration.Section.Overrides;
-import io.schism.core.spi.configuration.Section.Syntax;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.ArrayList;
@@ -66,10 +66,12 @@ final class ConfigurationParser {
     private final CommandParser commands;
     private final DocumentParser documents;
     private final String program;
+    private final Optional<ReferencedFiles> files;
     private int nesting;
     private int keys;
 
-    private ConfigurationParser(String program) {
+    private ConfigurationParser(String program, Optional<ReferencedFiles> files) {
+        this.files = files;
         this.program = program;
         commands = new CommandParser(this, program);
         documents = new DocumentParser(this, commands, program);
@@ -79,10 +81,11 @@ final class ConfigurationParser {
      * Returns the sections of a configuration, beginning with the one for its top level.
      *
      * @param program the name of the system's executable
+     * @param files present if all keys matter, and not only the timeouts
      * @throws UsageException if the text is malformed; the message continues a sentence about the file
      */
-    static List<Section> parse(String text, String program) {
-        ConfigurationParser parser = new ConfigurationParser(program);
+    static List<Section> parse(String text, String program, Optional<ReferencedFiles> files) {
+        ConfigurationParser parser = new ConfigurationParser(program, files);
         require(InputLimit.CONFIGURATION_LENGTH, text.length());
         if (text.contains("\0")) {
             throw new UsageException("has zero bytes, as UTF-16 and binary files do; save it as UTF-8");
@@ -119,6 +122,11 @@ final class ConfigurationParser {
         return Optional.of(Syntax.FLAG).filter(any -> carrier.matches("(?i).*(?:args?\\+?|flags)"));
     }
 
+    /** Returns whether a key such as {@code kubelet-arg} holds the flags of another program, which must be skipped. */
+    boolean carriesForeignFlags(String key) {
+        return files.isPresent() && key.matches("(?!extra|" + program + ")[\\w-]+-arg\\+?");
+    }
+
     Section open(String name, Kind kind) {
         require(InputLimit.CONFIGURATION_PARTS, sections.size());
         Section section = new Section(name, kind);
@@ -128,7 +136,7 @@ final class ConfigurationParser {
 
     /** Adds a key to a section, along with the flags, variables or file that its value holds. */
     void add(Section section, String key, String value, Syntax syntax) {
-        String text = value.strip();
+        String text = carriesForeignFlags(key) ? "" : value.strip();
         for (Map.Entry<Overrides, Pattern> keys : REFERENCES.entrySet()) {
             if (!text.isEmpty() && keys.getValue().matcher(key).matches()) {
                 section.refer(text, keys.getKey());
@@ -229,6 +237,7 @@ final class ConfigurationParser {
     private void readUnit(String text, Section section) {
         List<String> command = List.of();
         Map<String, String> variables = new LinkedHashMap<>(); // the last assignment wins
+        List<String> loaded = new ArrayList<>(); // these win against those of the unit
         boolean service = false; // systemd ignores these keys in other parts of a unit
         for (String line : text.lines().toList()) {
             service = line.strip().startsWith("[") ? UNIT.matcher(line).matches() : service;
@@ -241,14 +250,22 @@ final class ConfigurationParser {
                     }
                     ShellWords.words(value).forEach(word -> variables.put(word.replaceFirst("=.*", ""), word));
                 }
-                case "EnvironmentFile" -> add(section, "EnvironmentFile", value.replaceFirst("^-", ""), Syntax.KEY);
+                case "EnvironmentFile" -> {
+                    String file = value.replaceFirst("^-", "").replaceAll("%[pN]", program);
+                    files.flatMap(all -> all.read(file))
+                            .ifPresentOrElse(
+                                    content -> loaded.addAll(assignments(content)),
+                                    () -> add(section, "EnvironmentFile", file, Syntax.KEY));
+                }
+                case "Image" -> section.image = value;
                 case "ExecStart", "Exec" -> command = ShellWords.words(value.replaceFirst("^[-@+!:]+", ""));
                 default -> {}
             }
         }
+        loaded.forEach(word -> variables.put(word.replaceFirst("(?s)=.*", ""), word));
         commands.readArguments(List.copyOf(variables.values()), section);
         commands.run(command, section);
-        if (!section.entries.isEmpty() || !command.isEmpty()) {
+        if (files.isEmpty() && (!section.entries.isEmpty() || !command.isEmpty())) {
             // A drop-in amends a unit, and a program that embeds or wraps the system has a configuration of its own.
             section.refer(
                     command.isEmpty()
@@ -256,6 +273,14 @@ final class ConfigurationParser {
                             : "the configuration of " + command.get(0),
                     Overrides.NOTHING);
         }
+    }
+
+    /** Returns the assignments in an {@code EnvironmentFile}, whose values may have spaces without quotes. */
+    private static List<String> assignments(String text) {
+        return ShellWords.commands(text.replaceAll("(?m)^[ \\t]*;.*", "")).stream()
+                .map(words -> String.join(" ", words))
+                .filter(line -> line.matches("(?s)\\w+=.*"))
+                .toList();
     }
 
     private void readProperties(String text, Section section) {

@@ -1,5 +1,6 @@
 package io.schism.core.spi.configuration;
 
+import io.schism.api.spi.system.ConfigurationImport.Reader;
 import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
@@ -37,7 +38,13 @@ final class ConfigurationReader {
     private final Optional<ServerKeys> serverKeys;
     private final Map<DeploymentProfile, List<Entry>> samples = new HashMap<>();
 
-    ConfigurationReader(String path, String text, TimeoutModel system, Optional<DeploymentProfile> known) {
+    /** @param files present if all keys matter, and not only the timeouts */
+    ConfigurationReader(
+            String path,
+            String text,
+            TimeoutModel system,
+            Optional<DeploymentProfile> known,
+            Optional<ReferencedFiles> files) {
         this.path = path;
         this.system = system;
         this.known = known;
@@ -47,9 +54,9 @@ final class ConfigurationReader {
                 .filter(keys -> sample(plain).stream().anyMatch(entry -> keys.identifies(entry.key())))
                 .findFirst();
         try {
-            sections = ConfigurationParser.parse(text, program);
+            sections = ConfigurationParser.parse(text, program, files);
         } catch (InputException e) {
-            throw incomplete(String.valueOf(e.getMessage()));
+            throw files.isPresent() ? e : incomplete(String.valueOf(e.getMessage()));
         }
     }
 
@@ -62,12 +69,7 @@ final class ConfigurationReader {
                 ? deployment
                 : plain;
         boolean stated = entries(members).anyMatch(entry -> isTimeout(entry, spelling));
-        // A path, in the file or of the file, can also be that of a client or of another part of the product.
-        boolean ofProduct = named.stream()
-                .flatMap(each -> each.markers().stream())
-                .filter(marker -> !marker.contains("/"))
-                .anyMatch(marker ->
-                        entries(sections).anyMatch(entry -> (entry.key() + ": " + entry.value()).contains(marker)));
+        boolean ofProduct = isOfProduct(named);
         boolean ofServer = members.stream().anyMatch(this::isOfServer)
                 || ((known.isPresent() || deployment.isNamedIn(path))
                         && serverKeys.stream()
@@ -117,6 +119,36 @@ final class ConfigurationReader {
                 otherKeys);
     }
 
+    /** A path, in the file or of the file, can also be that of a client or of another part of the product. */
+    private boolean isOfProduct(List<DeploymentProfile> named) {
+        return named.stream()
+                .flatMap(each -> each.markers().stream())
+                .filter(marker -> !marker.contains("/"))
+                .anyMatch(marker ->
+                        entries(sections).anyMatch(entry -> (entry.key() + ": " + entry.value()).contains(marker)));
+    }
+
+    /** Returns what reads the keys of the members; empty if nothing shows that they are of this system. */
+    Optional<Reader> audience(List<Section> members) {
+        if (members.stream().noneMatch(member -> member.kind == Kind.SERVER) && isOfProduct(namedDeployments())) {
+            return Optional.of(Reader.PRODUCT);
+        }
+        if (members.stream().anyMatch(member -> isOfServer(member) && !hasInstallerVariables(member))) {
+            return Optional.of(Reader.SERVER);
+        }
+        return Optional.of(Reader.INSTALLER)
+                .filter(any -> entries(members).anyMatch(this::isTimeout)
+                        || members.stream()
+                                .anyMatch(member -> member.kind == Kind.VALUES
+                                        || member.kind == Kind.SERVER
+                                        || hasInstallerVariables(member)));
+    }
+
+    /** Returns the deployment whose defaults apply to the members. */
+    DeploymentProfile deployment(List<Section> members) {
+        return deployment(namedDeployments(), members);
+    }
+
     /** Describes members with the same setting. The default of an installer is unknown, so it is not stated. */
     private String describe(List<Section> members, Timeouts timeouts, boolean ofProduct) {
         boolean unset = members.stream()
@@ -133,7 +165,7 @@ final class ConfigurationReader {
     }
 
     /** Returns the servers and whatever else sets a timeout, or else the sections that could. Never empty. */
-    private List<Section> members() {
+    List<Section> members() {
         List<Section> servers =
                 sections.stream().filter(section -> section.kind == Kind.SERVER).toList();
         Set<Entry> inherited = entries(servers).collect(Collectors.toSet());
@@ -211,7 +243,7 @@ final class ConfigurationReader {
     }
 
     /** Throws if a member has a timeout under a key that its server does not read, and under no key that it reads. */
-    private void requireInForce(Section member, List<Section> members, boolean embedded) {
+    void requireInForce(Section member, List<Section> members, boolean embedded) {
         Section top = sections.get(0);
         if (member.kind == Kind.VALUES
                 && mentionsTimeout(member.entries)
@@ -334,7 +366,8 @@ final class ConfigurationReader {
     private List<Entry> sample(DeploymentProfile deployment) {
         return samples.computeIfAbsent(
                 deployment,
-                any -> entries(ConfigurationParser.parse(deployment.configuration(deployment.defaults()), program))
+                any -> entries(ConfigurationParser.parse(
+                                deployment.configuration(deployment.defaults()), program, Optional.empty()))
                         .toList());
     }
 
@@ -385,7 +418,7 @@ final class ConfigurationReader {
     }
 
     /** Returns the length of the longest list of members, or else the number of servers. */
-    private static Optional<Integer> size(List<Section> members, DeploymentProfile deployment) {
+    static Optional<Integer> size(List<Section> members, DeploymentProfile deployment) {
         return entries(members)
                 .filter(entry -> listsMembers(entry, deployment))
                 // A variable in the place of a whole item can stand for any number of members.

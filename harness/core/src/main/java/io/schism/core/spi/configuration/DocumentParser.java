@@ -1,5 +1,6 @@
 package io.schism.core.spi.configuration;
 
+import io.schism.api.spi.system.ConfigurationImport.Syntax;
 import io.schism.base.InputException;
 import io.schism.base.spi.input.YamlText;
 import io.schism.base.spi.json.Json;
@@ -7,7 +8,6 @@ import io.schism.base.spi.json.JsonLimits;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.configuration.Section.Kind;
 import io.schism.core.spi.configuration.Section.Overrides;
-import io.schism.core.spi.configuration.Section.Syntax;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -136,7 +136,7 @@ final class DocumentParser {
             walkMap(path, map, section, replicas);
         } else if (node instanceof List<?> list && isCarrier(path) && areScalars(list)) {
             parser.add(section, lastKey(path), "", Syntax.KEY); // the key can reveal the deployment
-            commands.readFlags(words(list), section);
+            commands.readFlags(parser.carriesForeignFlags(lastKey(path)) ? List.of() : words(list), section);
         } else if (node instanceof List<?> list
                 && areScalars(list)
                 && list.stream().anyMatch(item -> item.toString().matches("--[\\w.-]+"))) {
@@ -249,6 +249,7 @@ final class DocumentParser {
         String repository = image instanceof String text ? text : text(image, "repository");
         boolean ownImage = repository.matches("(?i)(?:.*[/${-])?" + program + "(?:_image.*|-a\\w+64)?(?:[:@].*)?");
         Section section = parser.open(name.isEmpty() ? "the top level" : name, topLevel ? Kind.KEYS : Kind.OTHER);
+        section.image = image instanceof String text ? text : chartImage(image);
         section.replicas = count(map.get("replicaCount"), count(map.get("replicas"), replicas));
         if (map.get("deploy") instanceof Map<?, ?> deploy) {
             section.replicas = count(deploy.get("replicas"), section.replicas);
@@ -281,6 +282,14 @@ final class DocumentParser {
             }
             commands.run(command, section);
         }
+    }
+
+    /** Returns the image in the values of a chart; empty if they leave a part of it to the chart. */
+    private static String chartImage(@Nullable Object image) {
+        String registry = text(image, "registry");
+        return text(image, "repository").isEmpty() || text(image, "tag").isEmpty()
+                ? ""
+                : (registry.isEmpty() ? "" : registry + "/") + text(image, "repository") + ":" + text(image, "tag");
     }
 
     private static List<String> words(@Nullable Object command) {

@@ -1,5 +1,6 @@
 package io.schism.core.spi.configuration;
 
+import io.schism.api.spi.system.ConfigurationImport.Syntax;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,16 +23,6 @@ final class Section {
         HOST,
         /** A process of another program. */
         OTHER
-    }
-
-    /** How a key reaches its program. */
-    enum Syntax {
-        FLAG,
-        VARIABLE,
-        /** A variable of a script, which the programs that it starts do not see. */
-        UNEXPORTED,
-        /** A key of YAML, JSON, XML or properties. */
-        KEY
     }
 
     /**
@@ -69,6 +60,9 @@ final class Section {
 
     /** The image and the command of a container; empty if unknown. */
     String launch = "";
+
+    /** The image of a container, with its tag; empty if unknown. */
+    String image = "";
 
     Section(String name, Kind kind) {
         this.name = name;

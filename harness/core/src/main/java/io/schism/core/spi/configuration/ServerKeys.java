@@ -1,9 +1,9 @@
 package io.schism.core.spi.configuration;
 
+import io.schism.api.spi.system.ConfigurationImport.Syntax;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.configuration.Section.Entry;
 import io.schism.core.spi.configuration.Section.Kind;
-import io.schism.core.spi.configuration.Section.Syntax;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;

@@ -14,6 +14,7 @@ import io.schism.base.InputException;
 import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.raft.ProtocolMode;
+import io.schism.core.spi.configuration.FromFile;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.spi.spec.FaultPlan;
 import io.schism.results.spi.spec.TestKey;
@@ -61,6 +62,7 @@ public final class RunOptions {
                     "set-both, expect-same and diff compare builds in lock-step; remove them, or use explore");
         }
         Plugins registry = Objects.requireNonNullElseGet(plugins, Plugins::installed);
+        test = FromFile.resolve(test, registry, line -> {});
         DatabaseProvider system = selectedSystem(registry);
         Secrets.mark(system.secretSettings());
         test = test.withSettings(Map.of()); // seals what the system has just marked

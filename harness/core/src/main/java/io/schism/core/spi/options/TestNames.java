@@ -50,10 +50,13 @@ public final class TestNames {
                             "is unknown, or needs a --plugin" + Spelling.hint(name.text(), plugins.systemNames()));
                 });
         used.find(TestKey.ENV.name()).ifPresent(name -> name.check(() -> plugins.environment(test.get(TestKey.ENV))));
-        used.find(TestKey.WORKLOAD.name()).ifPresent(name -> {
-            DatabaseProvider system = new RunOptions().with(test).selectedSystem(plugins);
-            name.check(() -> plugins.workload(system, name.text()));
-        });
+        // The system that a configuration implies is not known yet.
+        used.find(TestKey.WORKLOAD.name())
+                .filter(any -> test.has(TestKey.SYSTEM) || !test.has(TestKey.FROM))
+                .ifPresent(name -> {
+                    DatabaseProvider system = new RunOptions().with(test).selectedSystem(plugins);
+                    name.check(() -> plugins.workload(system, name.text()));
+                });
         used.find(TestKey.FAULTS.name())
                 .filter(list -> !FAULT_MODES.contains(test.get(TestKey.FAULTS)))
                 .ifPresent(list -> list.check(() -> plugins.faults().parse(test.get(TestKey.FAULTS))));

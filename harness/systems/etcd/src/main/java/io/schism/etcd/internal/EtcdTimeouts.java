@@ -5,11 +5,14 @@ import static io.schism.api.spi.admin.DurationText.LOGGED;
 
 import io.schism.api.spi.admin.DurationText;
 import io.schism.api.spi.admin.LogVocabulary;
+import io.schism.api.spi.system.ConfigurationImport;
+import io.schism.api.system.SystemOptions;
 import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.LogEvent;
 import io.schism.api.system.timeouts.LogEvent.Symptom;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.etcd.internal.configuration.EtcdImport;
 import io.schism.results.spi.logtext.LogLine;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +26,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** etcd's {@code --heartbeat-interval} and {@code --election-timeout}, and what its logs and metrics say about them. */
-final class EtcdTimeouts implements TimeoutModel {
+final class EtcdTimeouts implements TimeoutModel, ConfigurationImport {
     private static final LogVocabulary VOCABULARY = new LogVocabulary(EtcdTimeouts.class);
     /** The default {@code --leader-elect-renew-deadline} of Kubernetes controllers. */
     private static final Duration RENEW_DEADLINE = Duration.ofSeconds(10);
@@ -105,6 +108,16 @@ final class EtcdTimeouts implements TimeoutModel {
     @Override
     public Timer timer() {
         return Timer.TICKING;
+    }
+
+    @Override
+    public Imported importConfiguration(Server server, SystemOptions options, boolean lockStep) {
+        return EtcdImport.of(server, options, lockStep);
+    }
+
+    @Override
+    public boolean isSetting(Assignment key) {
+        return EtcdImport.isSetting(key);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.ProgressLine;
 import io.schism.cli.spi.console.TestOptions;
+import io.schism.core.spi.configuration.FromFile;
 import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.explore.internal.run.Exploration;
@@ -91,6 +92,7 @@ public final class ExploreCommand extends LockStepCommand {
         TestOptions.add(command, TestKey.SET, "A setting of the tested build, for every episode; repeatable.");
         Stream.of(
                         TestKey.BINARY,
+                        TestKey.FROM,
                         TestKey.AGAINST,
                         TestKey.SET_BOTH,
                         TestKey.KEEP_SETTINGS,
@@ -117,7 +119,9 @@ public final class ExploreCommand extends LockStepCommand {
         if (test.has(TestKey.DIFF) && !test.has(TestKey.AGAINST)) {
             throw new UsageException("--diff needs a build to compare with; name it with --against");
         }
-        return test;
+        TestSpec resolved = FromFile.resolveForLockStep(test, plugins(), json ? line -> {} : err()::println);
+        err().flush();
+        return resolved;
     }
 
     @Override

@@ -114,9 +114,9 @@ public final class EtcdSettings {
     public static final Parameter<String> NATIVE = new Parameter<>(
             "etcd.*",
             "",
-            "Any flag or feature gate of etcd, such as `etcd.max-wals=3` or `etcd.LeaseCheckpoint=true`. The seed varies some. Use `flag` for paths and other text.",
-            "a number, a duration, true or false",
-            text -> Optional.of(text).filter(value -> value.matches("\\d+[a-z]{0,2}|true|false")));
+            "Any flag or feature gate of etcd, such as `etcd.max-wals=3` or `etcd.LeaseCheckpoint=true`. The seed varies some. Use `flag` for paths, hosts and other text.",
+            "a number, a duration, or words with commas between them",
+            text -> Optional.of(text).filter(value -> value.matches("\\w+(,\\w+)*|(TLS)?\\d+\\.\\d+[a-z]{0,2}")));
     public static final Parameter<Proxy> PROXY = Parameter.choice(
             "proxy",
             Proxy.NONE,
@@ -270,17 +270,27 @@ public final class EtcdSettings {
                     "the setting auth=on cannot be combined with client or proxy; remove those settings");
         }
         for (String name : settings.matching(NATIVE).keySet()) {
-            // A replayed file may set these without asking, so they must not reach the file system.
-            if (name.matches(".*(-dir|-file|-outputs?)")) {
-                throw new UsageException("the setting " + name + " names a file; use the setting flag=--NAME=PATH");
+            // A replayed file may set these without asking, so they must not reach a file or a host.
+            if (leadsOutside(name.substring("etcd.".length()))) {
+                throw new UsageException(
+                        "the setting " + name + " names a file or a host; use the setting flag=--NAME=VALUE");
             }
         }
         var unused = EtcdFeature.parse(settings.get(FEATURE_GATES));
         return settings;
     }
 
+    /** Returns whether a flag, given without dashes, makes a member use a file or another host. */
+    public static boolean leadsOutside(String flag) {
+        return flag.matches(
+                ".*-(dir|file|path|outputs?|urls?|address|endpoints?)|(.*-)?(discovery|tracing|proxy)(-.*)?");
+    }
+
     /** The setting can come from a file or the command line. Feature gates are capitalized, and never take text. */
     private static void rejectTextFlag(String name, String value) {
+        if (name.matches("etcd\\.[A-Z].*") && !value.matches("true|false")) {
+            throw new UsageException("the setting " + name + " is a feature gate; it takes true or false");
+        }
         if (name.matches("etcd\\.[a-z][\\w-]*") && !NATIVE.accepts(value)) {
             String flag = "--" + name.substring("etcd.".length()) + "=" + value;
             throw new UsageException("the setting " + name + " takes only " + NATIVE.range()

@@ -40,11 +40,12 @@ class EtcdFlagsTest {
 
     @Test
     void pointsToTheFlagSettingForText() {
-        assertThatThrownBy(() -> flags("3.6.1", Map.of("etcd.log-level", "debug")))
-                .hasMessage("the setting etcd.log-level takes only a number, a duration, true or false; remove it,"
-                        + " and add --set flag=--log-level=debug to the command line");
+        assertThatThrownBy(() -> flags("3.6.1", Map.of("etcd.v2-deprecation", "write-only")))
+                .hasMessage("the setting etcd.v2-deprecation takes only a number, a duration, or words with commas"
+                        + " between them; remove it,"
+                        + " and add --set flag=--v2-deprecation=write-only to the command line");
         assertThatThrownBy(() -> flags("3.6.1", Map.of("etcd.LeaseCheckpoint", "on")))
-                .hasMessageEndingWith("it takes a number, a duration, true or false");
+                .hasMessageEndingWith("it takes true or false");
         assertThat(flags("3.6.1", Map.of("flag", "--log-level=debug"))).contains("--log-level=debug");
     }
 
@@ -174,5 +175,7 @@ class EtcdFlagsTest {
                 .contains("--experimental-compaction-batch-limit=100", "--experimental-enable-lease-checkpoint=true")
                 .noneMatch(flag -> flag.contains("defrag"));
         assertThatThrownBy(() -> flags("3.7.5", Map.of("etcd.data-dir", "1"))).hasMessageContaining("names a file");
+        assertThatThrownBy(() -> flags("3.7.5", Map.of("etcd.discovery-srv", "corp")))
+                .hasMessageContaining("or a host");
     }
 }

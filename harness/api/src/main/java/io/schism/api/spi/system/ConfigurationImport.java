@@ -1,0 +1,67 @@
+package io.schism.api.spi.system;
+
+import io.schism.api.system.SystemOptions;
+import io.schism.api.system.timeouts.DeploymentProfile;
+import io.schism.checkers.UsageException;
+import java.util.List;
+import java.util.Map;
+
+/** A {@link io.schism.api.system.timeouts.TimeoutModel} that turns the whole configuration of a user's server into settings, for {@code --from}. Thread-safe. */
+public interface ConfigurationImport {
+
+    /** How a key reaches its program. */
+    enum Syntax {
+        FLAG,
+        VARIABLE,
+        /** A variable of a script, which the programs that it starts do not see. */
+        UNEXPORTED,
+        /** A key of YAML, JSON, XML or properties. */
+        KEY
+    }
+
+    /** What reads a configuration. */
+    enum Reader {
+        /** The server itself. */
+        SERVER,
+        /** A chart or an installer, which spells the keys in its own way. */
+        INSTALLER,
+        /** A product that starts the server, and has keys of its own. */
+        PRODUCT
+    }
+
+    /**
+     * A key of a configuration.
+     *
+     * @param resolved false if a shell or a template engine has yet to fill in the value
+     */
+    record Assignment(String name, String value, Syntax syntax, boolean resolved) {}
+
+    /** The configuration of one server. Of two keys with the same name and syntax, the later one counts. */
+    record Server(List<Assignment> keys, Reader reader, DeploymentProfile deployment) {}
+
+    /**
+     * What became of a configuration.
+     *
+     * @param settings the settings that replace or add to the user's; they hold no secret, file or host of the server
+     * @param taken the keys that apply as written, each with its value
+     * @param replaced the names of the keys for which Schism has an equivalent, by that equivalent
+     * @param dropped the names of the other keys, by the reason
+     */
+    record Imported(
+            Map<String, String> settings,
+            List<String> taken,
+            Map<String, List<String>> replaced,
+            Map<String, List<String>> dropped) {}
+
+    /**
+     * Imports a configuration. It may run the server's program to ask which keys that knows.
+     *
+     * @param options the program or image under test, and the user's settings, which take precedence
+     * @param lockStep whether the settings are for lock-step, which needs plain connections
+     * @throws UsageException if the program rejects a key; the message continues a sentence about the file
+     */
+    Imported importConfiguration(Server server, SystemOptions options, boolean lockStep);
+
+    /** Returns whether a key may be a setting that all servers share, unlike a name, an address or a path. */
+    boolean isSetting(Assignment key);
+}

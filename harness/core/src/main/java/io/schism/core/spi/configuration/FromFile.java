@@ -1,0 +1,224 @@
+package io.schism.core.spi.configuration;
+
+import io.schism.api.environment.ContainerImages;
+import io.schism.api.spi.system.ConfigurationImport;
+import io.schism.api.spi.system.ConfigurationImport.Imported;
+import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.SystemOptions;
+import io.schism.api.system.timeouts.TimeoutModel;
+import io.schism.api.system.timeouts.Tunable;
+import io.schism.base.InputException;
+import io.schism.base.spi.secret.Secrets;
+import io.schism.base.spi.text.TextFiles;
+import io.schism.checkers.UsageException;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Replaces the key {@code from} of a test with the plain keys that its file implies: the system, the image and its
+ * environment, the size and the settings. The test's own keys take precedence. A stored test thus never needs the file.
+ */
+public final class FromFile {
+
+    private final TestSpec test;
+    private final Plugins plugins;
+    private final Consumer<String> progress;
+    private final boolean lockStep;
+    private final Path file;
+    private final String text;
+
+    private FromFile(TestSpec test, Plugins plugins, Consumer<String> progress, boolean lockStep) {
+        for (TestKey<?> key : List.of(TestKey.COMPOSE, TestKey.ENDPOINTS, TestKey.CLIENT)) {
+            if (test.has(key)) {
+                throw new UsageException(
+                        "--from has no effect with " + key.option() + ", which has its own servers; remove one");
+            }
+        }
+        this.test = test;
+        this.plugins = plugins;
+        this.progress = progress;
+        this.lockStep = lockStep;
+        file = Path.of(test.get(TestKey.FROM));
+        text = TextFiles.read(file);
+    }
+
+    /**
+     * Returns a real-time test without the key {@code from}. It starts no server, but may ask its program for help.
+     *
+     * @param progress receives the lines that say what was taken, replaced and dropped
+     * @throws UsageException if the file is no complete configuration, or the tested version rejects it
+     */
+    public static TestSpec resolve(TestSpec test, Plugins plugins, Consumer<String> progress) {
+        return test.has(TestKey.FROM) ? new FromFile(test, plugins, progress, false).resolve() : test;
+    }
+
+    /** Like {@link #resolve(TestSpec, Plugins, Consumer)}, for lock-step, which has neither images nor TLS. */
+    public static TestSpec resolveForLockStep(TestSpec test, Plugins plugins, Consumer<String> progress) {
+        return test.has(TestKey.FROM) ? new FromFile(test, plugins, progress, true).resolve() : test;
+    }
+
+    private record Found(DatabaseProvider system, TimeoutModel model, Deployed deployed) {}
+
+    /** Returns the first system whose configuration the file is. */
+    private Found find() {
+        List<DatabaseProvider> candidates = test.find(TestKey.SYSTEM)
+                .map(name -> List.of(plugins.system(name)))
+                .orElseGet(plugins::systems);
+        List<InputException> refusals = new ArrayList<>();
+        List<String> names = new ArrayList<>();
+        for (DatabaseProvider system : candidates) {
+            if (system instanceof Tunable tunable) {
+                TimeoutModel model = tunable.timeoutModel();
+                names.add(model.displayName());
+                try {
+                    Optional<Deployed> deployed = aboutFile(() -> new DeployedReader(file, model).read(text));
+                    if (deployed.isPresent()) {
+                        return new Found(system, model, deployed.get());
+                    }
+                } catch (InputException e) {
+                    refusals.add(e);
+                }
+            }
+        }
+        if (!refusals.isEmpty()) {
+            throw refusals.get(refusals.size() - 1);
+        }
+        throw new UsageException(
+                names.isEmpty()
+                        ? "--from cannot read a configuration of " + test.get(TestKey.SYSTEM) + "; use --set"
+                        : file + " is no configuration of a server of "
+                                + String.join(" or ", names.stream().distinct().toList())
+                                + "; pass the file that starts or configures one");
+    }
+
+    private <T> T aboutFile(Supplier<T> step) {
+        try {
+            return step.get();
+        } catch (InputException e) {
+            throw new UsageException(file + " " + e.getMessage(), e);
+        }
+    }
+
+    private TestSpec resolve() {
+        Found found = find();
+        Optional<Integer> size = found.deployed.size().filter(members -> members > 1 && !test.has(TestKey.NODES));
+        TestSpec resolved = test.without(TestKey.FROM)
+                .with(TestKey.SYSTEM, found.system.name())
+                .withDefault(TestKey.KEEP_SETTINGS, true)
+                .withOptional(TestKey.NODES, size);
+        List<String> taken = new ArrayList<>();
+        Map<String, List<String>> dropped = new LinkedHashMap<>();
+        size.ifPresent(members -> taken.add(members + " members"));
+        Imported imported;
+        if (found.model instanceof ConfigurationImport importer) {
+            Optional<String> image = found.deployed.image();
+            Optional<String> obstacle = image.flatMap(any -> obstacleToImage());
+            if (obstacle.isPresent()) {
+                dropped.put(obstacle.get(), List.of("image " + image.orElseThrow()));
+            } else if (image.isPresent()) {
+                if (Section.PLACEHOLDER.matcher(image.get()).find()) {
+                    throw new UsageException(
+                            file + " leaves its image to " + image.get() + "; add --image or --binary");
+                }
+                resolved = resolved.with(TestKey.IMAGE, image.get());
+                taken.add("image " + image.get());
+            }
+            if (resolved.has(TestKey.IMAGE) && !lockStep) {
+                resolved = resolved.withDefault(
+                        TestKey.ENV, plugins.environmentForContainers().name());
+            }
+            imported = importServers(importer, found.deployed, resolved);
+        } else {
+            imported = importTimeouts(found.model);
+        }
+        taken.addAll(imported.taken());
+        dropped.putAll(imported.dropped());
+        if (!found.deployed.unread().isEmpty()) {
+            dropped.put("not in the file or beside it", found.deployed.unread());
+        }
+        report("took", Map.of("", taken));
+        report("replaced", imported.replaced());
+        report("dropped", dropped);
+        if (resolved.has(TestKey.AGAINST) && lockStep) {
+            Map<String, String> both = new LinkedHashMap<>(imported.settings());
+            both.putAll(test.get(TestKey.SET_BOTH));
+            return resolved.with(TestKey.SET_BOTH, both);
+        }
+        return resolved.withSettings(imported.settings());
+    }
+
+    private Optional<String> obstacleToImage() {
+        if (test.has(TestKey.BINARY) || test.has(TestKey.IMAGE)) {
+            return Optional.of((test.has(TestKey.BINARY) ? "--binary" : "--image") + " overrides it");
+        }
+        if (lockStep) {
+            return Optional.of("lock-step runs the local binary; select one with --binary");
+        }
+        return test.find(TestKey.ENV)
+                .filter(name -> !(plugins.environment(name) instanceof ContainerImages))
+                .map(name -> "--env " + name + " runs the local binary");
+    }
+
+    private Imported importServers(ConfigurationImport importer, Deployed deployed, TestSpec resolved) {
+        Optional<ContainerImages> images = resolved.find(TestKey.ENV)
+                .map(plugins::environment)
+                .filter(ContainerImages.class::isInstance)
+                .map(ContainerImages.class::cast);
+        SystemOptions options = new SystemOptions(
+                test.get(TestKey.SET),
+                test.find(TestKey.BINARY),
+                "",
+                images,
+                resolved.find(TestKey.IMAGE),
+                false,
+                progress);
+        Imported first =
+                aboutFile(() -> importer.importConfiguration(deployed.servers().get(0), options, lockStep));
+        List<String> differing = deployed.servers().stream()
+                .skip(1)
+                .flatMap(server -> server.keys().stream())
+                .filter(key -> !deployed.servers().get(0).keys().contains(key))
+                .filter(importer::isSetting)
+                .map(ConfigurationImport.Assignment::name)
+                .distinct()
+                .toList();
+        Map<String, List<String>> dropped = new LinkedHashMap<>(first.dropped());
+        dropped.put("other members' values; all get the first's", differing);
+        return new Imported(first.settings(), first.taken(), first.replaced(), dropped);
+    }
+
+    /** Takes what {@code tune} would, for a system that imports no more than that. */
+    private Imported importTimeouts(TimeoutModel model) {
+        Configuration read = aboutFile(() -> Configuration.read(file.toString(), text, model, Optional.empty()));
+        Map<String, String> settings = new LinkedHashMap<>(model.settings(read.timeouts()));
+        List<String> others = new ArrayList<>();
+        read.otherKeys()
+                .forEach((key, value) -> model.settingFor(key)
+                        .filter(name -> Secrets.seal(key, value).equals(value) && !value.matches(".*[/:$].*"))
+                        .ifPresentOrElse(name -> settings.put(name, value), () -> others.add(key)));
+        settings.keySet().removeAll(test.get(TestKey.SET).keySet());
+        return new Imported(
+                settings,
+                settings.entrySet().stream().map(Object::toString).toList(),
+                Map.of(),
+                Map.of("no setting of the test's servers", others));
+    }
+
+    private void report(String verb, Map<String, List<String>> groups) {
+        groups.forEach((reason, names) -> {
+            if (!names.isEmpty()) {
+                progress.accept(file.getFileName() + ": " + verb + " " + String.join(", ", names)
+                        + (reason.isEmpty() ? "" : " (" + reason + ")"));
+            }
+        });
+    }
+}

@@ -1,0 +1,328 @@
+package io.schism.etcd.internal.configuration;
+
+import io.schism.api.spi.system.ConfigurationImport.Assignment;
+import io.schism.api.spi.system.ConfigurationImport.Imported;
+import io.schism.api.spi.system.ConfigurationImport.Reader;
+import io.schism.api.spi.system.ConfigurationImport.Server;
+import io.schism.api.spi.system.ConfigurationImport.Syntax;
+import io.schism.api.system.SystemOptions;
+import io.schism.api.system.timeouts.Timeouts;
+import io.schism.base.spi.secret.Secrets;
+import io.schism.checkers.UsageException;
+import io.schism.etcd.internal.configuration.MemberFlags.Flag;
+import io.schism.etcd.internal.release.EtcdRelease;
+import io.schism.etcd.internal.release.FlagProbe;
+import io.schism.etcd.spi.server.EtcdVersion;
+import io.schism.etcd.spi.settings.EtcdFlags;
+import io.schism.etcd.spi.settings.EtcdSettings;
+import io.schism.nemesis.plan.Parameter;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Turns a member's configuration into settings. Every flag is passed on, unless its name or its value shows that it
+ * identifies the member, leads to the user's files or hosts, or is a secret. Not thread-safe.
+ */
+public final class EtcdImport {
+
+    private static final Pattern IDENTITY =
+            Pattern.compile("name|(data|wal)-dir|(listen|advertise)-(client|peer).*|initial-(cluster|advertise).*");
+
+    private static final Pattern CERTIFICATES =
+            Pattern.compile(".*(cert|key|ca|crl)-file|.*client-cert-auth|.*auto-tls");
+
+    private static final Pattern LOGGING = Pattern.compile("(enable-)?log(ger|-.*)|debug");
+
+    /** Matches a path, a URL, or a host with a port. */
+    private static final Pattern PLACE = Pattern.compile("[/\\\\]|:\\d|\\d+(\\.\\d+){3}");
+
+    private static final Map<String, Parameter<?>> OWN_SETTINGS = Map.of(
+            "heartbeat-interval", EtcdSettings.HEARTBEAT,
+            "election-timeout", EtcdSettings.ELECTION_TIMEOUT,
+            "snapshot-count", EtcdSettings.SNAPSHOT_THRESHOLD,
+            "snapshot-catchup-entries", EtcdSettings.CATCH_UP_ENTRIES,
+            "pre-vote", EtcdSettings.PRE_VOTE,
+            "unsafe-no-fsync", EtcdSettings.UNSAFE_NO_FSYNC);
+
+    private static final String OVERRIDDEN = "--set overrides it";
+    private static final String PLAIN = "lock-step runs without TLS and users";
+    private static final String EQUIVALENT = "equivalent certificates and keys of the run";
+
+    private final Server server;
+    private final Map<String, Flag> flags;
+    private final Map<String, String> given;
+    private final EtcdVersion version;
+    private final Set<String> documented;
+    private final boolean lockStep;
+
+    private final Map<String, String> settings = new LinkedHashMap<>();
+    private final List<String> taken = new ArrayList<>();
+    private final Map<String, List<String>> replaced = new LinkedHashMap<>();
+    private final Map<String, List<String>> dropped = new LinkedHashMap<>();
+
+    /** The flags that are passed on, as the user has spelled them. */
+    private final List<String> passed = new ArrayList<>();
+
+    EtcdImport(
+            Server server, Map<String, String> given, EtcdVersion version, Set<String> documented, boolean lockStep) {
+        this.server = server;
+        this.given = given;
+        this.version = version;
+        this.documented = documented;
+        this.lockStep = lockStep;
+        flags = MemberFlags.of(server);
+    }
+
+    /** Imports a configuration for the release that the options select. */
+    public static Imported of(Server server, SystemOptions options, boolean lockStep) {
+        FlagProbe probe = new FlagProbe(EtcdRelease.of(options), options.containers());
+        return new EtcdImport(server, options.settings(), probe.release().version(), probe.documented(), lockStep)
+                .run(probe::rejected);
+    }
+
+    /** Returns whether a key may be a setting that all members share. */
+    public static boolean isSetting(Assignment key) {
+        return MemberFlags.name(key, Reader.SERVER)
+                .filter(name -> new Flag(name, key.value(), key).isMeantForEtcd()
+                        && !IDENTITY.matcher(name).matches()
+                        && !EtcdSettings.leadsOutside(name)
+                        && !PLACE.matcher(key.value()).find())
+                .isPresent();
+    }
+
+    /** @param rejected selects the flags that the tested version rejects */
+    Imported run(UnaryOperator<List<String>> rejected) {
+        restoreDefaults();
+        flags.values().forEach(this::classify);
+        server.keys().stream()
+                .filter(key -> key.name().matches("GO(MAXPROCS|GC|MEMLIMIT|DEBUG)"))
+                .forEach(key -> note(dropped, "only etcd's own variables are passed on", key.name()));
+        if (!lockStep) {
+            secureConnections();
+        }
+        requireAccepted(rejected);
+        settings.keySet().removeIf(name -> given.containsKey(name) && !name.equals(EtcdSettings.FLAG.name()));
+        // A later flag wins.
+        Optional.ofNullable(given.get(EtcdSettings.FLAG.name())).ifPresent(this::appendFlags);
+        return new Imported(settings, taken, replaced, dropped);
+    }
+
+    /** Undoes the defaults of Schism that are not those of the deployment. */
+    private void restoreDefaults() {
+        Timeouts timeouts = server.deployment().defaults();
+        settings.put(EtcdSettings.HEARTBEAT.name(), timeouts.heartbeat().toMillis() + "ms");
+        settings.put(EtcdSettings.ELECTION_TIMEOUT.name(), timeouts.election().toMillis() + "ms");
+        if (!version.atLeast(3, 6)) {
+            settings.put(EtcdSettings.SNAPSHOT_THRESHOLD.name(), "100000");
+        } else if (!flags.containsKey("experimental-watch-progress-notify-interval")) {
+            settings.put("etcd.watch-progress-notify-interval", "10m");
+        }
+    }
+
+    private void classify(Flag flag) {
+        String name = flag.name().replaceFirst("^experimental-", "");
+        String written = flag.source().name();
+        boolean secret = !Secrets.seal(name, flag.value()).equals(flag.value());
+        if (enablesUsers(flag)) {
+            replaceCredential(flag);
+        } else if (!isKnown(flag) && (flag.source().syntax() != Syntax.FLAG || server.reader() == Reader.PRODUCT)) {
+            if (flag.isMeantForEtcd()) {
+                note(dropped, "no setting of etcd " + version.text(), written);
+            }
+        } else if (IDENTITY.matcher(name).matches()) {
+            if (flag.isMeantForEtcd()) {
+                note(replaced, "the run's own names, addresses and directories", written);
+            }
+        } else if (CERTIFICATES.matcher(name).matches() || name.matches(".*-allowed-(cn|hostname)")) {
+            replaceCredential(flag);
+        } else if (LOGGING.matcher(name).matches()) {
+            note(replaced, "a log in the run directory", written);
+        } else if (name.equals("force-new-cluster")) {
+            note(dropped, "the cluster is new", written);
+        } else if (EtcdSettings.leadsOutside(name)
+                || PLACE.matcher(flag.value()).find()
+                || name.matches("host-whitelist|cors")) {
+            note(dropped, "your own hosts and files", written);
+        } else if (secret) {
+            note(dropped, "a secret", written);
+        } else if (!flag.source().resolved()) {
+            note(dropped, "the file leaves the value to a variable; give it with --set", written);
+        } else {
+            take(name, flag);
+        }
+    }
+
+    /** etcd ignores the variables and keys that it does not know, but not the flags. */
+    private boolean isKnown(Flag flag) {
+        String translated =
+                EtcdFlags.translate(version, "--" + flag.name()).substring(2).split("=", 2)[0];
+        return documented.contains(flag.name())
+                || OWN_SETTINGS.containsKey(flag.name())
+                || (flag.name().startsWith("experimental-") && documented.contains(translated));
+    }
+
+    /** The entry points of some images enable authentication if they get a password for root. */
+    private static boolean enablesUsers(Flag flag) {
+        return flag.name().equals("root-password")
+                || (flag.name().equals("auth-token") && flag.value().startsWith("jwt"));
+    }
+
+    private void replaceCredential(Flag flag) {
+        if (!flag.isOn()) {
+            return;
+        }
+        String name = flag.name();
+        String setting = enablesUsers(flag) ? EtcdSettings.AUTH.name() : EtcdSettings.TLS.name();
+        if (lockStep || given.containsKey(setting)) {
+            note(dropped, lockStep ? PLAIN : OVERRIDDEN, flag.source().name());
+            return;
+        }
+        if (name.endsWith("crl-file")) {
+            note(dropped, "the run revokes no certificate", flag.source().name());
+            return;
+        }
+        note(replaced, EQUIVALENT, flag.source().name());
+        if (enablesUsers(flag)) {
+            settings.put(setting, "on");
+        } else if (name.contains("-allowed-")) {
+            settings.put("etcd." + name, name.endsWith("-cn") ? "member" : "localhost");
+        }
+    }
+
+    private void take(String name, Flag flag) {
+        Parameter<?> own = OWN_SETTINGS.get(name);
+        if (own != null) {
+            String value =
+                    switch (name) {
+                        case "heartbeat-interval", "election-timeout" -> flag.value() + "ms";
+                        case "pre-vote", "unsafe-no-fsync" -> flag.isOn() ? "on" : "off";
+                        default -> flag.value();
+                    };
+            if (own.accepts(value)) {
+                set(own.name(), value, flag.name() + "=" + flag.value());
+                return;
+            }
+        }
+        if (name.equals("feature-gates")) {
+            for (String gate : flag.value().split("\\s*,\\s*", -1)) {
+                String[] sides = gate.split("=", 2);
+                pass(sides[0], sides.length == 2 ? sides[1] : "true", "--feature-gates=" + gate);
+            }
+            return;
+        }
+        String value = flag.value();
+        if (name.equals("cipher-suites") && value.contains("_ECDHE_RSA_")) {
+            value = Stream.of(value.replace("_ECDHE_RSA_", "_ECDHE_ECDSA_").split("\\s*,\\s*", -1))
+                    .distinct()
+                    .collect(Collectors.joining(","));
+            note(replaced, "the same suites for the run's ECDSA keys", "RSA cipher suites");
+        }
+        if (value.matches("(?s).*\\s.*")) {
+            note(dropped, "the value has spaces", flag.source().name());
+        } else if (given.containsKey(EtcdSettings.CORRUPT_CHECK.name()) && name.endsWith("-check-time")) {
+            note(dropped, OVERRIDDEN, flag.source().name());
+        } else {
+            pass(flag.name(), value, "--" + flag.name() + "=" + value);
+        }
+    }
+
+    /** Prefers a native setting, which a replay takes from the stored test without asking. */
+    private void pass(String name, String value, String flag) {
+        if (!EtcdSettings.NATIVE.accepts(value)) {
+            appendFlags(flag);
+            taken.add(name + "=" + value);
+        } else if (!set("etcd." + name, value, name + "=" + value)) {
+            return;
+        }
+        passed.add(flag);
+    }
+
+    /** Returns false if the user's own setting applies instead. */
+    private boolean set(String setting, String value, String description) {
+        if (given.containsKey(setting)) {
+            note(dropped, OVERRIDDEN, description);
+            return false;
+        }
+        settings.put(setting, value);
+        taken.add(description);
+        return true;
+    }
+
+    private void appendFlags(String more) {
+        settings.merge(EtcdSettings.FLAG.name(), more, (earlier, later) -> earlier + " " + later);
+    }
+
+    /** The products that embed etcd all give it mutual TLS. */
+    private void secureConnections() {
+        if (given.containsKey(EtcdSettings.TLS.name())) {
+            return;
+        }
+        boolean product = server.reader() == Reader.PRODUCT;
+        if (product) {
+            note(
+                    replaced,
+                    EQUIVALENT,
+                    "the mutual TLS of " + server.deployment().id());
+        }
+        boolean clients = product || isEncrypted("listen-client-urls", "cert-file", "auto-tls");
+        boolean peers = product || isEncrypted("listen-peer-urls", "peer-cert-file", "peer-auto-tls");
+        // With a trusted CA, etcd demands a certificate even without client-cert-auth.
+        boolean mutual = product || isOn("client-cert-auth") || isOn("trusted-ca-file");
+        boolean auto = isOn("peer-auto-tls") && !isOn("peer-cert-file");
+        if (clients) {
+            settings.put(EtcdSettings.TLS.name(), mutual ? "mutual" : "server");
+        }
+        if (peers != clients || (peers && auto)) {
+            settings.put(EtcdSettings.PEER_TLS.name(), !peers ? "none" : auto ? "auto" : "mutual");
+        }
+    }
+
+    /** The scheme decides, as it does for etcd. Without one, the certificate does. */
+    private boolean isEncrypted(String urls, String certificate, String automatic) {
+        String listed = flags.containsKey(urls) ? flags.get(urls).value() : "";
+        return listed.contains("https://") || (!listed.contains("http://") && (isOn(certificate) || isOn(automatic)));
+    }
+
+    private boolean isOn(String name) {
+        return Optional.ofNullable(flags.get(name)).filter(Flag::isOn).isPresent();
+    }
+
+    /** A flag that has only changed its spelling is translated, and one that {@code omit-flags} names is left out. */
+    private void requireAccepted(UnaryOperator<List<String>> rejected) {
+        List<String> omitted = List.of(given.getOrDefault("omit-flags", "").split(",", -1));
+        List<String> refused = rejected.apply(passed.stream()
+                .filter(flag -> !omitted.contains(flag.substring(2).split("=", 2)[0]))
+                .toList());
+        Map<String, String> written = new LinkedHashMap<>();
+        refused.forEach(flag -> written.put(EtcdFlags.translate(version, flag), flag));
+        List<String> remaining = new ArrayList<>(written.keySet());
+        remaining.retainAll(refused);
+        remaining.addAll(rejected.apply(written.keySet().stream()
+                .filter(flag -> !refused.contains(flag))
+                .toList()));
+        if (!remaining.isEmpty()) {
+            throw new UsageException(
+                    "has " + join(remaining.stream().map(written::get).toList()) + ", which etcd " + version.text()
+                            + " rejects; correct the file, or test another version with --binary or --image");
+        }
+        written.forEach((translated, flag) ->
+                note(replaced, "etcd " + version.text() + " rejects it, and needs " + translated, flag));
+    }
+
+    private static String join(Collection<String> flags) {
+        return String.join(" and ", flags);
+    }
+
+    private static void note(Map<String, List<String>> groups, String reason, String name) {
+        groups.computeIfAbsent(reason, any -> new ArrayList<>()).add(name);
+    }
+}

@@ -1,0 +1,114 @@
+package io.schism.etcd.internal.configuration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.schism.api.spi.system.ConfigurationImport.Assignment;
+import io.schism.api.spi.system.ConfigurationImport.Imported;
+import io.schism.api.spi.system.ConfigurationImport.Reader;
+import io.schism.api.spi.system.ConfigurationImport.Server;
+import io.schism.api.spi.system.ConfigurationImport.Syntax;
+import io.schism.etcd.internal.EtcdProvider;
+import io.schism.etcd.spi.server.EtcdVersion;
+import io.schism.etcd.spi.settings.EtcdSettings;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class EtcdImportTest {
+
+    private static final Set<String> HELP =
+            Set.of("quota-backend-bytes", "grpc-keepalive-timeout", "peer-auto-tls", "feature-gates");
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            --election-timeout=2500                                 | election-timeout=2500ms
+            --unsafe-no-fsync=true                                  | unsafe-no-fsync=on
+            --flag-of-a-fork=fast                                   | etcd.flag-of-a-fork=fast
+            --v2-deprecation=write-only                             | flag=--v2-deprecation=write-only
+            --feature-gates=A=true,B=false                          | etcd.A=true etcd.B=false
+            ETCD_QUOTA_BACKEND_BYTES=1 --quota-backend-bytes=2      | etcd.quota-backend-bytes=2
+            grpc-keepalive-timeout=20000000000                      | etcd.grpc-keepalive-timeout=20000000000ns
+            --cert-file=/a --listen-client-urls=https://a:1         | tls=server peer-tls=none
+            --cert-file=/a --trusted-ca-file=/b --peer-cert-file=/c | tls=mutual
+            peer-transport-security.auto-tls=true                   | peer-tls=auto
+            --peer-cert-file=/a --peer-cert-allowed-cn=corp         | peer-tls=mutual etcd.peer-cert-allowed-cn=member
+            --auth-token=jwt,priv-key=/a,sign-method=RS256          | auth=on
+            --cipher-suites=TLS_ECDHE_RSA_A,TLS_ECDHE_ECDSA_A       | etcd.cipher-suites=TLS_ECDHE_ECDSA_A
+            """)
+    void takesSettings(String keys, String expected) {
+        Map<String, String> settings = imported(keys, Map.of(), false).settings();
+
+        assertThat(settings.entrySet().stream().map(Object::toString)).contains(expected.split(" ", -1));
+        assertThat(EtcdSettings.of(settings).all()).containsAllEntriesOf(settings);
+    }
+
+    @Test
+    void passesOnNoHostFileOrSecret() {
+        Imported imported = imported(
+                "--name=corp --data-dir=corp --discovery-srv=corp --discovery-password=corp-1x --log-outputs=corp"
+                        + " --distributed-tracing-address=corp --fork-sink=corp:9000 --fork-dump=/corp"
+                        + " --fork-token=corp-2x --enable-distributed-tracing=true --force-new-cluster=true"
+                        + " ETCD_BACKUP_PASSWORD=corp-3x",
+                Map.of(),
+                false);
+
+        assertThat(imported.toString()).doesNotContain("corp");
+        assertThat(imported.settings()).isEqualTo(imported("", Map.of(), false).settings());
+    }
+
+    @Test
+    void leavesTheUsersSettingsInForce() {
+        Map<String, String> given = Map.of("election-timeout", "3s", "tls", "none", "flag", "--b=2");
+
+        assertThat(imported("--election-timeout=2500 --peer-cert-file=/a --a=x-y", given, false)
+                        .settings())
+                .doesNotContainKeys("election-timeout", "tls", "peer-tls")
+                .containsEntry("flag", "--a=x-y --b=2");
+    }
+
+    @Test
+    void saysThatLockStepHasNoTls() {
+        Imported imported = imported("--cert-file=/a --auth-token=jwt", Map.of(), true);
+
+        assertThat(imported.settings()).doesNotContainKeys("tls", "peer-tls", "auth");
+        assertThat(imported.dropped())
+                .containsEntry("lock-step runs without TLS and users", List.of("cert-file", "auth-token"));
+    }
+
+    @Test
+    void refusesARejectedFlagUnlessItWasRenamed() {
+        assertThatThrownBy(() -> imported("--enable-v2=true", Map.of(), false))
+                .hasMessageStartingWith("has --enable-v2=true, which etcd 3.7.4 rejects");
+        assertThat(imported("--experimental-initial-corrupt-check=true", Map.of(), false)
+                        .replaced())
+                .containsKey("etcd 3.7.4 rejects it, and needs --feature-gates=InitialCorruptCheck=true");
+        assertThat(imported("ETCD_ENABLE_V2=true", Map.of(), false).dropped())
+                .containsEntry("no setting of etcd 3.7.4", List.of("ETCD_ENABLE_V2"));
+    }
+
+    private static Imported imported(String words, Map<String, String> given, boolean lockStep) {
+        List<Assignment> keys = Stream.of(words.split(" ", -1))
+                .filter(word -> !word.isEmpty())
+                .map(word -> {
+                    String[] sides = word.replaceFirst("^--", "").split("=", 2);
+                    Syntax syntax = word.startsWith("--")
+                            ? Syntax.FLAG
+                            : word.startsWith("ETCD") ? Syntax.VARIABLE : Syntax.KEY;
+                    return new Assignment(sides[0], sides[1], syntax, true);
+                })
+                .toList();
+        Server server = new Server(
+                keys,
+                Reader.SERVER,
+                new EtcdProvider().timeoutModel().deployments().get(0));
+        return new EtcdImport(server, given, new EtcdVersion(3, 7, "3.7.4"), HELP, lockStep)
+                .run(flags -> flags.stream()
+                        .filter(flag -> flag.matches("--(experimental|enable-v2).*"))
+                        .toList());
+    }
+}
