@@ -1,5 +1,6 @@
 package io.schism.roles;
 
+import io.schism.nemesis.Polling;
 import io.schism.base.spi.text.Formats;
 import io.schism.roles.RoleHistory.Kind;
 import io.schism.roles.RoleHistory.LeasedKey;
@@ -15,6 +16,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Every instance campaigns, and reports its work. */
 record ElectionRole(Etcd.Subscriber<Etcd.Instance, Runnable> campaign) implements Role {
+    private static final String DEPOSED = "deposed-leader-works";
+    private static final Duration AFTERMATH = Duration.ofSeconds(3);
     private static final long MIN_REPORT_INTERVAL = Duration.ofMillis(50).toNanos();
 
     /** Work of an instance that no change in etcd has interrupted, and that therefore belongs to one term of office. */
@@ -58,6 +61,25 @@ record ElectionRole(Etcd.Subscriber<Etcd.Instance, Runnable> campaign) implement
                         "No leader: no instance worked" + history.describeOldestKey(),
                         run.now(),
                         run.names())));
+    }
+
+    /** Tells a leader that stops late from one that does not stop. */
+    @Override
+    public Optional<String> aftermath(RoleRun run, RoleViolation violation) {
+        return violation.anomaly().equals(DEPOSED) && Polling.sleep(AFTERMATH)
+                ? lastWork(run.history(), violation.time(), run.now())
+                : Optional.empty();
+    }
+
+    /** Says how long the instance that worked at a time went on. */
+    static Optional<String> lastWork(RoleHistory history, long time, long now) {
+        return history.reports(Kind.WORKED)
+                .filter(work -> work.time() == time)
+                .findFirst()
+                .flatMap(late -> history.latest(late.instance(), Kind.WORKED))
+                .map(last -> now - last.time() > RoleHistory.LAG
+                        ? "It last worked " + Formats.duration(last.time() - time) + " later, and was then idle for " + Formats.duration(now - last.time())
+                        : "It was still working " + Formats.duration(last.time() - time) + " later");
     }
 
     @Override
@@ -136,7 +158,7 @@ record ElectionRole(Etcd.Subscriber<Etcd.Instance, Runnable> campaign) implement
 
     private static RoleViolation deposedLeader(RoleHistory history, Report work, long deposed) {
         return new RoleViolation(
-                "deposed-leader-works",
+                DEPOSED,
                 "Deposed leader still works: " + work.instance() + " worked" + Formats.at(work.time()) + ", "
                         + Formats.duration(work.time() - deposed) + " after it had lost its last key in etcd",
                 work.time(),

@@ -1,5 +1,8 @@
 package io.schism.roles;
 
+import java.util.Locale;
+import java.lang.management.OperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
 import io.schism.base.spi.thread.DaemonThread;
 import io.schism.core.spi.instance.InstanceJvm;
 import io.schism.nemesis.Polling;
@@ -16,6 +19,9 @@ import java.util.concurrent.atomic.AtomicReference;
 final class InstanceAgent implements Etcd.Instance {
     static final Duration HEARTBEAT = Duration.ofMillis(100);
 
+    private static final Duration SLOW_START = Duration.ofSeconds(15);
+
+    private volatile boolean ready;
     private final InstanceJvm jvm;
     private final String id;
     private final List<String> urls;
@@ -36,8 +42,19 @@ final class InstanceAgent implements Etcd.Instance {
             if (self.endpoints()[0].startsWith("https:")) {
                 StandInTrust.install(Path.of(Objects.requireNonNull(System.getenv("ETCDCTL_CACERT"))));
             }
+            Thread application = Thread.currentThread();
+            var unusedWatch = DaemonThread.start("schism-start", () -> {
+                while (Polling.sleep(SLOW_START) && !self.ready) {
+                    self.logSlowStart(application);
+                }
+            });
             role.play(self);
         }
+    }
+
+    private void logSlowStart(Thread application) {
+        OperatingSystemMXBean machine = ManagementFactory.getOperatingSystemMXBean();
+        event(String.format(Locale.ROOT, "still starting, with a load of %.1f on %d processors, at %s", machine.getSystemLoadAverage(), machine.getAvailableProcessors(), List.of(application.getStackTrace())));
     }
 
     private InstanceAgent(InstanceJvm jvm, String id, List<String> urls) {
@@ -69,6 +86,9 @@ final class InstanceAgent implements Etcd.Instance {
     }
 
     void report(Kind kind, String text) {
+        if (kind == Kind.READY) {
+            ready = true;
+        }
         jvm.report(kind + " " + text);
     }
 

@@ -37,6 +37,11 @@ interface Role extends Serializable {
     /** Waits, with {@link RoleRun#await}, until the instances work as they should without faults. */
     void awaitRecovery(RoleRun run);
 
+    /** Returns a sentence about what followed a violation, which may take a few seconds to observe. */
+    default Optional<String> aftermath(RoleRun run, RoleViolation violation) {
+        return Optional.empty();
+    }
+
     /** Checks the rules that must hold at all times. A pure function. */
     default Findings check(RoleHistory history, Duration grace) {
         return new Findings(Optional.empty(), List.of());

@@ -348,7 +348,7 @@ final class RoleRun {
                 .findFirst()
                 .map(name -> new RoleViolation(
                         "instance-not-ready",
-                        "Instance not ready: the code that starts " + name + " had not returned within ready-timeout",
+                        "Instance not ready: the code that starts " + name + " had not returned within ready-timeout (its log shows where it waits, and the machine's load)",
                         now(),
                         List.of(name))));
     }
@@ -425,7 +425,8 @@ final class RoleRun {
         }
         RoleHistory history = history();
         role.check(history, options.grace()).first().ifPresent(violation -> {
-            throw invalid(violation);
+            String message = violation.message() + role.aftermath(this, violation).map(". "::concat).orElse("");
+            throw invalid(new RoleViolation(violation.anomaly(), message, violation.time(), violation.instances()));
         });
         return history;
     }

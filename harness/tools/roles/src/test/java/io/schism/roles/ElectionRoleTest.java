@@ -26,6 +26,15 @@ class ElectionRoleTest {
     }
 
     @Test
+    void tellsALeaderThatStopsLateFromOneThatGoesOn() {
+        long late = 12_500_000_000L;
+        long now = 16_000_000_000L;
+
+        assertThat(ElectionRole.lastWork(failover().works("a", 1, 13.5).until(16), late, now)).get().asString().contains("idle");
+        assertThat(ElectionRole.lastWork(failover().works("a", 1, 16).until(16), late, now)).get().asString().contains("still working");
+    }
+
+    @Test
     void reportsTwoLeadersWithoutAnyKey() {
         assertThat(new Script().works("a", 1, 9).works("b", 1.2, 9).anomaly(ELECTION))
                 .isEqualTo("two-leaders");
