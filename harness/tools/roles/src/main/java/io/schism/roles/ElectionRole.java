@@ -1,7 +1,7 @@
 package io.schism.roles;
 
-import io.schism.nemesis.Polling;
 import io.schism.base.spi.text.Formats;
+import io.schism.nemesis.Polling;
 import io.schism.roles.RoleHistory.Kind;
 import io.schism.roles.RoleHistory.LeasedKey;
 import io.schism.roles.RoleHistory.Report;
@@ -78,7 +78,8 @@ record ElectionRole(Etcd.Subscriber<Etcd.Instance, Runnable> campaign) implement
                 .findFirst()
                 .flatMap(late -> history.latest(late.instance(), Kind.WORKED))
                 .map(last -> now - last.time() > RoleHistory.LAG
-                        ? "It last worked " + Formats.duration(last.time() - time) + " later, and was then idle for " + Formats.duration(now - last.time())
+                        ? "It last worked " + Formats.duration(last.time() - time) + " later, and was then idle for "
+                                + Formats.duration(now - last.time())
                         : "It was still working " + Formats.duration(last.time() - time) + " later");
     }
 

@@ -1,17 +1,17 @@
 package io.schism.roles;
 
-import java.util.Locale;
-import java.lang.management.OperatingSystemMXBean;
-import java.lang.management.ManagementFactory;
 import io.schism.base.spi.thread.DaemonThread;
 import io.schism.core.spi.instance.InstanceJvm;
 import io.schism.nemesis.Polling;
 import io.schism.roles.RoleHistory.Kind;
+import java.lang.management.ManagementFactory;
+import java.lang.management.OperatingSystemMXBean;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -54,7 +54,12 @@ final class InstanceAgent implements Etcd.Instance {
 
     private void logSlowStart(Thread application) {
         OperatingSystemMXBean machine = ManagementFactory.getOperatingSystemMXBean();
-        event(String.format(Locale.ROOT, "still starting, with a load of %.1f on %d processors, at %s", machine.getSystemLoadAverage(), machine.getAvailableProcessors(), List.of(application.getStackTrace())));
+        event(String.format(
+                Locale.ROOT,
+                "still starting, with a load of %.1f on %d processors, at %s",
+                machine.getSystemLoadAverage(),
+                machine.getAvailableProcessors(),
+                List.of(application.getStackTrace())));
     }
 
     private InstanceAgent(InstanceJvm jvm, String id, List<String> urls) {

@@ -348,7 +348,8 @@ final class RoleRun {
                 .findFirst()
                 .map(name -> new RoleViolation(
                         "instance-not-ready",
-                        "Instance not ready: the code that starts " + name + " had not returned within ready-timeout (its log shows where it waits, and the machine's load)",
+                        "Instance not ready: the code that starts " + name
+                                + " had not returned within ready-timeout (its log shows where it waits, and the machine's load)",
                         now(),
                         List.of(name))));
     }
@@ -425,7 +426,8 @@ final class RoleRun {
         }
         RoleHistory history = history();
         role.check(history, options.grace()).first().ifPresent(violation -> {
-            String message = violation.message() + role.aftermath(this, violation).map(". "::concat).orElse("");
+            String message = violation.message()
+                    + role.aftermath(this, violation).map(". "::concat).orElse("");
             throw invalid(new RoleViolation(violation.anomaly(), message, violation.time(), violation.instances()));
         });
         return history;

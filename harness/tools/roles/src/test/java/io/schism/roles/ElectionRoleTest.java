@@ -30,8 +30,14 @@ class ElectionRoleTest {
         long late = 12_500_000_000L;
         long now = 16_000_000_000L;
 
-        assertThat(ElectionRole.lastWork(failover().works("a", 1, 13.5).until(16), late, now)).get().asString().contains("idle");
-        assertThat(ElectionRole.lastWork(failover().works("a", 1, 16).until(16), late, now)).get().asString().contains("still working");
+        assertThat(ElectionRole.lastWork(failover().works("a", 1, 13.5).until(16), late, now))
+                .get()
+                .asString()
+                .contains("idle");
+        assertThat(ElectionRole.lastWork(failover().works("a", 1, 16).until(16), late, now))
+                .get()
+                .asString()
+                .contains("still working");
     }
 
     @Test
