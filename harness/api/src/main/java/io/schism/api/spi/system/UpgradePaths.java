@@ -39,6 +39,10 @@ public interface UpgradePaths {
     /** Returns the version of the program or image that the options select, whatever their settings. */
     String versionOf(SystemOptions options);
 
-    /** Returns the path between two builds whose options have the same settings. */
-    UpgradePath upgradePath(SystemOptions older, SystemOptions newer);
+    /**
+     * Returns the path between two builds whose options have the same settings.
+     *
+     * @param deployed the flags of the user's own servers, of which the settings may lack some
+     */
+    UpgradePath upgradePath(SystemOptions older, SystemOptions newer, List<String> deployed);
 }

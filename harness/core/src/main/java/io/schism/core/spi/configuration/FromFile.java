@@ -66,6 +66,33 @@ public final class FromFile {
         return test.has(TestKey.FROM) ? new FromFile(test, plugins, progress, true).resolve() : test;
     }
 
+    /**
+     * What a file says, whatever version is tested.
+     *
+     * @param image empty if it names none, or the test runs a local program
+     * @param flags the first server's command line, without secrets
+     */
+    public record Written(String system, Optional<String> image, List<String> flags) {}
+
+    /** Reads the file that a test names with {@code from}, without running any program. */
+    public static Written peek(TestSpec test, Plugins plugins) {
+        FromFile from = new FromFile(test.without(TestKey.IMAGE), plugins, line -> {}, false);
+        Found found = from.find();
+        return new Written(
+                found.system.name(),
+                found.deployed
+                        .image()
+                        .filter(image -> from.obstacleToImage().isEmpty()
+                                && !Section.PLACEHOLDER.matcher(image).find()),
+                found.deployed.servers().stream()
+                        .limit(1)
+                        .flatMap(server -> server.keys().stream())
+                        .filter(key -> key.syntax() == ConfigurationImport.Syntax.FLAG
+                                && Secrets.seal(key.name(), key.value()).equals(key.value()))
+                        .map(key -> "--" + key.name() + (key.value().isEmpty() ? "" : "=" + key.value()))
+                        .toList());
+    }
+
     private record Found(DatabaseProvider system, TimeoutModel model, Deployed deployed) {}
 
     /** Returns the first system whose configuration the file is. */

@@ -342,8 +342,8 @@ public final class EtcdProvider
     }
 
     @Override
-    public UpgradePath upgradePath(SystemOptions older, SystemOptions newer) {
-        return EtcdUpgradePath.of(older, newer);
+    public UpgradePath upgradePath(SystemOptions older, SystemOptions newer, List<String> deployed) {
+        return EtcdUpgradePath.of(older, newer, deployed);
     }
 
     @Override

@@ -1,56 +1,51 @@
 package io.schism.etcd.internal.admin;
 
-import io.schism.api.environment.ContainerImages;
-import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.system.Settings;
 import io.schism.api.spi.system.UpgradePaths.RejectedFlag;
 import io.schism.api.spi.system.UpgradePaths.UpgradePath;
 import io.schism.api.system.SystemOptions;
-import io.schism.base.spi.process.Subprocess;
 import io.schism.etcd.internal.release.EtcdRelease;
+import io.schism.etcd.internal.release.FlagProbe;
+import io.schism.etcd.spi.server.EtcdVersion;
 import io.schism.etcd.spi.settings.EtcdArgument;
 import io.schism.etcd.spi.settings.EtcdFlags;
 import io.schism.etcd.spi.settings.EtcdSettings;
-import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Finds out how a cluster with the user's flags gets from one etcd release to another. Stateless. */
 public final class EtcdUpgradePath {
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
     private EtcdUpgradePath() {}
 
     /** Runs both releases, to ask each about the flags. */
-    public static UpgradePath of(SystemOptions older, SystemOptions newer) {
+    public static UpgradePath of(SystemOptions older, SystemOptions newer, List<String> deployed) {
         EtcdRelease from = EtcdRelease.of(older);
         EtcdRelease to = EtcdRelease.of(newer);
         Settings settings = EtcdSettings.of(newer.settings());
         List<EtcdArgument> written = EtcdFlags.asWritten(settings);
+        // The user's members have these too. What both releases reject is not etcd's, or has a placeholder.
+        List<EtcdArgument> others = EtcdArgument.parse(deployed).stream()
+                .filter(flag -> written.stream().noneMatch(each -> each.name().equals(flag.name())))
+                .toList();
+        List<EtcdArgument> removed = new ArrayList<>(rejected(others, to));
+        removed.removeAll(rejected(removed, from));
+
         List<RejectedFlag> rejected = new ArrayList<>();
         Set<String> omitted = new TreeSet<>();
         for (EtcdRelease release : List.of(to, from)) {
-            Predicate<List<String>> accepts = words -> accepts(release, words);
-            List<EtcdArgument> passed = EtcdArgument.parse(EtcdFlags.ofSettings(release.version(), settings));
-            Set<String> unusable =
-                    rejected(passed, accepts).stream().map(EtcdArgument::name).collect(Collectors.toSet());
-            omitted.addAll(unusable);
-            for (EtcdArgument flag : rejected(written, accepts)) {
-                String replacement = EtcdFlags.respelled(release.version(), flag)
-                        .filter(other ->
-                                passed.stream().anyMatch(each -> each.name().equals(other.name()))
-                                        && !unusable.contains(other.name()))
-                        .map(EtcdArgument::label)
-                        .orElse("");
-                rejected.add(new RejectedFlag(release.version().text(), flag.label(), replacement));
-            }
+            List<EtcdArgument> passed =
+                    new ArrayList<>(EtcdArgument.parse(EtcdFlags.ofSettings(release.version(), settings)));
+            List<EtcdArgument> unusable = rejected(passed, release);
+            unusable.forEach(flag -> omitted.add(flag.name()));
+            passed.removeAll(unusable);
+            Stream.concat(rejected(written, release).stream(), release.equals(to) ? removed.stream() : Stream.empty())
+                    .forEach(flag -> rejected.add(new RejectedFlag(
+                            release.version().text(), flag.label(), replacement(flag, release.version(), passed))));
         }
         return new UpgradePath(
                 Map.of(
@@ -59,8 +54,16 @@ public final class EtcdUpgradePath {
                 omitted.isEmpty() ? Map.of() : Map.of(EtcdSettings.OMIT_FLAGS.name(), withGiven(omitted, settings)),
                 EtcdUpgrades.obstacle(from.version(), to.version()),
                 EtcdUpgrades.obstacle(to.version(), from.version()),
-                written.size(),
+                written.size() + others.size(),
                 rejected);
+    }
+
+    /** Returns the one of the flags that are passed to a version which stands for a rejected one; may be empty. */
+    private static String replacement(EtcdArgument flag, EtcdVersion version, List<EtcdArgument> passed) {
+        return EtcdFlags.respelled(version, flag)
+                .filter(other -> passed.stream().anyMatch(each -> each.name().equals(other.name())))
+                .map(EtcdArgument::label)
+                .orElse("");
     }
 
     private static String withGiven(Set<String> omitted, Settings settings) {
@@ -68,40 +71,12 @@ public final class EtcdUpgradePath {
         return (given.isEmpty() ? "" : given + ",") + String.join(",", omitted);
     }
 
-    /** Finds the flags that a program rejects by halving, since each question may start a container. */
-    static List<EtcdArgument> rejected(List<EtcdArgument> flags, Predicate<List<String>> accepts) {
-        if (flags.isEmpty()
-                || accepts.test(
-                        flags.stream().flatMap(flag -> flag.words().stream()).toList())) {
-            return List.of();
-        }
-        int half = flags.size() / 2;
-        return half == 0
-                ? flags
-                : Stream.of(flags.subList(0, half), flags.subList(half, flags.size()))
-                        .flatMap(part -> rejected(part, accepts).stream())
-                        .toList();
-    }
-
-    /** etcd parses all flags before it prints its version, and then exits without opening a file or a port. */
-    private static boolean accepts(EtcdRelease release, List<String> flags) {
-        List<String> version = List.of(release.program(), "--version");
-        List<String> command = Stream.concat(version.stream(), flags.stream()).toList();
-        if (release.engine().isEmpty()) {
-            try {
-                return Subprocess.run(TIMEOUT, command.toArray(String[]::new)).exitCode() == 0;
-            } catch (IOException e) {
-                throw new EnvironmentException("cannot ask " + release.program() + " about its flags", e);
-            }
-        }
-        ContainerImages engine = release.engine().get();
-        String image = release.image().orElseThrow();
-        try {
-            var unused = engine.run(image, command);
-            return true;
-        } catch (EnvironmentException e) {
-            var unused = engine.run(image, version); // throws if the engine has failed, and not the flags
-            return false;
-        }
+    private static List<EtcdArgument> rejected(List<EtcdArgument> flags, EtcdRelease release) {
+        Function<EtcdArgument, String> word = flag -> String.join("=", flag.words());
+        List<String> rejected = new FlagProbe(release, release.engine())
+                .rejected(flags.stream().map(word).toList());
+        return flags.stream()
+                .filter(flag -> rejected.contains(word.apply(flag)))
+                .toList();
     }
 }

@@ -7,6 +7,7 @@ import io.schism.api.spi.system.UpgradePaths.UpgradePath;
 import io.schism.api.system.SystemOptions;
 import io.schism.base.spi.text.VersionOrder;
 import io.schism.checkers.UsageException;
+import io.schism.core.spi.configuration.FromFile;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.assess.Upgrade;
@@ -31,22 +32,76 @@ record BuildPair(TestSpec test, PinnedBuilds builds) {
      * @throws UsageException if the reference cannot be used
      */
     static Optional<BuildPair> of(Plugins plugins, TestSpec target, Consumer<String> progress) {
+        if (!target.has(TestKey.FROM)) {
+            return of(plugins, target, List.of(), progress);
+        }
+        FromFile.Written file = FromFile.peek(target, plugins);
+        TestSpec test = target.with(TestKey.SYSTEM, file.system())
+                .withOptional(TestKey.IMAGE, target.find(TestKey.IMAGE).or(file::image));
+        if (test.has(TestKey.IMAGE)) {
+            test = test.withDefault(
+                    TestKey.ENV, plugins.environmentForContainers().name());
+        }
+        if (test.has(TestKey.AGAINST) || file.image().isEmpty() || file.image().equals(test.find(TestKey.IMAGE))) {
+            return of(plugins, test, file.flags(), progress);
+        }
+        // The file's image runs today, and --image names the next one, or merely a copy that can be pulled here.
+        try {
+            return of(plugins, test.with(TestKey.AGAINST, file.image().get()), file.flags(), progress);
+        } catch (UsageException e) {
+            progress.accept("no comparison with the file's own image: " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<BuildPair> of(
+            Plugins plugins, TestSpec target, List<String> deployed, Consumer<String> progress) {
         if (!(plugins.system(target.get(TestKey.SYSTEM)) instanceof UpgradePaths system)
                 || target.has(TestKey.COMPOSE)) {
             return Optional.empty();
         }
         Function<TestSpec, SystemOptions> options = test -> RunConfiguration.builder()
                 .plugins(plugins)
-                .with(test.only(key -> key.section() == TestKey.Section.CLUSTER))
+                .with(test.without(TestKey.FROM).only(key -> key.section() == TestKey.Section.CLUSTER))
                 .build()
                 .systemOptions(false, progress);
-        Optional<BuildPair> pair = target.find(TestKey.AGAINST)
+        return target.find(TestKey.AGAINST)
                 .filter(against -> !against.equals(PinnedBuilds.NO_REFERENCE))
                 .flatMap(against -> target.has(TestKey.IMAGE)
                         ? Optional.of(ofImages(target, against, test -> system.versionOf(options.apply(test))))
                         : Optional.of(new BuildPair(target, PinnedBuilds.of(plugins, target)))
-                                .filter(programs -> !programs.builds.released() && programs.hasTwoVersions()));
-        return pair.map(found -> found.hasTwoVersions() ? found.withUpgrade(system, options, progress) : found);
+                                .filter(programs -> !programs.builds.released() && programs.hasTwoVersions()))
+                .map(pair -> pair.withSettingsOfFile(plugins, progress))
+                .map(pair -> pair.hasTwoVersions()
+                        ? pair.withUpgrade(
+                                system.upgradePath(options.apply(pair.older()), options.apply(pair.newer()), deployed),
+                                progress)
+                        : pair);
+    }
+
+    /** Reads the user's file for the older build, if that accepts it, since the newer may reject some of its flags. */
+    private BuildPair withSettingsOfFile(Plugins plugins, Consumer<String> progress) {
+        TestSpec resolved;
+        try {
+            resolved = FromFile.resolve(older(), plugins, progress);
+        } catch (UsageException e) {
+            resolved = FromFile.resolve(newer(), plugins, progress);
+        }
+        TestKey<String> key = buildKey(test);
+        return new BuildPair(resolved.without(key).withOptional(key, test.find(key)), builds);
+    }
+
+    private boolean testsOlder() {
+        return VersionOrder.isOlder(
+                builds.tested().version(), builds.reference().version());
+    }
+
+    private TestSpec older() {
+        return testsOlder() ? test : test.with(buildKey(test), builds.against());
+    }
+
+    private TestSpec newer() {
+        return testsOlder() ? test.with(buildKey(test), builds.against()) : test;
     }
 
     /** Returns the key that selects a build of a target. */
@@ -81,18 +136,11 @@ record BuildPair(TestSpec test, PinnedBuilds builds) {
         return !builds.tested().version().equals(builds.reference().version());
     }
 
-    private BuildPair withUpgrade(
-            UpgradePaths system, Function<TestSpec, SystemOptions> options, Consumer<String> progress) {
-        TestKey<String> key = buildKey(test);
-        TestSpec reference = test.with(key, builds.against());
-        boolean testsOlder = VersionOrder.isOlder(
-                builds.tested().version(), builds.reference().version());
-        TestSpec older = testsOlder ? test : reference;
-        UpgradePath path = system.upgradePath(options.apply(older), options.apply(testsOlder ? reference : test));
+    private BuildPair withUpgrade(UpgradePath path, Consumer<String> progress) {
         Upgrade upgrade = new Upgrade(
-                (testsOlder ? builds.tested() : builds.reference()).version(),
-                (testsOlder ? builds.reference() : builds.tested()).version(),
-                older.find(key).orElse(""),
+                (testsOlder() ? builds.tested() : builds.reference()).version(),
+                (testsOlder() ? builds.reference() : builds.tested()).version(),
+                older().find(buildKey(test)).orElse(""),
                 path.settings(),
                 path.upgradeUnsupportedReason().orElse(""),
                 path.rollbackUnsupportedReason().orElse(""),
@@ -117,8 +165,7 @@ record BuildPair(TestSpec test, PinnedBuilds builds) {
      */
     private String problem(Upgrade upgrade) {
         List<String> flags = upgrade.rejectedByNewer().stream()
-                .filter(flag ->
-                        flag.replacement().isEmpty() || test.get(TestKey.KEEP_SETTINGS) || test.has(TestKey.FROM))
+                .filter(flag -> flag.replacement().isEmpty() || test.get(TestKey.KEEP_SETTINGS))
                 .map(RejectedFlag::flag)
                 .toList();
         return flags.isEmpty()

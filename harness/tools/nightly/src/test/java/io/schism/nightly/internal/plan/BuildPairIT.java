@@ -50,6 +50,25 @@ class BuildPairIT {
     }
 
     @Test
+    void takesAFileThatOnlyTheOlderProgramAcceptsAndAsksAboutTheFlagsThatNoRunGets() throws IOException {
+        Path unit = Files.writeString(
+                directory.resolve("etcd.service"),
+                "[Service]\nExecStart=/usr/bin/etcd --name=a --heartbeat-interval=50 --enable-v2=true --proxy=off\n");
+        TestSpec test = TestSpec.parse("--system etcd")
+                .with(TestKey.FROM, unit.toString())
+                .with(TestKey.BINARY, etcd("3.6.0", "--enable-v2*|--proxy*"))
+                .with(TestKey.AGAINST, etcd("3.5.0", "--none"));
+
+        BuildPair pair = BuildPair.of(Plugins.installed(), test, line -> {}).orElseThrow();
+
+        assertThat(pair.builds().problem()).contains("3.6.0 rejects --enable-v2, --proxy");
+        assertThat(pair.test().get(TestKey.BINARY)).isEqualTo(test.get(TestKey.BINARY));
+        assertThat(pair.test().get(TestKey.SET))
+                .containsEntry("heartbeat", "50ms")
+                .containsEntry("omit-flags", "enable-v2");
+    }
+
+    @Test
     void aPatchedBuildOfTheSameVersionIsNoUpgrade() throws IOException {
         assertThat(pair(etcd("3.7.0", "--some"), etcd("3.7.0", "--none"))).isEmpty();
     }
