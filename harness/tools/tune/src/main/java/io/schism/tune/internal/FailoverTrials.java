@@ -111,9 +111,6 @@ public record FailoverTrials(
         if (conditions.loss() > 0 || conditions.machines().isPresent()) {
             throw new UsageException("it supports neither --loss nor --env ssh");
         }
-        if (conditions.hasOwnCluster()) {
-            throw new UsageException("it cannot run your own cluster");
-        }
         List<List<Duration>> latencies = IntStream.range(0, conditions.nodes())
                 .mapToObj(from -> IntStream.range(0, conditions.nodes())
                         .mapToObj(to -> conditions

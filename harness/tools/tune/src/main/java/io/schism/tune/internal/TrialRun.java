@@ -35,8 +35,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -389,15 +387,24 @@ final class TrialRun {
             var unused = Readiness.await(cluster().environment(), cluster().system(), recoveryTimeout());
             return cluster().leader().map(leader -> new Leader(leader, lastTermOf(leader)));
         }
-        Collection<Leader> views = NodePoll.query(nodes(), this::leaderSeenBy).values();
-        return views.stream().findFirst().filter(view -> Collections.frequency(views, view) == conditions.nodes());
+        // The members of a Compose file have names of their own.
+        Map<Node, NodeStatus> views = NodePoll.query(nodes(), this::statusOf);
+        return views.entrySet().stream()
+                .filter(view -> views.size() == conditions.nodes()
+                        && views.values().stream()
+                                .allMatch(
+                                        other -> other.term() == view.getValue().term()
+                                                && other.leader()
+                                                        .equals(Optional.of(
+                                                                view.getValue().node()))))
+                .findFirst()
+                .map(view -> new Leader(view.getKey(), view.getValue().term()));
     }
 
-    private Optional<Leader> leaderSeenBy(Node node) {
-        NodeStatus status = sessions.computeIfAbsent(node, this::connect)
+    private Optional<NodeStatus> statusOf(Node node) {
+        return Optional.of(sessions.computeIfAbsent(node, this::connect)
                 .require(Replica.class)
-                .status();
-        return status.leader().map(leader -> new Leader(new Node(leader), status.term()));
+                .status());
     }
 
     private Duration recoveryTimeout() {

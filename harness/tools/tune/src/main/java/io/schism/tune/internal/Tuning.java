@@ -42,7 +42,7 @@ public final class Tuning {
     private final long seed;
     private final Consumer<String> progress;
     private Deadline end = Deadline.after(Duration.ZERO);
-    private boolean virtualClock = true;
+    private boolean virtualClock;
     private final Duration budget;
     private final Map<Timeouts, Measurement> measured = new LinkedHashMap<>();
 
@@ -55,6 +55,7 @@ public final class Tuning {
     public Tuning(Evaluator evaluator, Duration budget, Path outputDirectory, Consumer<String> progress) {
         this.evaluator = evaluator;
         this.conditions = evaluator.deployment().conditions();
+        this.virtualClock = !conditions.hasOwnCluster(); // it runs only a local program with plain settings
         this.way = evaluator.deployment().way();
         this.outputDirectory = outputDirectory;
         this.seed = evaluator.seed();

@@ -17,7 +17,8 @@ public record TargetLine(
         String exploredAs,
         Builds builds,
         @Omissible String software,
-        @Omissible Map<String, String> causes) {
+        @Omissible Map<String, String> causes,
+        @Omissible Map<String, Object> lockStep) {
     public static final StoredFormat<TargetLine> FORMAT = StoredFormat.of(TargetLine.class);
 
     /** The tested build and its reference. */

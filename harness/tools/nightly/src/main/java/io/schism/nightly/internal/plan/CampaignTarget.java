@@ -18,6 +18,7 @@ import io.schism.nightly.internal.store.RunRequest;
 import io.schism.results.spi.result.CheckKind;
 import io.schism.results.spi.result.Omission;
 import io.schism.results.spi.result.Omission.Cause;
+import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
@@ -52,6 +53,7 @@ import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
  * @param software its name without the environment, such as {@code etcd 3.4.23}; empty in the files of early builds
  * @param causes the cause for each fault variant in {@code leftOut} that campaigns use; empty in the files of early
  *     builds
+ * @param lockStep the keys of a test that select the target in lock-step; empty if they are among the options
  */
 public record CampaignTarget(
         String name,
@@ -63,7 +65,8 @@ public record CampaignTarget(
         String exploredAs,
         PinnedBuilds builds,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) String software,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Cause> causes) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Cause> causes,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Object> lockStep) {
     /** The reason for leaving out a fault that is available, but that the matrix does not select. */
     public static final String NOT_SELECTED = "not selected in nightly.yaml";
 
@@ -82,6 +85,22 @@ public record CampaignTarget(
         faults = List.copyOf(faults);
         leftOut = Collections.unmodifiableMap(new TreeMap<>(leftOut));
         causes = Collections.unmodifiableMap(new TreeMap<>(causes));
+        lockStep = Collections.unmodifiableMap(new TreeMap<>(lockStep));
+    }
+
+    /** Creates a target that has the same options in lock-step. */
+    public CampaignTarget(
+            String name,
+            TestSpec options,
+            List<String> workloads,
+            List<String> faults,
+            int weight,
+            Map<String, String> leftOut,
+            String exploredAs,
+            PinnedBuilds builds,
+            String software,
+            Map<String, Cause> causes) {
+        this(name, options, workloads, faults, weight, leftOut, exploredAs, builds, software, causes, Map.of());
     }
 
     /** Creates a target whose builds are not {@linkplain #pinned pinned} yet. */
@@ -98,12 +117,13 @@ public record CampaignTarget(
 
     /** Returns a copy with the builds that are now on this machine. */
     public CampaignTarget pinned(Plugins plugins) {
-        return builds.equals(PinnedBuilds.UNKNOWN) ? with(PinnedBuilds.of(plugins, options)) : this;
+        PinnedBuilds found = builds.hasReference() ? builds : PinnedBuilds.of(plugins, options);
+        return found.equals(PinnedBuilds.UNKNOWN) ? this : with(found);
     }
 
     CampaignTarget with(PinnedBuilds pinned) {
         return new CampaignTarget(
-                name, options, workloads, faults, weight, leftOut, exploredAs, pinned, software, causes);
+                name, options, workloads, faults, weight, leftOut, exploredAs, pinned, software, causes, lockStep);
     }
 
     /** Returns the target that has a name, in real time or in lock-step. */
@@ -154,7 +174,8 @@ public record CampaignTarget(
                 explores() ? exploredAs : other.exploredAs,
                 builds,
                 software,
-                causes);
+                causes,
+                lockStep);
     }
 
     private static List<String> union(Collection<String> some, Collection<String> others) {
@@ -188,8 +209,20 @@ public record CampaignTarget(
                 .collect(Collectors.joining(", "));
     }
 
-    /** Says what the failures of this target are compared with. */
+    /** Says what the failures of this target are compared with, and how its searches differ from it. */
     String describeReference() {
+        return describeComparison()
+                + (lockStep.isEmpty() || !explores()
+                        ? ""
+                        : "; lock-step takes the same settings without TLS"
+                                + (options.has(TestKey.IMAGE) ? ", on this machine's release of that version" : ""));
+    }
+
+    private String describeComparison() {
+        if (!builds.hasReference() && versionOfKnownBugs().isPresent()) {
+            return name + ": no reference, so every failure counts that is neither a known bug of "
+                    + builds.tested().description() + " nor in the baseline";
+        }
         if (!builds.hasReference()) {
             return name + ": "
                     + (builds.problem().isEmpty()
@@ -247,6 +280,39 @@ public record CampaignTarget(
                 .withSettings(options.get(TestKey.SET));
     }
 
+    /** Returns a copy that is explored with other keys than its options. */
+    CampaignTarget exploredWith(TestSpec keys) {
+        return new CampaignTarget(
+                name,
+                options,
+                workloads,
+                faults,
+                weight,
+                leftOut,
+                software + ", " + RunInfo.LOCK_STEP,
+                builds,
+                software,
+                causes,
+                keys.toMap());
+    }
+
+    /** Returns the keys that select the target in lock-step, among others. */
+    TestSpec lockStepOptions() {
+        return lockStep.isEmpty() ? options : TestSpec.fromMap(lockStep);
+    }
+
+    /**
+     * Returns the version whose known bugs are old failures; empty if none is. An image has no reference by default, but
+     * reports the release that it derives from.
+     */
+    public Optional<String> versionOfKnownBugs() {
+        return builds.hasReference()
+                ? Optional.of(builds.reference().version())
+                : Optional.of(builds.tested().version())
+                        .filter(version -> !version.isEmpty() && !options.has(TestKey.AGAINST))
+                        .filter(version -> options.has(TestKey.COMPOSE) || options.has(TestKey.IMAGE));
+    }
+
     /** Returns a copy that is not explored, and lists the reason among what it leaves out. */
     public CampaignTarget unexplored(String reason) {
         return leavingOut(CampaignRun.EXPLORE, reason, "");
@@ -261,7 +327,7 @@ public record CampaignTarget(
         Map<String, String> reasons = new TreeMap<>(leftOut);
         reasons.put(what, reason);
         return new CampaignTarget(
-                name, options, workloads, faults, weight, reasons, explored, builds, software, causes);
+                name, options, workloads, faults, weight, reasons, explored, builds, software, causes, lockStep);
     }
 
     /**
@@ -401,7 +467,7 @@ public record CampaignTarget(
         return options.equals(stored.options)
                 && !builds.differFrom(stored.builds)
                 && workloads.containsAll(stored.workloads)
-                && (explores() || !stored.explores())
+                && (!stored.explores() || (explores() && lockStepOptions().equals(stored.lockStepOptions())))
                 && stored.faults.stream()
                         .allMatch(fault ->
                                 matrix.allows(fault) && (faults.contains(fault) || leftOut.containsKey(fault)));

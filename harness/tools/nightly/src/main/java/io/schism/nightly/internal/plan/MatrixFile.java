@@ -70,7 +70,9 @@ public record MatrixFile(Optional<Path> path, String text, InputValue root, Test
         String text = file.map(TextFiles::read).orElse("");
         try {
             InputValue root = TextFormat.MATRIX.read(InputValue.parse(text));
-            return new MatrixFile(file, text, root, overrides, switches).matrix(plugins);
+            return new MatrixFile(file, text, root, overrides, switches)
+                    .withSystem(plugins)
+                    .matrix(plugins);
         } catch (InputException e) {
             throw in(file, e);
         }
@@ -80,6 +82,22 @@ public record MatrixFile(Optional<Path> path, String text, InputValue root, Test
     public static Matrix of(Plugins plugins, CampaignDirectory directory) {
         return read(
                 plugins, Optional.of(directory.path().resolve(COPY)).filter(Files::exists), TestSpec.EMPTY, List.of());
+    }
+
+    /**
+     * Returns a copy that overrides the system of the only target, if that has none and its cluster names one. The
+     * campaign's copy of the file then has it too.
+     */
+    private MatrixFile withSystem(Plugins plugins) {
+        if (list(TARGETS).size() > 1 || states(0, TestKey.SYSTEM) || states(0, TestKey.CLIENT)) {
+            return this;
+        }
+        TestSpec target = test(root, OWN_KEYS);
+        for (InputValue only : list(TARGETS)) {
+            target = target.overriddenBy(test(only, List.of("weight")));
+        }
+        Optional<String> system = NamedSystem.in(located(target.overriddenBy(overrides)), plugins);
+        return new MatrixFile(path, text, root, overrides.withOptional(TestKey.SYSTEM, system), switches);
     }
 
     private Matrix matrix(Plugins plugins) {
@@ -177,10 +195,7 @@ public record MatrixFile(Optional<Path> path, String text, InputValue root, Test
             }
             return plugins.systemForClientPrograms().name();
         }
-        // A cluster of the user's is one target, so it has the same default as in a test.
-        boolean ownCluster = TestKey.OWN_CLUSTER.stream().anyMatch(test::has);
         String name = test.find(TestKey.SYSTEM)
-                .or(() -> Optional.of(plugins.defaultSystem().name()).filter(first -> ownCluster))
                 .orElseThrow(() -> new UsageException("a target has no system; set system or --system to one of "
                         + String.join(", ", plugins.systemNames())));
         return plugins.findSystem(name)
@@ -265,6 +280,14 @@ public record MatrixFile(Optional<Path> path, String text, InputValue root, Test
             }
         }
         return test;
+    }
+
+    /** Returns whether the file or an option sets a key of a target, which is counted from 0. */
+    boolean states(int target, TestKey<?> key) {
+        return overrides.has(key)
+                || root.find(key.name()).isPresent()
+                || (!list(TARGETS).isEmpty()
+                        && list(TARGETS).get(target).find(key.name()).isPresent());
     }
 
     /** Returns where a key of a target is written, or else the target. */

@@ -88,6 +88,13 @@ public record PinnedBuilds(
         }
     }
 
+    /** Returns the build in the user's image, of which only the version is known, and only once it is probed. */
+    static PinnedBuilds ofImage(String system, String version) {
+        return version.isEmpty()
+                ? UNKNOWN
+                : new PinnedBuilds(new Build(system + " " + version, version, ""), Build.UNKNOWN, "", false, false, "");
+    }
+
     /**
      * Identifies the builds of a target. This executes the programs that it names.
      *

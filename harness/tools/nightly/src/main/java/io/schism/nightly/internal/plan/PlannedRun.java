@@ -174,11 +174,13 @@ public record PlannedRun(
 
     /** Returns a run of {@code schism explore} on a target that {@linkplain CampaignTarget#explores is explored}. */
     static PlannedRun exploring(CampaignTarget target, long seed) {
-        TestSpec test = target.options()
-                .only(LOCK_STEP_KEYS::contains)
-                .with(TestKey.SEED, seed)
-                .withOptional(
-                        TestKey.AGAINST, Optional.of(target.builds().against()).filter(program -> !program.isEmpty()));
+        TestSpec keys = target.lockStepOptions();
+        // Lock-step runs no image, so it surveys the release of the same version.
+        Optional<String> reference = target.options().has(TestKey.IMAGE)
+                ? keys.find(TestKey.BINARY)
+                : Optional.of(target.builds().against()).filter(program -> !program.isEmpty());
+        TestSpec test =
+                keys.only(LOCK_STEP_KEYS::contains).with(TestKey.SEED, seed).withOptional(TestKey.AGAINST, reference);
         if (target.keepsSettings()) {
             test = test.without(TestKey.SET).withOptional(TestKey.SET_BOTH, test.find(TestKey.SET));
         }
@@ -211,7 +213,8 @@ public record PlannedRun(
     static PlannedRun replaying(CampaignTarget target, Path file, Replayer.Recording recording) {
         boolean lockStep = recording.lockStep();
         // The bug may depend on the settings of the file, so the target must not override them.
-        Map<String, String> settings = new TreeMap<>(target.options().get(TestKey.SET));
+        Map<String, String> settings =
+                new TreeMap<>((lockStep ? target.lockStepOptions() : target.options()).get(TestKey.SET));
         settings.entrySet()
                 .removeIf(own -> !recording
                         .settings()
@@ -223,7 +226,7 @@ public record PlannedRun(
                 CampaignRun.REPLAY + " " + file.getFileName(),
                 List.of(),
                 List.of(CampaignRun.REPLAY, file.toString()),
-                lockStep ? overrides.without(TestKey.ENV) : overrides,
+                lockStep ? overrides.without(TestKey.ENV, TestKey.DATA) : overrides,
                 false);
     }
 

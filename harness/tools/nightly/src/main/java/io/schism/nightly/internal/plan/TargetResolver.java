@@ -209,7 +209,7 @@ public final class TargetResolver {
         RunOptions run = doctor.options(entry.environment(), entry.system())
                 .with(entry.test()
                         .only(key -> key.section() == TestKey.Section.CLUSTER || key.equals(TestKey.PROTOCOL)));
-        Database system = entry.usesImages()
+        Database system = entry.usesImages() || entry.test().has(TestKey.DATA)
                 ? run.settings(entry.set()).build().createSystem(false, progress)
                 : matrix.plugins().system(entry.system()).create(SystemOptions.local(entry.set(), entry.version()));
         Optional<String> unrecognized = Optional.empty();
@@ -328,6 +328,11 @@ public final class TargetResolver {
         if (wanted && lockStep.isEmpty()) {
             leftOut.put(CampaignRun.EXPLORE, LockStepService.MISSING);
         }
+        if (matrix.explores()
+                && entry.test().has(TestKey.COMPOSE)
+                && lockStep.filter(service -> service.supports(type)).isPresent()) {
+            leftOut.put(CampaignRun.EXPLORE, "it cannot run a Compose file; search a member's settings with --from");
+        }
         boolean explores =
                 wanted && lockStep.filter(service -> service.supports(type)).isPresent();
         return new CampaignTarget(
@@ -338,7 +343,7 @@ public final class TargetResolver {
                 entry.weight(),
                 leftOut,
                 explores ? software + ", " + RunInfo.LOCK_STEP : "",
-                PinnedBuilds.UNKNOWN,
+                entry.usesImages() ? PinnedBuilds.ofImage(type.name(), release) : PinnedBuilds.UNKNOWN,
                 software,
                 causes);
     }

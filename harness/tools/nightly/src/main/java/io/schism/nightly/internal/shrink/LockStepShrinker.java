@@ -45,7 +45,7 @@ public final class LockStepShrinker {
         this.plugins = plugins;
         this.incident = incident;
         this.run = run;
-        this.cluster = cluster;
+        this.cluster = cluster.without(TestKey.DATA);
         this.progress = progress;
     }
 

@@ -37,9 +37,8 @@ final class ReferenceBuild {
         this.target = target;
         this.catalog = catalog;
         this.knownBugs = new Baseline(catalog.baseline().stream()
-                .filter(bug -> target.builds().hasReference()
-                        && target.options().find(TestKey.SYSTEM).equals(Optional.of(bug.system()))
-                        && bug.affects(target.builds().reference().version()))
+                .filter(bug -> target.options().find(TestKey.SYSTEM).equals(Optional.of(bug.system()))
+                        && target.versionOfKnownBugs().filter(bug::affects).isPresent())
                 .toList());
     }
 

@@ -172,7 +172,8 @@ public final class Triage {
                 .decide(run).stream().filter(Decision::passes).map(Decision::id).toList();
         CampaignRun presumed = run;
         for (Decision decision : gate.decide(run)) {
-            if (decision.failure().exceedsLimit() || !target.builds().hasReference()) {
+            if (decision.failure().exceedsLimit()
+                    || (!target.builds().hasReference() && !known.contains(decision.id()))) {
                 continue;
             }
             if (known.contains(decision.id())) {

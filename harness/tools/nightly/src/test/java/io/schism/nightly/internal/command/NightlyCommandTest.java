@@ -3,6 +3,8 @@ package io.schism.nightly.internal.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.cli.CommandRun;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +29,10 @@ class NightlyCommandTest {
             --binary=bin/etcd                        | has no system; set system or --system
             --system=etdc                            | schism: system (etdc) is unknown
             --system=etcd --target-name=a,b          | schism: target-name (a,b) must be
+            --nodes=3                                | has no system; set system or --system
+            --system=etcd --compose=a --image=b             | compose defines the nodes and their images
+            --on=kubernetes --image=a --system=etcd --compose=b    | --on kubernetes cannot send the file of --compose
+            --on=kubernetes --image=a --system=etcd --data=b       | --on kubernetes cannot send the file of --data
             --shards=2                               | --shards needs --on kubernetes
             --on=kubernetes --image=a --regressions=b | is not a readable directory
             """)
@@ -35,6 +41,35 @@ class NightlyCommandTest {
 
         assertThat(run.exit()).isEqualTo(64);
         assertThat(run.err()).contains(message).hasLineCount(1);
+    }
+
+    @Test
+    void takesTheClusterOfATestAndFindsItsSystem(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("c.yaml"), "services: {a: {image: corp/etcd}} # not ratis");
+
+        CommandRun run = CommandRun.of(
+                "nightly",
+                "--compose=" + file,
+                "--compose-nodes=a,b",
+                "--set=prefix=/p/",
+                "--list",
+                "--runs=" + directory);
+
+        assertThat(run.out())
+                .as(run.err())
+                .contains("--system etcd --env docker --compose " + file + " --compose-nodes a,b --set prefix=/p/")
+                .doesNotContain("lock-step");
+    }
+
+    @Test
+    void findsTheFilesOfAClusterBesideTheMatrixUnlessAnOptionNamesThem(@TempDir Path directory) throws IOException {
+        Path matrix = Files.writeString(directory.resolve("nightly.yaml"), "{from: etcd.yaml, data: old.db}");
+        Files.writeString(directory.resolve("etcd.yaml"), "name: a");
+
+        CommandRun run =
+                CommandRun.of("nightly", "--matrix=" + matrix, "--data=new.db", "--list", "--runs=" + directory);
+
+        assertThat(run.out()).as(run.err()).contains("--from " + directory.resolve("etcd.yaml"), "--data new.db");
     }
 
     @Test

@@ -6,10 +6,12 @@ import io.schism.checkers.Anomaly;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.baseline.BugCatalog;
 import io.schism.nightly.internal.plan.CampaignTarget;
+import io.schism.nightly.internal.plan.PinnedBuilds;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.store.SampleRuns;
 import io.schism.results.spi.comparison.ListedFailure;
 import io.schism.results.spi.comparison.ReferenceComparison;
+import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
@@ -21,6 +23,39 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ReferenceBuildTest {
     private static final String LOCK_STEP = "ratis, lock-step";
+
+    @ParameterizedTest
+    @CsvSource({
+        "--compose c.yaml, true",
+        "--image etcd, true",
+        "--image etcd --against none, false",
+        "--binary a, false"
+    })
+    void knownBugsOfItsVersionAreOldInAnImageUnlessEveryFailureCounts(String options, boolean old) {
+        PinnedBuilds.Build none = new PinnedBuilds.Build("", "", "");
+        PinnedBuilds builds =
+                new PinnedBuilds(new PinnedBuilds.Build("etcd 3.7.5", "3.7.5", ""), none, "", false, false, "");
+        CampaignTarget target = new CampaignTarget(
+                "etcd",
+                TestSpec.parse("--system etcd " + options),
+                List.of(),
+                List.of(),
+                1,
+                Map.of(),
+                "",
+                builds,
+                "",
+                Map.of());
+
+        List<KnownBug> bugs = new ReferenceBuild(target, BugCatalog.of(Plugins.installed()))
+                .knownBugs()
+                .entries();
+
+        assertThat(bugs.isEmpty()).isNotEqualTo(old);
+        assertThat(bugs)
+                .allMatch(bug -> bug.affects("3.7.5"))
+                .noneMatch(bug -> bug.id().equals("etcd-serializable-reads"));
+    }
 
     @ParameterizedTest
     @CsvSource({

@@ -129,8 +129,12 @@ final class ClusterOptions {
         own = TestSpec.ofArguments(arguments);
     }
 
-    /** Returns the option whose file configures the servers, if there is one. */
-    Optional<TestKey<String>> configuredBy() {
+    /** Returns the file that configures the servers, if there is one. */
+    Optional<String> file() {
+        return configuredBy().map(own::get);
+    }
+
+    private Optional<TestKey<String>> configuredBy() {
         return Stream.of(TestKey.COMPOSE, TestKey.FROM).filter(own::has).findFirst();
     }
 

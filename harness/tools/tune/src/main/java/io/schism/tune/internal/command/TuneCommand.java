@@ -10,7 +10,6 @@ import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.core.spi.configuration.Configuration;
 import io.schism.results.spi.report.CommandLine;
-import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.store.RunStoreException;
 import io.schism.simulation.FailoverStatistics.Way;
 import io.schism.tune.internal.Advisor;
@@ -353,10 +352,7 @@ public final class TuneCommand extends Subcommand {
         Optional<Timeouts> other = given.checked().map(Configuration::timeouts);
         CurrentSetting setting = CurrentSetting.find(
                         given.current(),
-                        cluster.configuredBy()
-                                .filter(key -> current == null)
-                                .map(TestKey::option)
-                                .orElseGet(() -> keys.originOf("--current")),
+                        cluster.file().filter(any -> current == null).orElseGet(() -> keys.originOf("--current")),
                         given.deployment(),
                         foreignLogs ? Observations.NONE : observed,
                         model)

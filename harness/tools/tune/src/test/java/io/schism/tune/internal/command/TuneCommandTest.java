@@ -58,6 +58,19 @@ class TuneCommandTest {
     }
 
     @Test
+    void takesTheCurrentSettingFromTheFileOfTheCluster(@TempDir Path directory) throws IOException {
+        Path unit = Files.writeString(directory.resolve("etcd.service"), """
+                [Service]
+                ExecStart=/usr/bin/etcd --heartbeat-interval=200 --election-timeout=2000
+                """);
+        Path plan = Files.writeString(directory.resolve("plan.yaml"), "from: etcd.service\n");
+
+        assertThat(tune("--from", unit.toString(), "--no-confirm").out()).contains("200 ms/2 s (from " + unit + ")");
+        assertThat(tune(plan.toString()).out()).contains("200 ms/2 s (from " + unit + ")");
+        assertThat(tune(plan.toString(), "--current", "300ms/3s").out()).contains("300 ms/3 s (from --current)");
+    }
+
+    @Test
     void namesTheSourceOfTheCurrentSetting(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("plan.yaml"), "current: 100ms/1s\n");
 
