@@ -108,6 +108,12 @@ final class ContainerObserver implements AutoCloseable {
         return seen;
     }
 
+    /** Makes the next look ask every server again, as its users may have changed. */
+    void forgetAnswers() {
+        identities.clear();
+        refusals.clear();
+    }
+
     private SocketTable sockets(Replica replica, String container, String start) {
         try {
             Sidecar sidecar =

@@ -114,7 +114,7 @@ final class TrialStart {
             Map<Replica, String> containers = containers();
             try (ContainerObserver observer = new ContainerObserver(
                     client, new Helpers(client, run, helperImage), containers, identity, selection::ports)) {
-                List<TrialStartResult> seen = awaitJobs(observer, awaitServers(observer, containers)).stream()
+                List<TrialStartResult> seen = awaitCluster(observer, containers).stream()
                         .map(it -> withData(it, containers))
                         .toList();
                 containers.forEach(
@@ -245,7 +245,9 @@ final class TrialStart {
             if (selection.hasCandidates(seen) && selection.starting(seen).isEmpty() && !slow && quiet.passed()) {
                 break;
             }
-            pause();
+            if (!Polling.sleep(POLL_INTERVAL)) {
+                throw new EnvironmentException("the trial start was interrupted");
+            }
             List<TrialStartResult> next = observer.observe();
             if (!next.equals(seen)) {
                 quiet = Deadline.after(QUIET_TIME);
@@ -278,36 +280,41 @@ final class TrialStart {
                 .exec();
     }
 
+    /** Waits for the servers, and then for the jobs. Those may have changed who is admitted, so asks again after them. */
+    private List<TrialStartResult> awaitCluster(ContainerObserver observer, Map<Replica, String> containers) {
+        List<TrialStartResult> seen = awaitServers(observer, containers);
+        boolean refused = seen.stream().anyMatch(it -> it.refusal().isPresent());
+        if (!selection.hasCandidates(seen) || (selection.lacksMembers(seen) && !refused)) {
+            return seen;
+        }
+        seen = awaitJobs(observer);
+        if (selection.jobs.isEmpty()) {
+            return seen;
+        }
+        observer.forgetAnswers();
+        return awaitServers(observer, containers);
+    }
+
     /**
      * Waits for the services that may yet exit, and records those that are done as jobs. Returns the last observation.
      *
      * @throws EnvironmentException if a service that uses the nodes has failed
      */
-    private List<TrialStartResult> awaitJobs(ContainerObserver observer, List<TrialStartResult> serving) {
+    private List<TrialStartResult> awaitJobs(ContainerObserver observer) {
         ComposeModel model = leftOut.rest();
         SetUp setUp = new SetUp(client, model, compose);
-        List<String> possible = model.services().stream()
-                .filter(service -> !selection.isExpected(service) || !selection.lacksMembers(serving))
-                .toList();
-        Deadline deadline = Deadline.after(SetUp.TRIAL_TIMEOUT);
-        List<TrialStartResult> seen = serving;
-        while (!deadline.passed() && selection.hasCandidates(seen) && !selection.lacksMembers(seen)) {
-            List<TrialStartResult> current = seen;
-            if (possible.stream()
-                    .filter(service -> model.mayBeJob(service) && !listens(service, current))
-                    .noneMatch(service -> setUp.progress(service) == SetUp.Progress.RUNNING)) {
-                break;
-            }
-            pause();
-            seen = observer.observe();
-        }
-        for (String service : possible) {
-            SetUp.Progress progress = setUp.progress(service);
-            if (progress == SetUp.Progress.DONE) {
+        List<TrialStartResult> seen = Polling.until(
+                now -> model.services().stream()
+                        .filter(service -> model.mayBeJob(service) && !listens(service, now))
+                        .noneMatch(service -> setUp.progress(service) == SetUp.Progress.RUNNING),
+                observer::observe,
+                POLL_INTERVAL,
+                SetUp.TRIAL_TIMEOUT);
+        for (String service : model.services()) {
+            if (setUp.progress(service) == SetUp.Progress.DONE) {
                 selection.jobs.add(service);
             } else if (model.mayBeJob(service)
                     && !selection.isExpected(service)
-                    && !selection.lacksMembers(seen)
                     && selection.usesNodes(service, seen)
                     && setUp.hasFailed(service)) {
                 throw setUp.failure(service);
@@ -319,12 +326,6 @@ final class TrialStart {
     private static boolean listens(String service, List<TrialStartResult> seen) {
         return seen.stream()
                 .anyMatch(it -> it.service().equals(service) && !it.listening().isEmpty());
-    }
-
-    private static void pause() {
-        if (!Polling.sleep(POLL_INTERVAL)) {
-            throw new EnvironmentException("the trial start was interrupted");
-        }
     }
 
     private TrialStartResult withData(TrialStartResult container, Map<Replica, String> ids) {

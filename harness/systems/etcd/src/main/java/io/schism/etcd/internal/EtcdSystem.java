@@ -263,7 +263,8 @@ public final class EtcdSystem
         command.addAll(EtcdFlags.of(installed.version(), own, site, all, roster.existingCluster(site.node())));
         Optional<List<String>> isolation = roster.isolation(site.node());
         isolation.ifPresent(command::addAll);
-        Map<String, String> environment = new LinkedHashMap<>();
+        Map<String, String> environment =
+                new LinkedHashMap<>(installed.version().requiredVariables());
         site.forwardProxyPort().ifPresent(port -> {
             for (String name : List.of("HTTP_PROXY", "http_proxy", "HTTPS_PROXY", "https_proxy")) {
                 environment.put(

@@ -149,6 +149,7 @@ final class SteppedEtcd implements LockStep.Servers {
 
     private Map<String, String> environment() {
         Map<String, String> environment = new HashMap<>(GO_RUNTIME);
+        environment.putAll(build.version().requiredVariables());
         if (settings.get(EtcdSettings.VERIFY)) {
             environment.put("ETCD_VERIFY", "all");
         }

@@ -282,7 +282,8 @@ public final class AdminSequence implements AdminRequests.Sequence {
     /** A snapshot falls into the first batch, and the second gives the members time to save it. */
     private <Q, A> Request repeated(MethodDescriptor<Q, A> method, Q request) {
         return new Request(method.getBareMethodName() + " without effect", channel -> {
-            int count = (int) Math.min(MAX_REPETITIONS, operator.settings().get(EtcdSettings.SNAPSHOT_THRESHOLD) + 1);
+            long threshold = operator.settings().get(EtcdSettings.SNAPSHOT_THRESHOLD);
+            int count = threshold == 0 ? MAX_REPETITIONS : (int) Math.min(MAX_REPETITIONS, threshold + 1);
             for (int batch = 0; batch < 2; batch++) {
                 var unused = channel.callAll(method, Collections.nCopies(count, request), error -> {
                     if (error.kind() != Kind.NOT_FOUND) {

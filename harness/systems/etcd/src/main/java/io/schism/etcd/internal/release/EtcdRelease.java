@@ -119,7 +119,7 @@ public record EtcdRelease(
 
     /** Returns the official image of this release, or empty if the binary may be patched. */
     public Optional<String> officialImage() {
-        return isUnmodified() ? Optional.of(OFFICIAL_PREFIX + version.text()) : Optional.empty();
+        return isUnmodified() ? Optional.of(OFFICIAL_PREFIX + version.imageTag()) : Optional.empty();
     }
 
     /**

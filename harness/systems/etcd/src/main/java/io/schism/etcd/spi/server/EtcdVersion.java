@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,6 +22,11 @@ import java.util.regex.Pattern;
  */
 public record EtcdVersion(int major, int minor, String text) implements Comparable<EtcdVersion> {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final boolean ARM = "aarch64".equals(System.getProperty("os.arch"));
+
+    /** Without this, 3.4 exits on arm64 before it reads its flags. */
+    private static final Map<String, String> ALLOW_ARM = Map.of("ETCD_UNSUPPORTED_ARCH", "arm64");
+
     private static final Pattern VERSION = Pattern.compile("(\\d+)\\.(\\d+)\\.\\d+\\S*");
     private static final Comparator<EtcdVersion> ORDER = Comparator.comparingInt(EtcdVersion::major)
             .thenComparingInt(EtcdVersion::minor)
@@ -53,7 +59,9 @@ public record EtcdVersion(int major, int minor, String text) implements Comparab
 
     private static String versionOutput(String binary) {
         try {
-            return Subprocess.run(TIMEOUT, binary, "--version").output();
+            ProcessBuilder command = new ProcessBuilder(binary, "--version").redirectErrorStream(true);
+            command.environment().putAll(ARM ? ALLOW_ARM : Map.of());
+            return Subprocess.run(TIMEOUT, command).output();
         } catch (Subprocess.TimedOutException e) {
             throw new EnvironmentException(e.getMessage() + "; is it etcd?", e);
         } catch (IOException e) {
@@ -72,6 +80,16 @@ public record EtcdVersion(int major, int minor, String text) implements Comparab
         }
         return new EtcdVersion(
                 Integer.parseInt(matcher.group(2)), Integer.parseInt(matcher.group(3)), matcher.group(1));
+    }
+
+    /** Returns the environment variables without which this version does not start on this machine's architecture. */
+    public Map<String, String> requiredVariables() {
+        return ARM && !atLeast(3, 5) ? ALLOW_ARM : Map.of();
+    }
+
+    /** Returns the end of the official image's tag. Before 3.5, each architecture has a tag of its own. */
+    public String imageTag() {
+        return ARM && !atLeast(3, 5) ? text + "-arm64" : text;
     }
 
     public boolean atLeast(int otherMajor, int otherMinor) {

@@ -87,7 +87,9 @@ public final class EtcdFlags {
         flags.add("--heartbeat-interval=" + settings.get(EtcdSettings.HEARTBEAT).toMillis());
         flags.add("--election-timeout="
                 + settings.get(EtcdSettings.ELECTION_TIMEOUT).toMillis());
-        flags.add("--snapshot-count=" + settings.get(EtcdSettings.SNAPSHOT_THRESHOLD));
+        if (settings.get(EtcdSettings.SNAPSHOT_THRESHOLD) > 0) {
+            flags.add("--snapshot-count=" + settings.get(EtcdSettings.SNAPSHOT_THRESHOLD));
+        }
         String catchUpEntries = settings.text(EtcdSettings.CATCH_UP_ENTRIES);
         if (!catchUpEntries.equals(EtcdSettings.CATCH_UP_ENTRIES.defaultValue())
                 && version.compareTo(FIRST_WITH_CATCH_UP) >= 0) {

@@ -33,10 +33,10 @@ public final class EtcdSettings {
             "How long a follower waits for a heartbeat before it starts an election. At least five heartbeat intervals.");
     public static final Parameter<Long> SNAPSHOT_THRESHOLD = Parameter.number(
             "snapshot-threshold",
-            10_000,
-            1,
+            0,
+            0,
             100_000_000,
-            "Log entries between two snapshots (etcd's `--snapshot-count`).");
+            "Log entries between two snapshots (etcd's `--snapshot-count`). With 0, etcd's default: 100,000 before 3.6, and 10,000 since.");
     public static final Parameter<Long> CATCH_UP_ENTRIES = Parameter.number(
             "catch-up-entries",
             5_000,
