@@ -33,6 +33,7 @@ import io.schism.core.spi.protocol.MessageGate;
 import io.schism.core.spi.protocol.ProtocolExtension;
 import io.schism.core.spi.recording.HarnessFailed;
 import io.schism.core.spi.run.RunProgress.Phase;
+import io.schism.nemesis.control.AdminControl;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
@@ -127,7 +128,7 @@ final class Deployment implements AutoCloseable {
 
     /**
      * Starts the nodes and waits until they are ready. Fits the faults again if the nodes turn out to have another
-     * election timeout, to report no leader, or to send no Raft messages that can be decoded.
+     * election timeout, to report no leader, to send no Raft messages that can be decoded, or to deny maintenance.
      */
     void start() {
         Environment environment = environment();
@@ -141,6 +142,7 @@ final class Deployment implements AutoCloseable {
         Optional<Duration> assumedTimeout = ElectionTimeout.of(system);
         boolean assumedLeader = Leadership.of(system).findsLeader();
         boolean assumedMessages = messages().unsupportedReason().isEmpty();
+        List<Optional<String>> assumedAdmin = adminObstacles();
         environment.start(system);
         Node leader = awaitReady();
         boolean knewLeader = Leadership.of(system).knowsLeader();
@@ -163,9 +165,15 @@ final class Deployment implements AutoCloseable {
                 && !Leadership.of(system).findsLeader()
                 && !(configuration.system() instanceof OwnEnvironment);
         boolean noMessages = assumedMessages && messages().unsupportedReason().isPresent();
-        if (otherTimeout || noLeader || noMessages) {
+        if (otherTimeout || noLeader || noMessages || !adminObstacles().equals(assumedAdmin)) {
             faults = run.planning().prepare(controls(), directory.path(), progressLog);
         }
+    }
+
+    private List<Optional<String>> adminObstacles() {
+        return controls().find(Control.ADMINISTRATION).stream()
+                .flatMap(admin -> Stream.of(AdminControl.Action.values()).map(admin::unsupportedReason))
+                .toList();
     }
 
     /** Returns the leader. A client program that has never worked is the user's mistake, whatever the nodes do. */

@@ -13,9 +13,11 @@ import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
 import io.schism.core.spi.verdict.RunOutcome;
 import io.schism.etcd.internal.security.CertificateAuthority;
+import io.schism.etcd.internal.security.UserAccess;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.spi.spec.TestKey;
+import io.schism.workloads.client.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ServerSocket;
@@ -27,6 +29,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -126,6 +129,59 @@ class ExternalClusterIT {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> WholeRun.of(options(first, unrelated)))
                 .withMessageContaining("belong to different clusters");
+    }
+
+    /** The same credentials serve {@code --compose}, whose trial start asks these questions. */
+    @Test
+    void namesEachMissingOrWrongCredentialAndFindsTheUsersPrefix() throws IOException {
+        CertificateAuthority authority = CertificateAuthority.create();
+        CertificateAuthority stranger = CertificateAuthority.create();
+        String ca = write("ca.pem", authority.certificatePem());
+        CertificateAuthority.Identity server = authority.issue("server", List.of("member"));
+        String endpoint = start(
+                "https",
+                "cluster",
+                "--client-cert-auth",
+                "--trusted-ca-file=" + ca,
+                "--cert-file=" + write("server.pem", server.certificatePem()),
+                "--key-file=" + write("server-key.pem", server.keyPem()),
+                "--bcrypt-cost=4");
+        Map<String, String> root = credentials(ca, authority.issue("root", List.of()));
+        variables.putAll(root);
+        variables.put("ETCDCTL_INSECURE_SKIP_TLS_VERIFY", "true");
+        for (String command : List.of(
+                "user add root --no-password",
+                "user grant-role root root",
+                "role add app",
+                "role grant-permission app --prefix read /a/",
+                "role grant-permission app --prefix readwrite /b/",
+                "user add app:" + PASSWORD,
+                "user grant-role app app",
+                "auth enable")) {
+            etcdctl(endpoint, command.split(" ", -1));
+        }
+        Map<String, String> app = credentials(ca, authority.issue("app", List.of()));
+
+        assertThat(enter(endpoint, root, Optional.empty())).isEmpty();
+        assertThat(enter(endpoint, app, Optional.empty())).contains("/b/");
+        assertThat(enter(endpoint, with(root, "ETCDCTL_USER", "app:" + PASSWORD), Optional.empty()))
+                .contains("/b/");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> enter(endpoint, app, Optional.of("/a/")))
+                .withMessageContaining("does not let the user app read and write under /a/");
+        Map.of(
+                        "set ETCDCTL_CACERT", with(app, "ETCDCTL_CACERT", ""),
+                        "does not vouch", with(app, "ETCDCTL_CACERT", write("other.pem", stranger.certificatePem())),
+                        "requires a client certificate", Map.of("ETCDCTL_CACERT", ca),
+                        "rejects the certificate", credentials(ca, stranger.issue("app", List.of())),
+                        "is not the key of", with(app, "ETCDCTL_KEY", root.getOrDefault("ETCDCTL_KEY", "")),
+                        "has no user nobody", credentials(ca, authority.issue("nobody", List.of())),
+                        "rejects the user name or the password", with(app, "ETCDCTL_USER", "app:wrong"))
+                .forEach((message, wrong) -> assertThatIllegalArgumentException()
+                        .as(message)
+                        .isThrownBy(() -> enter(endpoint, wrong, Optional.empty()))
+                        .withMessageContaining(message));
+        assertThat(etcdctl(endpoint, "get", "any", "-w", "json")).contains("\"revision\":1,");
     }
 
     @Test
@@ -229,6 +285,33 @@ class ExternalClusterIT {
                 .callTimeout(Duration.ofSeconds(10))
                 .seed(1)
                 .runs(directory.resolve("runs"));
+    }
+
+    private static Optional<String> enter(String endpoint, Map<String, String> variables, Optional<String> prefix) {
+        UserAccess access = new UserAccess(variables, prefix);
+        Await.until("the member responds", () -> {
+            try {
+                access.enter(Endpoint.parse(endpoint).address());
+                return true;
+            } catch (StoreException busy) {
+                return false;
+            }
+        });
+        return access.prefix();
+    }
+
+    private Map<String, String> credentials(String ca, CertificateAuthority.Identity client) throws IOException {
+        String name = client.certificate().getSerialNumber().toString();
+        return Map.of(
+                "ETCDCTL_CACERT", ca,
+                "ETCDCTL_CERT", write(name + ".pem", client.certificatePem()),
+                "ETCDCTL_KEY", write(name + "-key.pem", client.keyPem()));
+    }
+
+    private static Map<String, String> with(Map<String, String> variables, String name, String value) {
+        Map<String, String> changed = new HashMap<>(variables);
+        changed.put(name, value);
+        return changed;
     }
 
     /** Starts a cluster of one member, whose IDs depend only on the token, and returns its endpoint. */

@@ -115,7 +115,7 @@ final class EtcdClients {
         this.direct = proxies.isEmpty() && user.isEmpty();
         this.jetcd = Optional.of(settings.get(EtcdSettings.CLIENT))
                 .filter(client -> client != Client.PINNED)
-                .map(ReleasedJetcd::new);
+                .map(client -> new ReleasedJetcd(client, user));
         for (EtcdVersion version : versions) {
             checkedIssues.retainAll(EtcdIssue.checkedIssues(version, settings.get(EtcdSettings.KNOWN_BUGS)));
         }
@@ -228,7 +228,10 @@ final class EtcdClients {
     /** Finds out what the server lacks, and returns the guarantees that the workload will not test. */
     List<Guarantee> probe(ClientContext context) {
         try (PinnedChannel channel = channel(clientAddress(context), context.timeout())) {
-            userCluster.ifPresent(cluster -> confineIfUsed(context.workload().orElse(""), cluster.revision(channel)));
+            // jetcd keeps to the prefix by itself.
+            userCluster
+                    .filter(any -> jetcd.isEmpty() || !confined())
+                    .ifPresent(cluster -> confineIfUsed(context.workload().orElse(""), cluster.revision(channel)));
             missing = OptionalApi.missing(
                     partsToProbe(context.workload().orElse(""), proxies.isPresent()),
                     channel,

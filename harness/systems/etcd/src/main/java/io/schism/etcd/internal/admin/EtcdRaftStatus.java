@@ -1,17 +1,8 @@
 package io.schism.etcd.internal.admin;
 
-import io.schism.base.spi.json.Json;
-import io.schism.base.spi.text.BoundedInput;
-import io.schism.base.spi.text.InputLimit;
-import io.schism.base.spi.thread.TimeLimit;
-import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
-import java.net.Proxy;
-import java.net.URL;
 import java.time.Duration;
 import java.util.Optional;
-import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
 
@@ -38,25 +29,10 @@ record EtcdRaftStatus(long term, long vote, boolean isLeader, long lead, long co
     static Optional<EtcdRaftStatus> of(
             InetSocketAddress address, Optional<SSLSocketFactory> socketFactory, Duration timeout) {
         try {
-            URL url = new URL(
-                    socketFactory.isPresent() ? "https" : "http",
-                    address.getHostString(),
-                    address.getPort(),
-                    "/debug/vars");
-            HttpURLConnection connection = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
-            if (connection instanceof HttpsURLConnection encrypted) {
-                socketFactory.ifPresent(encrypted::setSSLSocketFactory);
-            }
-            connection.setConnectTimeout((int) timeout.toMillis());
-            connection.setReadTimeout((int) timeout.toMillis());
-            String what = "the response of " + url;
-            String body = TimeLimit.call(
-                    InputLimit.RESPONSE_TIME,
-                    what,
-                    () -> BoundedInput.text(connection.getInputStream(), InputLimit.RESPONSE_SIZE, what));
-            return read(Json.plainMapper().readTree(body).path("raft.status"));
-        } catch (IOException | NumberFormatException e) {
-            return Optional.empty(); // the member is down, or its version uses another format
+            return MemberHttp.get("/debug/vars", address, socketFactory, timeout)
+                    .flatMap(variables -> read(variables.path("raft.status")));
+        } catch (NumberFormatException e) {
+            return Optional.empty(); // its version uses another format
         }
     }
 

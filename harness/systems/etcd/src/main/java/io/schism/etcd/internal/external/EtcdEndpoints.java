@@ -4,6 +4,7 @@ import io.schism.api.environment.Endpoint;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.linkage.CauseChain;
 import io.schism.checkers.UsageException;
+import io.schism.etcd.internal.admin.MemberHttp;
 import io.schism.etcd.internal.security.ClientTls;
 import io.schism.etcd.internal.security.EtcdLogin;
 import io.schism.etcd.spi.client.Bytes;
@@ -28,6 +29,7 @@ import shaded.schism.io.etcd.jetcd.api.KVGrpc;
 import shaded.schism.io.etcd.jetcd.api.RangeRequest;
 import shaded.schism.io.etcd.jetcd.api.ResponseHeader;
 import shaded.schism.io.etcd.jetcd.api.StatusResponse;
+import shaded.schism.io.netty.handler.ssl.JdkSslContext;
 import shaded.schism.io.netty.handler.ssl.SslContext;
 
 /**
@@ -145,6 +147,16 @@ public final class EtcdEndpoints implements AutoCloseable {
     /** Returns a member's status, or empty if it does not respond or the user may not ask. */
     Optional<StatusResponse> status(InetSocketAddress address, Duration timeout) {
         return query(address, timeout, EtcdMembers::status);
+    }
+
+    /** Returns a member's version from a source that needs no role; empty if it does not serve HTTP. */
+    Optional<String> version(InetSocketAddress address) {
+        return MemberHttp.get(
+                        "/version",
+                        address,
+                        tls.map(context -> ((JdkSslContext) context).context().getSocketFactory()),
+                        TIMEOUT)
+                .map(versions -> versions.path("etcdserver").asText());
     }
 
     private <T> Optional<T> query(InetSocketAddress address, Duration timeout, Function<PinnedChannel, T> request) {

@@ -73,7 +73,7 @@ public final class ExternalEtcd implements Database, Leadership, RoleQuery, Life
     private static final double REQUESTS_PER_OPERATION = 5;
 
     private static final double MIN_REQUESTS_PER_SECOND = 200;
-    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration CLEANUP_INTERVAL = Duration.ofMillis(500);
     private static final EtcdVersion OLDEST = new EtcdVersion(3, 4, "3.4.0");
@@ -86,6 +86,7 @@ public final class ExternalEtcd implements Database, Leadership, RoleQuery, Life
     private final long revisionOffset;
     private final Sandbox sandbox;
     private final List<StatusResponse> statuses;
+    private final List<EtcdVersion> versions = new ArrayList<>();
 
     /** The issues that the versions of the endpoints do not have. */
     private final Set<EtcdIssue> absentIssues = EnumSet.allOf(EtcdIssue.class);
@@ -140,10 +141,11 @@ public final class ExternalEtcd implements Database, Leadership, RoleQuery, Life
         for (Endpoint endpoint : endpoints) {
             Optional<StatusResponse> status = cluster.status(endpoint.address(), STATUS_TIMEOUT);
             status.ifPresent(statuses::add);
-            EtcdVersion version = status.map(StatusResponse::getVersion)
-                    .flatMap(EtcdVersion::tryParse)
-                    .orElse(OLDEST);
-            absentIssues.retainAll(EtcdIssue.checkedIssues(version, Set.of()));
+            Optional<EtcdVersion> version = status.map(StatusResponse::getVersion)
+                    .or(() -> cluster.version(endpoint.address()))
+                    .flatMap(EtcdVersion::tryParse);
+            version.ifPresent(versions::add);
+            absentIssues.retainAll(EtcdIssue.checkedIssues(version.orElse(OLDEST), Set.of()));
         }
         checkedIssues.retainAll(absentIssues);
     }
@@ -176,12 +178,7 @@ public final class ExternalEtcd implements Database, Leadership, RoleQuery, Life
         description.put("software", name());
         description.put(
                 "version",
-                statuses.stream()
-                        .flatMap(status -> EtcdVersion.tryParse(status.getVersion()).stream())
-                        .sorted()
-                        .findFirst()
-                        .map(EtcdVersion::text)
-                        .orElse(""));
+                versions.stream().sorted().findFirst().map(EtcdVersion::text).orElse(""));
         description.put(EtcdSettings.READ.name(), settings.text(EtcdSettings.READ));
         description.put(EtcdSettings.PREFIX.name(), prefix);
         description.put("revision-offset", Long.toString(revisionOffset));

@@ -6,6 +6,8 @@ import io.schism.api.spi.library.JdkLoader;
 import io.schism.api.system.ClientContext;
 import io.schism.checkers.store.StoreRequest.Get;
 import io.schism.checkers.store.StoreRequest.Txn;
+import io.schism.etcd.internal.security.ContainerTls;
+import io.schism.etcd.internal.security.UserAccess;
 import io.schism.etcd.spi.settings.EtcdSettings.Client;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.client.SessionFactory;
@@ -22,6 +24,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -51,6 +55,8 @@ public final class ReleasedJetcd {
 
     private final Client client;
     private final ClassLoader loader;
+    private final Optional<UserAccess> user;
+    private final UUID namespace = UUID.randomUUID();
     private final Map<Duration, SessionFactory> factories = new ConcurrentHashMap<>();
 
     /**
@@ -59,6 +65,12 @@ public final class ReleasedJetcd {
      * @throws EnvironmentException if the jetcd modules have not been built, or the release has not been fetched
      */
     public ReleasedJetcd(Client client) {
+        this(client, Optional.empty());
+    }
+
+    /** Like {@link #ReleasedJetcd(Client)}, with the credentials for members that the user has configured. */
+    public ReleasedJetcd(Client client, Optional<UserAccess> user) {
+        this.user = user;
         this.client = client;
         this.loader = loader(client);
     }
@@ -89,14 +101,25 @@ public final class ReleasedJetcd {
     }
 
     private SessionFactory newFactory(List<InetSocketAddress> members, Duration timeout) {
+        Optional<ContainerTls> tls = user.flatMap(access -> access.tls(members.get(0)));
         List<String> endpoints = members.stream()
-                .map(member -> "http://" + member.getHostString() + ":" + member.getPort())
+                .map(member ->
+                        (tls.isPresent() ? "https://" : "http://") + member.getHostString() + ":" + member.getPort())
                 .toList();
         try {
             return loader.loadClass(ENTRY)
                     .asSubclass(SessionFactory.class)
-                    .getConstructor(List.class, Duration.class, boolean.class)
-                    .newInstance(endpoints, timeout, client != Client.NOT_RETRYING);
+                    .getConstructor(
+                            List.class, Duration.class, boolean.class, Optional.class, Optional.class, String.class)
+                    .newInstance(
+                            endpoints,
+                            timeout,
+                            client != Client.NOT_RETRYING,
+                            tls.map(own -> Map.entry(own.trustManager(), own.keyManager())),
+                            user.flatMap(access -> access.password(members.get(0))),
+                            user.flatMap(UserAccess::prefix)
+                                    .map(prefix -> prefix + namespace + "/")
+                                    .orElse(""));
         } catch (ReflectiveOperationException e) {
             throw new EnvironmentException("jetcd " + client.release + " cannot be loaded (" + e + "); " + REPAIR, e);
         }

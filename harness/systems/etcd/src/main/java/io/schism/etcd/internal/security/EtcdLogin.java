@@ -70,6 +70,11 @@ public final class EtcdLogin implements ClientInterceptor {
         return user;
     }
 
+    /** Returns the user's name and password, if a member has issued a token for them. */
+    Optional<Map.Entry<String, String>> accepted() {
+        return user.filter(any -> !token.isEmpty()).map(request -> Map.entry(request.getName(), request.getPassword()));
+    }
+
     /**
      * Obtains the first token. Does nothing if there is no user, or if the cluster does not use authentication.
      *

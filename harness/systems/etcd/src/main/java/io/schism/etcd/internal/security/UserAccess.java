@@ -135,6 +135,11 @@ public final class UserAccess {
         return entrance(address).tls;
     }
 
+    /** Returns the user's name and password, if the member at an address has taken them. */
+    public Optional<Map.Entry<String, String>> password(InetSocketAddress address) {
+        return entrance(address).login.accepted();
+    }
+
     /** Returns whether a member that was entered speaks TLS. */
     public boolean encrypted() {
         return entrances.values().stream().anyMatch(entrance -> entrance.tls.isPresent());
