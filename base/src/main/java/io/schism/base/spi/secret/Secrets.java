@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -49,6 +50,9 @@ public final class Secrets {
     /** The longest value comes first, because it may contain another. Replaced as a whole, under the class's lock. */
     private static volatile List<Secret> known = List.of();
 
+    /** The places of secrets whose values are not known. */
+    private static final Map<String, Pattern> PLACES = new ConcurrentHashMap<>();
+
     /** @param given false if it is only {@linkplain #watch watched} */
     private record Secret(String variable, EchoPattern echo, boolean given) {}
 
@@ -65,6 +69,25 @@ public final class Secrets {
     /** Makes settings secret whose names do not say so. */
     public static void mark(Collection<String> names) {
         names.forEach(RULE::mark);
+    }
+
+    /** Masks the first group of every match with asterisks, for secrets that are too many to know. Idempotent. */
+    public static void hideMatches(Pattern place) {
+        PLACES.put(place.pattern(), place);
+    }
+
+    private static String blankPlaces(String text) {
+        String blanked = text;
+        for (Pattern place : PLACES.values()) {
+            blanked = place.matcher(blanked).replaceAll(match -> {
+                int start = match.start(1) - match.start();
+                int end = match.end(1) - match.start();
+                return Matcher.quoteReplacement(new StringBuilder(match.group())
+                        .replace(start, end, "*".repeat(end - start))
+                        .toString());
+            });
+        }
+        return blanked;
     }
 
     /** Returns the value of a setting with a reference in place of each secret, and remembers those. Idempotent. */
@@ -189,12 +212,12 @@ public final class Secrets {
 
     /** Returns whether there is anything to mask. */
     public static boolean exist() {
-        return !known.isEmpty();
+        return !known.isEmpty() || !PLACES.isEmpty();
     }
 
     /** Returns a text with a reference in place of each echo of a secret. Texts that differ remain different. */
     public static String mask(String text) {
-        String masked = text;
+        String masked = blankPlaces(text);
         for (Secret secret : known) {
             masked = secret.echo().replaceIn(masked, echo -> reference(secret.variable()));
         }
@@ -203,7 +226,7 @@ public final class Secrets {
 
     /** Returns a text of the same length, with asterisks in place of each echo of a secret. */
     public static String blank(String text) {
-        String blanked = text;
+        String blanked = blankPlaces(text);
         for (Secret secret : known) {
             blanked = secret.echo().replaceIn(blanked, echo -> "*".repeat(echo.length()));
         }

@@ -9,9 +9,13 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 
 /** A cluster snapshot stored in a temporary file of the harness. Immutable. */
 public final class SnapshotFile implements SnapshotControl.SavedSnapshot {
+    private static final long MIN_BYTES_PER_SECOND = 2 << 20;
+
     private final long revision;
     private final Path path;
 
@@ -45,6 +49,12 @@ public final class SnapshotFile implements SnapshotControl.SavedSnapshot {
         } catch (IOException e) {
             throw new FaultException("cannot save a snapshot (" + e + "); free up space in the temporary directory", e);
         }
+    }
+
+    /** Returns how long a tool may take that reads these files, and writes them to a node's disk. */
+    public static Duration toolTimeout(List<Path> files) {
+        long bytes = files.stream().mapToLong(file -> file.toFile().length()).sum();
+        return Duration.ofSeconds(20 + bytes / MIN_BYTES_PER_SECOND);
     }
 
     /** Returns the unique file name, which is also the name of the directory that the snapshot is staged in. */

@@ -6,6 +6,7 @@ import io.schism.api.environment.provider.EnvironmentRequest.Compose;
 import io.schism.api.environment.provider.EnvironmentRequest.Containers;
 import io.schism.api.spi.environment.EnvironmentProvider;
 import io.schism.api.spi.environment.Placement;
+import io.schism.api.spi.system.UserData;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;
@@ -365,10 +366,29 @@ public final class RunConfiguration {
     /** Creates the system under test. {@code changesVersions} says whether a fault upgrades or downgrades nodes. */
     public Database createSystem(boolean changesVersions, Consumer<String> progress) {
         SystemOptions options = systemOptions(changesVersions, progress);
+        options.data().ifPresent(backup -> requireRoomForBackup());
         if (placement() == Placement.ENDPOINTS) {
             return ExternalCluster.attach(this, options);
         }
-        return containers().definedByUser() ? system().createForCompose(options) : system().create(options);
+        Database created = containers().definedByUser() ? system().createForCompose(options) : system().create(options);
+        if (options.data().isPresent() && !UserData.isIn(created)) {
+            throw new UsageException("--system " + system().name() + " cannot start from a backup; omit --data");
+        }
+        return created;
+    }
+
+    private void requireRoomForBackup() {
+        if (!placement().onThisMachine() || containers().definedByUser()) {
+            throw new UsageException("--data needs nodes that Schism creates on this machine; use --env local,"
+                    + " --env docker or --from, or restore the backup into your cluster and omit --data");
+        }
+        if (keepData()) {
+            throw new UsageException(
+                    "--keep-data would put the secrets of --data into the run directory; omit one of them");
+        }
+        if (get(TestKey.PRELOAD) > 0) {
+            throw new UsageException("--preload and --data both fill the cluster; omit one of them");
+        }
     }
 
     /** Returns the options for creating the system under test. */

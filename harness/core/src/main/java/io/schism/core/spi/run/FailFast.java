@@ -2,6 +2,7 @@ package io.schism.core.spi.run;
 
 import io.schism.api.environment.Environment;
 import io.schism.api.spi.event.EventStream;
+import io.schism.api.spi.system.UserData;
 import io.schism.base.spi.text.Formats;
 import io.schism.base.spi.thread.DaemonThread;
 import io.schism.checkers.CheckResult;
@@ -53,7 +54,7 @@ final class FailFast {
     FailFast(RunContext run) {
         this.interactive = run.planning().interactive();
         this.enabled = run.configuration().get(TestKey.FAIL_FAST);
-        this.keepsData = run.configuration().test().find(TestKey.KEEP_DATA).orElse(true);
+        this.keepsData = run.configuration().test().find(TestKey.KEEP_DATA).orElse(!UserData.isIn(run.system()));
         this.timeLimit = run.configuration().timeLimit();
         this.progress = run.progress();
         this.progressLog = run.progressLog();

@@ -6,6 +6,7 @@ import com.github.dockerjava.api.exception.DockerClientException;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.HostConfig;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.admin.SnapshotFile;
 import io.schism.docker.internal.owned.OwnedResources;
 import io.schism.nemesis.FaultException;
 import java.nio.file.Path;
@@ -17,7 +18,6 @@ import java.util.function.Supplier;
 
 /** Runs programs to completion, each in a temporary container without a network. Thread-safe. */
 final class OneShotContainers {
-    private static final int TIMEOUT_SECONDS = 20;
 
     private final DockerClient client;
     private final String run;
@@ -61,7 +61,7 @@ final class OneShotContainers {
             client.startContainerCmd(container).exec();
             int status = client.waitContainerCmd(container)
                     .exec(new WaitContainerResultCallback())
-                    .awaitStatusCode(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                    .awaitStatusCode(SnapshotFile.toolTimeout(files).toSeconds(), TimeUnit.SECONDS);
             String output = ContainerLogs.all(client, container);
             if (status != 0) {
                 throw new FaultException(description + " failed with exit code " + status + ": "

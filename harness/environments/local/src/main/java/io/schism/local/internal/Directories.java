@@ -1,6 +1,7 @@
 package io.schism.local.internal;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.file.ScratchFiles;
 import io.schism.base.spi.file.Owned;
 import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.nemesis.control.Node;
@@ -150,6 +151,9 @@ final class Directories {
         }
         inventory.delete();
         Owned.deleteIfEmpty(layout.dataDirectory());
+        if (layout.scratch().isPresent()) {
+            ScratchFiles.remove(layout.scratch().get());
+        }
     }
 
     /** Returns the last lines of a file, reading at most 64 KiB. Returns an empty string if the file is missing. */

@@ -6,6 +6,7 @@ import io.schism.api.environment.provider.EnvironmentRequest;
 import io.schism.api.spi.admin.ImpairmentProbe;
 import io.schism.api.spi.environment.EnvironmentProvider;
 import io.schism.api.spi.environment.Placement;
+import io.schism.api.spi.system.UserData;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.api.system.DataLayout;
 import io.schism.api.system.NodeRequirements;
@@ -17,6 +18,7 @@ import io.schism.results.spi.store.OwnedRun;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -38,8 +40,13 @@ public final class LocalProvider implements EnvironmentProvider, ImpairmentProbe
         LocalLayout layout = LocalLayout.of(request.nodes(), request.directory())
                 .withPeerPorts(requirements.tcpPeerPorts())
                 .withUdpPeers(requirements.peersUseUdp());
-        Optional<NodeDisks> disks =
-                request.disks() ? Optional.of(NodeDisks.create(layout.nodes(), request.directory())) : Optional.empty();
+        if (UserData.isIn(request.database())) {
+            layout = layout.withPrivateData(String.valueOf(request.directory().getFileName()));
+        }
+        Path home = Objects.requireNonNull(layout.dataDirectory().getParent());
+        Optional<NodeDisks> disks = request.disks()
+                ? Optional.of(NodeDisks.create(layout.nodes(), home, layout.nodesDirectory()))
+                : Optional.empty();
         // Knowing the kinds of data files now rejects a fault that would corrupt another kind before the run.
         disks.ifPresent(all -> all.files(DataLayout.of(request.database())));
         return LocalEnvironment.create(

@@ -3,6 +3,7 @@ package io.schism.local.internal;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.environment.Provisioning;
+import io.schism.api.spi.admin.SnapshotFile;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.base.spi.process.JvmOptions;
 import io.schism.base.spi.process.Shell;
@@ -13,7 +14,6 @@ import io.schism.nemesis.control.ProcessControl.State;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
@@ -23,7 +23,6 @@ import java.util.function.Function;
 
 /** Adds and removes local nodes, and modifies the data of stopped nodes. Thread-safe. */
 final class LocalProvisioning implements Provisioning {
-    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(20);
 
     private final NodeConfigAllocator siteAllocator;
     private final Directories directories;
@@ -81,7 +80,7 @@ final class LocalProvisioning implements Provisioning {
         Shell.withoutProxies(builder.environment());
         JvmOptions.withoutInherited(builder);
         try {
-            Subprocess.Result result = Subprocess.run(COMMAND_TIMEOUT, builder);
+            Subprocess.Result result = Subprocess.run(SnapshotFile.toolTimeout(List.of(file)), builder);
             String text = result.output().strip();
             if (result.exitCode() != 0) {
                 throw new FaultException(String.join(" ", arguments) + " failed with status " + result.exitCode() + ": "

@@ -68,6 +68,9 @@ final class EtcdClients {
     private static final ExemptionRule NEEDS_ROOT =
             new ExemptionRule("needs-root", "the run keeps to one prefix, and this needs a user with etcd's root role");
 
+    private static final ExemptionRule ONE_PREFIX =
+            new ExemptionRule("one-prefix", "the cluster has other data, so the clients keep to one prefix");
+
     private final Settings settings;
 
     /** The oldest version that any member may run during this run. */
@@ -166,7 +169,11 @@ final class EtcdClients {
         Duration deadline = context.timeout();
         Optional<Sandbox> confined = sandbox.filter(any -> context.workload().isPresent());
         if (confined.isPresent()) {
-            return ExternalEtcd.sharedSession(channel(address, deadline, confined.get()), settings, checkedIssues);
+            return ExternalEtcd.sharedSession(
+                    channel(address, deadline, confined.get()),
+                    settings,
+                    checkedIssues,
+                    capabilities().contains(StreamingStore.class));
         }
         PinnedChannel channel = channel(address, deadline);
         boolean serializable = settings.get(EtcdSettings.READ) == Read.SERIALIZABLE;
@@ -199,7 +206,11 @@ final class EtcdClients {
 
     Set<Feature> storeFeatures() {
         if (sandbox.isPresent() || confined()) {
-            return ExternalEtcd.sharedFeatures(checkedIssues);
+            Set<Feature> shared = ExternalEtcd.sharedFeatures(checkedIssues);
+            if (confined()) {
+                shared.remove(Feature.COMPACTION);
+            }
+            return shared;
         }
         Set<Feature> features = EnumSet.allOf(Feature.class);
         for (EtcdIssue issue : EtcdIssue.values()) {
@@ -216,7 +227,7 @@ final class EtcdClients {
             return Set.of(KeyValue.class, Transactions.class);
         }
         Set<Class<?>> abilities = new HashSet<>(EtcdStore.CAPABILITIES);
-        if (oldest.atLeast(3, 7) && sandbox.isEmpty() && !confined()) {
+        if (oldest.atLeast(3, 7) && !confined()) {
             abilities.add(StreamingStore.class);
         }
         if (confined()) {
@@ -239,6 +250,10 @@ final class EtcdClients {
         }
         List<Guarantee> notTested = new ArrayList<>(OptionalApi.notTested(missing));
         notTested.addAll(EtcdIssue.avoided(context.workload().orElse(""), checkedIssues));
+        if (sandbox.isPresent() && context.workload().equals(Optional.of("store"))) {
+            Stream.of("open-ranges", "binary-keys", "large-values", "lease-lists", "slow-watches", "invalid-requests")
+                    .forEach(id -> notTested.add(Guarantee.skipped(id, ONE_PREFIX)));
+        }
         if (confined()) {
             Stream.of("replica-comparison", "compaction")
                     .forEach(id -> notTested.add(Guarantee.skipped(id, NEEDS_ROOT)));
@@ -249,21 +264,25 @@ final class EtcdClients {
         return notTested;
     }
 
-    /** Checkers expect a new store, but earlier tests of a class may have written to its cluster. */
+    /** Keeps a workload away from the data that a cluster has started with. Call this before {@link #probe}. */
+    void avoidBackup(ClientContext context) {
+        confineIfUsed(
+                context.workload().orElse(""),
+                operator(context.environment()).send(context.node(), context.timeout(), EtcdMembers::revision));
+    }
+
+    /** Checkers expect a new store, but a backup or earlier tests of a class may have filled the cluster. */
     private void confineIfUsed(String workload, long revision) {
         if ((revision == 1 && !confined()) || workload.equals("none")) {
             return;
         }
-        if (jetcd.isPresent() || !ExternalEtcd.WORKLOADS.contains(workload)) {
-            throw new EnvironmentException("the cluster is at revision " + revision + ", but this client and workload"
-                    + " need an empty one; start a new cluster, or use Schism's client with one of "
-                    + String.join(", ", ExternalEtcd.WORKLOADS));
+        if (jetcd.isPresent()) {
+            throw new EnvironmentException("the cluster is at revision " + revision
+                    + ", but this client needs an empty one; start a new cluster, or use Schism's client");
         }
         long offset = EtcdStore.REPLAYED_WORKLOADS.contains(workload) ? revision - 1 : 0;
-        sandbox = Optional.of(new Sandbox(
-                user.flatMap(UserAccess::prefix).orElse("/schism/") + UUID.randomUUID() + "/",
-                offset,
-                Double.POSITIVE_INFINITY));
+        sandbox = Optional.of(Sandbox.ofOwnCluster(
+                user.flatMap(UserAccess::prefix).orElse("/schism/") + UUID.randomUUID() + "/", offset));
     }
 
     /** Returns the parts to probe. etcd itself answers progress requests, so only a proxy's silence excuses them. */

@@ -28,6 +28,7 @@ import io.schism.base.spi.process.SearchPath;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.UsageException;
 import io.schism.etcd.internal.admin.EtcdUpgradePath;
+import io.schism.etcd.internal.backup.EtcdBackup;
 import io.schism.etcd.internal.bugs.EtcdMatchers;
 import io.schism.etcd.internal.bugs.LeaseExpiryCause;
 import io.schism.etcd.internal.bugs.SerializableReads;
@@ -237,7 +238,8 @@ public final class EtcdProvider
             throw new UsageException("the setting proxy=grpc runs etcd on this machine, so it cannot use the image "
                     + release.image().get() + "; select a local binary with --binary");
         }
-        return new EtcdSystem(release, settings, options.versionsChange());
+        return new EtcdSystem(
+                release, settings, options.versionsChange(), Optional.empty(), EtcdBackup.of(options, settings));
     }
 
     @Override

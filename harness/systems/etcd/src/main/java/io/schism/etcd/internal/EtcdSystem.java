@@ -17,6 +17,7 @@ import io.schism.api.spi.system.Settings;
 import io.schism.api.spi.system.Snapshots;
 import io.schism.api.spi.system.StoreFeatures;
 import io.schism.api.spi.system.Upgrades;
+import io.schism.api.spi.system.UserData;
 import io.schism.api.spi.tap.PeerTls;
 import io.schism.api.system.Administration;
 import io.schism.api.system.ClientContext;
@@ -41,6 +42,7 @@ import io.schism.etcd.internal.admin.EtcdRetuning;
 import io.schism.etcd.internal.admin.EtcdRoster;
 import io.schism.etcd.internal.admin.EtcdSnapshots;
 import io.schism.etcd.internal.admin.EtcdUpgrades;
+import io.schism.etcd.internal.backup.EtcdBackup;
 import io.schism.etcd.internal.operator.AdminSequence;
 import io.schism.etcd.internal.operator.EtcdOperator;
 import io.schism.etcd.internal.operator.OperatorCheck;
@@ -61,7 +63,6 @@ import io.schism.nemesis.control.MembershipControl;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessExit;
 import io.schism.nemesis.control.SettingsControl;
-import io.schism.nemesis.control.SnapshotControl;
 import io.schism.nemesis.control.UpgradeControl;
 import io.schism.nemesis.family.Controls;
 import io.schism.results.RoleChange.Role;
@@ -107,6 +108,7 @@ public final class EtcdSystem
                 AdminRequests,
                 Snapshots,
                 Upgrades,
+                UserData,
                 FaultControls,
                 RunExtension,
                 PeerTls,
@@ -124,6 +126,7 @@ public final class EtcdSystem
 
     private final Optional<EtcdCertificates> certificates;
     private final Optional<EtcdAuth> auth;
+    private final Optional<EtcdBackup> backup;
     private final EtcdRoster roster;
     private final EtcdClients clients;
     /** The newest version that any member may run during this run. */
@@ -151,10 +154,16 @@ public final class EtcdSystem
      * and the upgrade target.
      */
     EtcdSystem(EtcdRelease release, Settings settings, boolean versionsChange) {
-        this(release, settings, versionsChange, Optional.empty());
+        this(release, settings, versionsChange, Optional.empty(), Optional.empty());
     }
 
-    private EtcdSystem(EtcdRelease release, Settings settings, boolean versionsChange, Optional<UserAccess> user) {
+    EtcdSystem(
+            EtcdRelease release,
+            Settings settings,
+            boolean versionsChange,
+            Optional<UserAccess> user,
+            Optional<EtcdBackup> backup) {
+        this.backup = backup;
         this.configuredByUser = user.isPresent();
         this.release = release;
         this.settings = settings;
@@ -180,7 +189,7 @@ public final class EtcdSystem
 
     /** Creates a system whose members' flags Schism does not choose, so that its description claims none. */
     static EtcdSystem configuredByUser(EtcdRelease release, Settings settings, UserAccess user) {
-        return new EtcdSystem(release, settings, false, Optional.of(user));
+        return new EtcdSystem(release, settings, false, Optional.of(user), Optional.empty());
     }
 
     @Override
@@ -202,6 +211,7 @@ public final class EtcdSystem
         description.putAll(settings.all());
         description.put(EtcdSettings.UNSAFE_NO_FSYNC.name(), raftSkipsSyncs() ? "on" : "off");
         description.remove(EtcdSettings.PREFIX.name());
+        backup.ifPresent(data -> description.putAll(data.description()));
         clients.jetcd().ifPresent(client -> description.put("jetcd", client.version()));
         description.put("pre-vote", EtcdFlags.preVote(release.version(), settings) ? "on" : "off");
         if (configuredByUser) {
@@ -248,6 +258,13 @@ public final class EtcdSystem
         logs = runDirectory.resolve("nodes");
         certificates.ifPresent(certs -> certs.writeTo(runDirectory.resolve("tls")));
         auth.ifPresent(users -> users.writeTo(runDirectory.resolve("auth")));
+        backup.ifPresent(data -> data.restore(
+                environment, snapshots(environment), release.version(), EtcdFlags.ofSettings(newest, settings)));
+    }
+
+    @Override
+    public boolean startsFromBackup() {
+        return backup.isPresent();
     }
 
     /**
@@ -437,7 +454,7 @@ public final class EtcdSystem
     }
 
     @Override
-    public SnapshotControl snapshots(Environment environment) {
+    public EtcdSnapshots snapshots(Environment environment) {
         return new EtcdSnapshots(
                 clients.operator(environment),
                 roster,
@@ -462,6 +479,7 @@ public final class EtcdSystem
 
     @Override
     public List<Guarantee> probe(ClientContext context) {
+        backup.ifPresent(any -> clients.avoidBackup(context));
         return clients.probe(context);
     }
 

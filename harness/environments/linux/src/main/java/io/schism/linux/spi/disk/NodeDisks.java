@@ -86,6 +86,11 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
      * @param run the run directory; data is stored in {@code data/}
      */
     public static NodeDisks create(List<Node> nodes, Path run) {
+        return create(nodes, run, run.resolve("nodes"));
+    }
+
+    /** Like {@link #create(List, Path)}, with the server's log in another directory. */
+    public static NodeDisks create(List<Node> nodes, Path run, Path logs) {
         Map<Node, Path> backingDirectories = new LinkedHashMap<>();
         try {
             for (Node node : nodes) {
@@ -97,7 +102,7 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
         Optional<String> mountProblem = mountProblem();
         if (mountProblem.isEmpty()) {
             try {
-                return start(nodes, run, Optional.of(ScratchFiles.directory("disks")), Optional.empty());
+                return start(nodes, run, logs, Optional.of(ScratchFiles.directory("disks")), Optional.empty());
             } catch (FaultException | IOException e) {
                 mountProblem = Optional.of(
                         "cannot mount a disk (" + e.getMessage()
@@ -130,15 +135,14 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
      * @param sockets the directory through which the mounter and the {@link KillWatcher} reach the disks' server
      */
     public static NodeDisks handedOver(Path run, Path sockets) throws IOException {
-        return start(List.of(), run, Optional.empty(), Optional.of(sockets));
+        return start(List.of(), run, run.resolve("nodes"), Optional.empty(), Optional.of(sockets));
     }
 
-    private static NodeDisks start(List<Node> nodes, Path run, Optional<Path> scratch, Optional<Path> sockets)
-            throws IOException {
+    private static NodeDisks start(
+            List<Node> nodes, Path run, Path logs, Optional<Path> scratch, Optional<Path> sockets) throws IOException {
         DiskProcess process;
         try {
-            process = new DiskProcess(
-                    sockets, Files.createDirectories(run.resolve("nodes")).resolve("disks.log"));
+            process = new DiskProcess(sockets, Files.createDirectories(logs).resolve("disks.log"));
         } catch (FaultException | IOException e) {
             scratch.ifPresent(ScratchFiles::removeQuietly);
             throw e;

@@ -12,6 +12,7 @@ import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.SnapshotControl;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,8 +95,29 @@ public final class EtcdSnapshots implements SnapshotControl {
     @Override
     public void stage(SavedSnapshot saved, Node node, long revisionBump) {
         SnapshotFile file = (SnapshotFile) saved;
+        stage(
+                file.path(),
+                node,
+                file.name(),
+                revisionBump > 0 ? List.of("--bump-revision=" + revisionBump, "--mark-compacted") : List.of());
+    }
+
+    /**
+     * Makes a database without a checksum the data of a node that has never started.
+     *
+     * @throws FaultException if the restore fails
+     */
+    public void seed(Path database, Node node) {
+        stage(database, node, "backup", List.of("--skip-hash-check"));
+        if (!provisioning().replaceData(node, "backup")) {
+            throw new FaultException("the restore wrote no data for " + node);
+        }
+    }
+
+    /** Restores a file into a subdirectory of the node's data directory. */
+    private void stage(Path file, Node node, String directory, List<String> flags) {
         NodeConfig site = operator.site(node);
-        var unused = provisioning().run(node, file.path(), snapshot -> {
+        var unused = provisioning().run(node, file, snapshot -> {
             List<String> command = new ArrayList<>(List.of(
                     roster.release(node).restoreTool().orElseThrow(),
                     "snapshot",
@@ -105,10 +127,8 @@ public final class EtcdSnapshots implements SnapshotControl {
                     "--initial-cluster=" + initialCluster,
                     "--initial-cluster-token=" + EtcdFlags.TOKEN,
                     "--initial-advertise-peer-urls=" + peerUrl.apply(site),
-                    "--data-dir=" + site.dataDirectory() + "/" + file.name()));
-            if (revisionBump > 0) {
-                command.addAll(List.of("--bump-revision=" + revisionBump, "--mark-compacted"));
-            }
+                    "--data-dir=" + site.dataDirectory() + "/" + directory));
+            command.addAll(flags);
             return command;
         });
     }

@@ -29,6 +29,7 @@ import io.schism.checkers.history.HistoryArchive;
 import io.schism.etcd.spi.client.EtcdLeases;
 import io.schism.etcd.spi.client.EtcdStore;
 import io.schism.etcd.spi.client.OptionalApi;
+import io.schism.etcd.spi.client.RangeStream;
 import io.schism.etcd.spi.server.EtcdVersion;
 import io.schism.etcd.spi.settings.EtcdIssue;
 import io.schism.etcd.spi.settings.EtcdSettings;
@@ -275,16 +276,23 @@ public final class ExternalEtcd implements Database, Leadership, RoleQuery, Life
     @Override
     public Session connect(ClientContext context) {
         used = true;
-        return sharedSession(cluster.open(context.address(), context.timeout(), sandbox), settings, checkedIssues);
+        return sharedSession(
+                cluster.open(context.address(), context.timeout(), sandbox), settings, checkedIssues, false);
     }
 
-    /** Returns a session on a channel that passes through a {@link Sandbox}. */
-    public static Session sharedSession(PinnedChannel channel, Settings settings, Set<EtcdIssue> checkedIssues) {
+    /** Returns a session on a channel that passes through a {@link Sandbox}, which may let it stream ranges. */
+    public static Session sharedSession(
+            PinnedChannel channel, Settings settings, Set<EtcdIssue> checkedIssues, boolean streamsRanges) {
         EtcdLeases leases = new EtcdLeases(channel);
         EtcdStore store =
                 new EtcdStore(channel, leases, settings.get(EtcdSettings.READ) == Read.SERIALIZABLE, checkedIssues);
         RevisionedKeyValue keys = new RevisionedKeyValue(store);
-        return new CompositeSession(channel::close, keys, new Locks(keys), new SharedHistory(store), store, leases);
+        List<Object> abilities =
+                new ArrayList<>(List.of(keys, new Locks(keys), new SharedHistory(store), store, leases));
+        if (streamsRanges) {
+            abilities.add(new RangeStream(channel, store));
+        }
+        return new CompositeSession(channel::close, abilities.toArray());
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.util.function.BiFunction;
 import shaded.schism.com.google.protobuf.ByteString;
 import shaded.schism.com.google.protobuf.Descriptors.FieldDescriptor;
 import shaded.schism.com.google.protobuf.Message;
+import shaded.schism.io.etcd.jetcd.api.KeyValue;
 import shaded.schism.io.etcd.jetcd.api.LeaseGrantRequest;
 import shaded.schism.io.etcd.jetcd.api.RangeRequest;
 import shaded.schism.io.etcd.jetcd.api.RequestOp;
@@ -32,8 +33,10 @@ import shaded.schism.io.grpc.MethodDescriptor;
  * can bypass it. Thread-safe.
  *
  * <ul>
- *   <li>Only the {@link #METHODS} pass. Compaction, maintenance, membership and user management do not.
- *   <li>Every key, range and lock name gets the prefix, and responses lose it.
+ *   <li>Only the {@link #METHODS} pass. Maintenance, membership and user management do not, and compaction only
+ *       in a cluster that the run {@linkplain #ofOwnCluster owns}.
+ *   <li>Every key, range and lock name gets the prefix, and responses lose it. If a broken server returns
+ *       another key, clients get neither that key nor its value.
  *   <li>Requests can name only leases that were granted through this sandbox.
  *   <li>Requests wait when they exceed the rate.
  *   <li>Revisions can be shifted, so that the part looks like a new store in which foreign writes changed nothing.
@@ -56,6 +59,11 @@ public final class Sandbox implements ClientInterceptor {
             "v3electionpb.Election/Campaign",
             "v3electionpb.Election/Resign");
 
+    private static final Set<String> OWN_METHODS = Set.of("etcdserverpb.KV/Compact", "etcdserverpb.KV/RangeStream");
+
+    /** What clients get in place of a key outside the prefix. */
+    private static final ByteString FOREIGN_KEY = Bytes.of("(a key outside the run's prefix)");
+
     /** The {@code range_end} that means "to the end of the keyspace". */
     private static final ByteString UNBOUNDED = ByteString.copyFrom(new byte[] {0});
 
@@ -69,6 +77,7 @@ public final class Sandbox implements ClientInterceptor {
     private final ByteString prefixEnd;
     private final long revisionOffset;
     private final long intervalNanos;
+    private final boolean ownCluster;
     private final SecureRandom random = new SecureRandom();
     /** When a request last named each lease, as {@link System#nanoTime}. */
     private final Map<Long, Long> leases = new ConcurrentHashMap<>();
@@ -83,6 +92,16 @@ public final class Sandbox implements ClientInterceptor {
      * @param requestsPerSecond the limit for all channels together
      */
     public Sandbox(String prefix, long revisionOffset, double requestsPerSecond) {
+        this(prefix, revisionOffset, requestsPerSecond, false);
+    }
+
+    /** Creates a sandbox without a rate limit, which only hides the data of a cluster that nobody else uses. */
+    public static Sandbox ofOwnCluster(String prefix, long revisionOffset) {
+        return new Sandbox(prefix, revisionOffset, Double.POSITIVE_INFINITY, true);
+    }
+
+    private Sandbox(String prefix, long revisionOffset, double requestsPerSecond, boolean ownCluster) {
+        this.ownCluster = ownCluster;
         this.prefix = Bytes.of(prefix);
         this.prefixEnd = Bytes.prefixEnd(prefix);
         this.revisionOffset = revisionOffset;
@@ -101,8 +120,9 @@ public final class Sandbox implements ClientInterceptor {
 
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-        if (!METHODS.contains(method.getFullMethodName())) {
-            throw refused(method.getFullMethodName());
+        String name = method.getFullMethodName();
+        if (!METHODS.contains(name) && !(ownCluster && OWN_METHODS.contains(name))) {
+            throw refused(name);
         }
         return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
             @Override
@@ -173,7 +193,8 @@ public final class Sandbox implements ClientInterceptor {
                 throw refused("lease " + lease + ", which this run did not grant,");
             }
         }
-        if (value instanceof RangeRequest range
+        if (!ownCluster
+                && value instanceof RangeRequest range
                 && range.getRevision() > 0
                 && field.getContainingType().equals(RequestOp.getDescriptor())) {
             // If the revision has just been compacted, members before 3.7 can diverge (etcd #18667).
@@ -189,8 +210,11 @@ public final class Sandbox implements ClientInterceptor {
     }
 
     private Object responseField(FieldDescriptor field, Object value) {
-        if (value instanceof ByteString bytes && !field.getName().equals("value") && bytes.startsWith(prefix)) {
-            return bytes.substring(prefix.size());
+        if (value instanceof ByteString bytes && !field.getName().equals("value") && !bytes.isEmpty()) {
+            return bytes.startsWith(prefix) ? bytes.substring(prefix.size()) : FOREIGN_KEY;
+        }
+        if (value instanceof KeyValue pair && pair.getKey().equals(FOREIGN_KEY)) {
+            return pair.toBuilder().clearValue().build();
         }
         if (value instanceof Long number && number > 0 && isRevision(field)) {
             // Before the run, this part of the store was as empty as at revision 1.

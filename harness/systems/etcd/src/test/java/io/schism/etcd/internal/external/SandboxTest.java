@@ -62,6 +62,14 @@ class SandboxTest {
     }
 
     @Test
+    void hidesAForeignKeyThatABrokenServerReturns() {
+        KeyValue foreign = sandbox.toClient(response("secret", 1007)).getKvs(0);
+
+        assertThat(foreign.getKey().toStringUtf8()).isEqualTo("(a key outside the run's prefix)");
+        assertThat(foreign.getValue()).isEmpty();
+    }
+
+    @Test
     void acceptsOnlyItsOwnLeases() {
         long own = sandbox.toCluster(LeaseGrantRequest.newBuilder().setTTL(5).build())
                 .getID();

@@ -1,0 +1,228 @@
+package io.schism.cli;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.etcd.internal.NeedsEtcd;
+import io.schism.etcd.internal.release.EtcdReleases;
+import io.schism.nemesis.Polling;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Starts clusters from a backup whose keys, values and user have a marker, and looks for that in all output. */
+@Timeout(300)
+class BackupIT {
+    private static final String MARKER = UUID.randomUUID().toString().replace("-", "z");
+
+    @TempDir
+    static Path source;
+
+    private static Path backup;
+
+    @TempDir
+    Path directory;
+
+    /** Saves a compacted store at revision 11, with authentication, expiring leases and the workloads' own keys. */
+    @BeforeAll
+    static void saveBackup() throws Exception {
+        NeedsEtcd.version("3.7");
+        Path etcd = Path.of(EtcdReleases.ofThisMachine().program("3.7"));
+        String clients = freeUrl();
+        String peers = freeUrl();
+        Process member = new ProcessBuilder(
+                        etcd.toString(),
+                        "--data-dir=" + source.resolve("data"),
+                        "--listen-client-urls=" + clients,
+                        "--advertise-client-urls=" + clients,
+                        "--listen-peer-urls=" + peers,
+                        "--initial-advertise-peer-urls=" + peers,
+                        "--initial-cluster=default=" + peers)
+                .redirectErrorStream(true)
+                .redirectOutput(source.resolve("log").toFile())
+                .start();
+        backup = source.resolve("backup.db");
+        try {
+            String script = """
+                    set -e
+                    etcdctl() { "$BIN/etcdctl" --endpoints "$URL" --command-timeout 30s --dial-timeout 30s "$@"; }
+                    for key in "/registry/secrets/$M" "$M" k00 k01 /registry/k00 health probe; do etcdctl put "$key" "$M"; done
+                    for ttl in 7 8 600; do etcdctl put "$M$ttl" "$M" --lease "$(etcdctl lease grant $ttl | cut -d' ' -f2)"; done
+                    etcdctl compact 11
+                    etcdctl user add "root:$M"; etcdctl user add "$M:x"; etcdctl auth enable
+                    etcdctl --user "root:$M" snapshot save "$FILE"
+                    """;
+            ProcessBuilder fill = new ProcessBuilder("sh", "-c", script);
+            fill.environment()
+                    .putAll(Map.of("BIN", "" + etcd.getParent(), "URL", clients, "M", MARKER, "FILE", "" + backup));
+            ForkedJvm.Result filled = ForkedJvm.Result.of(fill);
+            assertThat(filled.exit()).as(filled.output()).isZero();
+        } finally {
+            member.destroyForcibly().waitFor();
+        }
+        assertThat(leaks(Files.readAllBytes(backup))).isTrue();
+    }
+
+    private static String freeUrl() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0)) {
+            return "http://127.0.0.1:" + socket.getLocalPort();
+        }
+    }
+
+    @Test
+    void isValidWhileForeignLeasesExpireAndLeavesTheBackupAsItWas() throws Exception {
+        byte[] before = Files.readAllBytes(backup);
+
+        ForkedJvm.Result run = run(backup, "--workload kubernetes --faults kill --time-limit 12s --set auth=on");
+
+        assertThat(run.exit()).as(run.output()).isZero();
+        assertThat(run.output()).containsPattern("backup.db at revision 1[1-3], .*without its users");
+        assertThat(backup).hasBinaryContent(before);
+        assertNothingLeaked(run.output());
+        assertThat(files(directory.resolve("tmp"))).noneMatch(file -> file.endsWith("db"));
+    }
+
+    @Test
+    void findsAStaleReadAndKeepsNoData() throws Exception {
+        Path gzipped = directory.resolve("backup.db.gz");
+        try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(gzipped))) {
+            Files.copy(backup, out);
+        }
+
+        ForkedJvm.Result run = run(
+                gzipped,
+                "--workload store --faults partition,kill --set read=serializable --fail-fast --time-limit 60s");
+
+        assertThat(run.exit()).as(run.output()).isEqualTo(1);
+        assertNothingLeaked(run.output());
+    }
+
+    @Test
+    void leavesTheDataOfAKilledRunOutsideItsDirectory() throws Exception {
+        Path console = directory.resolve("console");
+        Process schism = command(backup, "--faults kill --time-limit 60s")
+                .redirectErrorStream(true)
+                .redirectOutput(console.toFile())
+                .start();
+        try {
+            Polling.until(
+                    done -> done,
+                    () -> !schism.isAlive() || read(console).contains("running "),
+                    Duration.ofMillis(100),
+                    Duration.ofMinutes(2));
+        } finally {
+            schism.destroyForcibly().waitFor();
+        }
+
+        assertThat(read(console)).contains("running ");
+        assertNothingLeaked(read(console));
+        assertThat(files(directory.resolve("tmp")))
+                .filteredOn(file -> file.endsWith("member/snap/db"))
+                .hasSize(3)
+                .allMatch(file -> read(file).contains("/registry/secrets/" + MARKER));
+    }
+
+    @Test
+    void refusesWhatCannotWorkInOneLine() throws Exception {
+        byte[] whole = Files.readAllBytes(backup);
+        byte[] flipped = whole.clone();
+        flipped[flipped.length / 2] ^= 1;
+
+        assertRefused(write(MARKER.repeat(500).getBytes(ISO_8859_1)), "", "is not an etcd snapshot");
+        assertRefused(write(Arrays.copyOf(whole, 12_000)), "", "is truncated");
+        assertRefused(write(flipped), "", "does not match its checksum");
+        assertRefused(backup, "--set etcd.quota-backend-bytes=8192", "add --set etcd.quota-backend-bytes=");
+        assertRefused(backup, "--keep-data", "would put the secrets");
+    }
+
+    private Path write(byte[] content) throws IOException {
+        return Files.write(directory.resolve("other.db"), content);
+    }
+
+    private void assertRefused(Path data, String options, String cause) throws Exception {
+        ForkedJvm.Result run = run(data, ("--faults none " + options).strip());
+        assertThat(run.exit()).as(run.output()).isEqualTo(64);
+        assertThat(run.output().lines().filter(line -> line.startsWith("schism:")))
+                .singleElement()
+                .asString()
+                .contains(cause);
+        assertNothingLeaked(run.output());
+    }
+
+    private ForkedJvm.Result run(Path data, String options) throws Exception {
+        return ForkedJvm.Result.of(command(data, options));
+    }
+
+    private ProcessBuilder command(Path data, String options) throws IOException {
+        List<String> arguments = new ArrayList<>(
+                List.of(("test --system etcd --binary 3.7 --nodes 3 --rate 100 --seed 1 " + options).split(" ")));
+        arguments.addAll(
+                List.of("--data", "" + data, "--runs", "" + Files.createDirectories(directory.resolve("runs"))));
+        ProcessBuilder command = ForkedJvm.processBuilder(Map.of(), arguments.toArray(String[]::new));
+        command.command().add(1, "-Djava.io.tmpdir=" + Files.createDirectories(directory.resolve("tmp")));
+        return command;
+    }
+
+    private void assertNothingLeaked(String console) throws IOException {
+        assertThat(leaks(console.getBytes(ISO_8859_1))).as(console).isFalse();
+        for (Path file : files(directory.resolve("runs"))) {
+            assertThat(leaks(Files.readAllBytes(file))).as("%s", file).isFalse();
+        }
+    }
+
+    /** Looks for the marker as text, in hex and in each alignment of Base64, also inside gzip. */
+    private static boolean leaks(byte[] content) throws IOException {
+        String text = new String(content, ISO_8859_1);
+        List<String> forms = new ArrayList<>(List.of(MARKER, HexFormat.of().formatHex(MARKER.getBytes(ISO_8859_1))));
+        for (int skip = 0; skip < 3; skip++) {
+            forms.add(Base64.getEncoder()
+                    .encodeToString(MARKER.substring(skip, skip + 30).getBytes(ISO_8859_1)));
+        }
+        if (text.startsWith("\u001f\u008b")) {
+            ByteArrayOutputStream plain = new ByteArrayOutputStream();
+            try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(content))) {
+                in.transferTo(plain);
+            } catch (EOFException killed) {
+                // Search the part that was written.
+            }
+            return leaks(plain.toByteArray());
+        }
+        return forms.stream().anyMatch(text::contains);
+    }
+
+    private static List<Path> files(Path root) throws IOException {
+        try (Stream<Path> all = Files.walk(root)) {
+            return all.filter(Files::isRegularFile).toList();
+        }
+    }
+
+    private static String read(Path file) {
+        try {
+            return Files.readString(file, ISO_8859_1);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
