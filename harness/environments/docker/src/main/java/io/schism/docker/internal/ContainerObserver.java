@@ -100,12 +100,21 @@ final class ContainerObserver implements AutoCloseable {
                     Set.copyOf(opened),
                     Optional.ofNullable(identities.get(replica)),
                     DataFinder.NOTHING,
-                    identities.containsKey(replica)
-                            ? Optional.empty()
-                            : refusals.getOrDefault(replica, Map.of()).values().stream()
-                                    .findFirst()));
+                    identities.containsKey(replica) ? Optional.empty() : refusal(replica, sockets.listening())));
         });
         return seen;
+    }
+
+    /** Ignores other ports if an expected one is open: that may only lack a quorum, while the peer port refuses. */
+    private Optional<String> refusal(Replica replica, Set<Integer> listening) {
+        List<Integer> expected = clientPorts.apply(replica.service(), Set.of()).stream()
+                .filter(listening::contains)
+                .limit(1)
+                .toList();
+        return refusals.getOrDefault(replica, Map.of()).entrySet().stream()
+                .filter(refusal -> expected.isEmpty() || expected.contains(refusal.getKey()))
+                .map(Map.Entry::getValue)
+                .findFirst();
     }
 
     /** Makes the next look ask every server again, as its users may have changed. */
