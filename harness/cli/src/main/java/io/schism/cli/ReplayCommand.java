@@ -7,6 +7,7 @@ import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.TestOptions;
+import io.schism.core.spi.configuration.FromFile;
 import io.schism.core.spi.run.Replayer;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.results.spi.report.CommandLine;
@@ -94,7 +95,7 @@ final class ReplayCommand extends Subcommand {
         }
         Path path = source.orElseThrow(() ->
                 new UsageException("there is nothing to replay; give a file, a run or builtin:NAME, or use --list"));
-        TestSpec given = TestOptions.given(spec).without(TestKey.AGAINST);
+        TestSpec given = FromFile.resolveForReplay(TestOptions.given(spec).without(TestKey.AGAINST), plugins());
         Optional<String> binary = given.find(TestKey.BINARY);
         int times = repeat.orElse(against.isPresent() ? DEFAULT_COMPARISONS : 1);
         if (times < 1) {

@@ -93,6 +93,16 @@ public final class FromFile {
                         .toList());
     }
 
+    /**
+     * Replaces the key {@code from} among the options of a replay. The file then supplies the image and the settings,
+     * but not the size, which belongs to the recording.
+     */
+    public static TestSpec resolveForReplay(TestSpec given, Plugins plugins) {
+        TestSpec resolved = resolve(given, plugins, line -> {});
+        return resolved.only(key -> given.has(key)
+                || List.of(TestKey.IMAGE, TestKey.ENV, TestKey.SET).contains(key));
+    }
+
     private record Found(DatabaseProvider system, TimeoutModel model, Deployed deployed) {}
 
     /** Returns the first system whose configuration the file is. */

@@ -8,10 +8,12 @@ import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.TestOptions;
+import io.schism.core.spi.configuration.FromFile;
 import io.schism.core.spi.run.Replayer;
 import io.schism.nightly.internal.replay.Bisect;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
@@ -92,13 +94,21 @@ public final class BisectCommand extends Subcommand {
                 requireInvalidRun(real);
             }
             Replayer.Recording recording = Replayer.open(
-                    real,
-                    new Replayer.Options(
-                            plugins(), main.relaunchCommand(), TestOptions.given(spec), directory.resolve("runs")));
+                    real, new Replayer.Options(plugins(), main.relaunchCommand(), given(), directory.resolve("runs")));
             return new Bisect(plugins(), recording, directory, binaries, budget, out()::println);
         } catch (RunStoreException e) {
             throw new UsageException(e.getMessage() + "; specify the directory of an invalid run");
         }
+    }
+
+    private TestSpec given() {
+        TestSpec given = TestOptions.given(spec);
+        if (given.has(TestKey.COMPOSE) || given.has(TestKey.IMAGE)) {
+            throw new UsageException("--binaries selects the versions; omit --compose and --image");
+        }
+        // A binary takes the place of the image in the file of --from.
+        return FromFile.resolveForReplay(given.with(TestKey.BINARY, binaries.get(binaries.size() - 1)), plugins())
+                .without(TestKey.BINARY);
     }
 
     private static void requireInvalidRun(Path directory) {

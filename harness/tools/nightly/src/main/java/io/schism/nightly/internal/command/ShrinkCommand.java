@@ -9,6 +9,7 @@ import io.schism.cli.spi.console.HelpPosition;
 import io.schism.cli.spi.console.Interrupts;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.cli.spi.console.TestOptions;
+import io.schism.core.spi.configuration.FromFile;
 import io.schism.core.spi.options.Jobs;
 import io.schism.nightly.internal.process.MachineCapacity;
 import io.schism.nightly.internal.shrink.LockStepShrinker;
@@ -105,7 +106,7 @@ public final class ShrinkCommand extends Subcommand {
                     plugins(),
                     main.relaunchCommand(),
                     RunStore.open(directory),
-                    TestOptions.given(spec),
+                    FromFile.resolveForReplay(TestOptions.given(spec), plugins()),
                     limit,
                     out()::println);
         } catch (RunStoreException e) {

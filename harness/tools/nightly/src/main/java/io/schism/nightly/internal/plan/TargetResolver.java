@@ -102,7 +102,7 @@ public final class TargetResolver {
             check(matrix.plugins().system(entry.system()), entry, i, matrix.file(), probe);
             CampaignTarget target;
             try {
-                target = probe ? probedWithReference(entry) : unprobed(entry);
+                target = probe ? probedWithReference(i) : unprobed(entry);
             } catch (EnvironmentException | InputException e) {
                 throw matrix.file().invalid(i, TestKey.ENV, String.valueOf(e.getMessage()));
             }
@@ -133,7 +133,7 @@ public final class TargetResolver {
         entry.version().flatMap(Binaries.of(type)::unsupportedReason).ifPresent(reason -> {
             throw file.invalid(index, TestKey.BINARY, reason);
         });
-        if (!probe || entry.usesImages()) {
+        if (!probe || entry.usesImages() || entry.test().has(TestKey.FROM)) {
             return;
         }
         try {
@@ -192,11 +192,21 @@ public final class TargetResolver {
         return targets;
     }
 
+    private CampaignTarget probedWithReference(int index) {
+        Entry entry = matrix.targets().get(index);
+        if (!entry.test().has(TestKey.FROM)) {
+            return probedWithReference(entry.test(), () -> entry.test(), entry);
+        }
+        FromTarget file = new FromTarget(matrix, index);
+        return file.explored(probedWithReference(file.written(), () -> file.resolve(progress), entry), progress);
+    }
+
     /** Asks the reference first, because the answer can change the tested image and the settings. */
-    private CampaignTarget probedWithReference(Entry entry) {
-        Optional<BuildPair> pair = trusted ? BuildPair.of(matrix.plugins(), entry.test(), progress) : Optional.empty();
-        return pair.map(both -> probed(new Entry(both.test(), entry.weight())).with(both.builds()))
-                .orElseGet(() -> probed(entry));
+    private CampaignTarget probedWithReference(TestSpec written, Supplier<TestSpec> alone, Entry entry) {
+        Optional<BuildPair> pair = trusted ? BuildPair.of(matrix.plugins(), written, progress) : Optional.empty();
+        TestSpec test = pair.map(BuildPair::test).orElseGet(alone).withDefault(TestKey.ENV, entry.environment());
+        CampaignTarget target = probed(new Entry(test, entry.weight()));
+        return pair.map(both -> target.with(both.builds())).orElse(target);
     }
 
     /**
