@@ -205,8 +205,23 @@ public final class TargetResolver {
     private CampaignTarget probedWithReference(TestSpec written, Supplier<TestSpec> alone, Entry entry) {
         Optional<BuildPair> pair = trusted ? BuildPair.of(matrix.plugins(), written, progress) : Optional.empty();
         TestSpec test = pair.map(BuildPair::test).orElseGet(alone).withDefault(TestKey.ENV, entry.environment());
-        CampaignTarget target = probed(new Entry(test, entry.weight()));
+        CampaignTarget target = probed(new Entry(withTrialSettings(test), entry.weight()));
         return pair.map(both -> target.with(both.builds())).orElse(target);
+    }
+
+    /**
+     * Adds the settings that the trial start of a Compose file finds, such as the prefix of a limited user. A replay
+     * takes those only from its options.
+     */
+    private TestSpec withTrialSettings(TestSpec test) {
+        if (!test.has(TestKey.COMPOSE)) {
+            return test;
+        }
+        progress.accept("starting " + test.get(TestKey.COMPOSE) + " to find what its cluster can take");
+        RunOptions run = new RunOptions()
+                .plugins(matrix.plugins())
+                .with(test.only(key -> key.section() == TestKey.Section.CLUSTER));
+        return test.withSettings(run.build().test().get(TestKey.SET));
     }
 
     /**

@@ -28,6 +28,8 @@ public final class TimeoutArguments {
     private static final Pattern OWN_SPELLING = Pattern.compile("(?:^|,)\\s*heartbeat=");
     private static final Pattern PAIR = Pattern.compile("(\\d[\\d.ms]*[ms])/(\\d[\\d.ms]*[ms])");
 
+    private static final Pattern COMPOSE_FILE = Pattern.compile("(?m)^services:");
+
     private TimeoutArguments() {}
 
     /**
@@ -99,7 +101,12 @@ public final class TimeoutArguments {
         try {
             found = Configuration.read(text, content, system, known);
         } catch (InputException e) {
-            throw new UsageException(option + " (" + text.replace('\n', ' ') + ") " + e.getMessage(), e);
+            throw new UsageException(
+                    option + " (" + text.replace('\n', ' ') + ") " + e.getMessage()
+                            + (COMPOSE_FILE.matcher(content).find()
+                                    ? "; --compose FILE resolves a Compose file's variables"
+                                    : ""),
+                    e);
         }
         if (file.isEmpty()
                 && (!found.stated()
