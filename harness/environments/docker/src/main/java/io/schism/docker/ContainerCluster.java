@@ -1,5 +1,6 @@
 package io.schism.docker;
 
+import io.schism.docker.internal.Reaper;
 import com.github.dockerjava.api.model.AccessMode;
 import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.ExposedPort;
@@ -135,7 +136,8 @@ public class ContainerCluster implements Cluster, OwnEnvironment {
     @Override
     public void start() throws Exception {
         containers.forEach(ContainerCluster::requireIsolation);
-        var unused = DockerEngine.ofTestcontainers(); // no container may start on an engine that was not meant
+        // No container may start on an engine that was not meant.
+        Reaper.requireImage(DockerEngine.ofTestcontainers().client());
         startedHere = containers.values().stream()
                 .filter(container -> container.getContainerId() == null)
                 .toList();
@@ -237,6 +239,7 @@ public class ContainerCluster implements Cluster, OwnEnvironment {
 
         @Override
         public String image() {
+            Reaper.requireImage(DockerEngine.ofTestcontainers().client());
             return first.getDockerImageName();
         }
 
