@@ -1,6 +1,5 @@
 package io.schism.docker;
 
-import io.schism.docker.internal.Reaper;
 import com.github.dockerjava.api.model.AccessMode;
 import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.ExposedPort;
@@ -19,6 +18,7 @@ import io.schism.docker.internal.DockerEngine;
 import io.schism.docker.internal.MappedPorts;
 import io.schism.docker.internal.NodeDefinition;
 import io.schism.docker.internal.PreparedContainers;
+import io.schism.docker.internal.Reaper;
 import io.schism.docker.internal.TestcontainersLibrary;
 import io.schism.docker.internal.UserContainers;
 import io.schism.docker.internal.owned.OwnedResources;

@@ -38,7 +38,8 @@ public final class Reaper {
                     .filter(UNREACHABLE.asPredicate())
                     .ifPresent(reason -> {
                         throw new EnvironmentException("Testcontainers needs the image " + image.getUnversionedPart()
-                                + ", whose registry is unreachable (" + reason + "); set TESTCONTAINERS_RYUK_DISABLED=true,"
+                                + ", whose registry is unreachable (" + reason
+                                + "); set TESTCONTAINERS_RYUK_DISABLED=true,"
                                 + " as Schism removes its containers itself");
                     });
         }
