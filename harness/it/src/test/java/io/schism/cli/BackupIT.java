@@ -95,7 +95,7 @@ class BackupIT {
     void isValidWhileForeignLeasesExpireAndLeavesTheBackupAsItWas() throws Exception {
         byte[] before = Files.readAllBytes(backup);
 
-        ForkedJvm.Result run = run(backup, "--workload kubernetes --faults kill --time-limit 12s --set auth=on");
+        ForkedJvm.Result run = run(backup, "--workload kubernetes --faults power --time-limit 12s --set auth=on");
 
         assertThat(run.exit()).as(run.output()).isZero();
         assertThat(run.output()).containsPattern("backup.db at revision 1[1-3], .*without its users");
@@ -122,7 +122,7 @@ class BackupIT {
     @Test
     void leavesTheDataOfAKilledRunOutsideItsDirectory() throws Exception {
         Path console = directory.resolve("console");
-        Process schism = command(backup, "--faults kill --time-limit 60s")
+        Process schism = command(backup, "--faults kill --protocol off --time-limit 60s")
                 .redirectErrorStream(true)
                 .redirectOutput(console.toFile())
                 .start();
@@ -213,7 +213,7 @@ class BackupIT {
     }
 
     private static List<Path> files(Path root) throws IOException {
-        try (Stream<Path> all = Files.walk(root)) {
+        try (Stream<Path> all = Files.walk(Files.createDirectories(root))) {
             return all.filter(Files::isRegularFile).toList();
         }
     }

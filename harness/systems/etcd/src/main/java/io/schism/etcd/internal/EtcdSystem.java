@@ -258,8 +258,8 @@ public final class EtcdSystem
         logs = runDirectory.resolve("nodes");
         certificates.ifPresent(certs -> certs.writeTo(runDirectory.resolve("tls")));
         auth.ifPresent(users -> users.writeTo(runDirectory.resolve("auth")));
-        backup.ifPresent(data -> data.restore(
-                environment, snapshots(environment), release.version(), EtcdFlags.ofSettings(newest, settings)));
+        backup.ifPresent(data ->
+                data.restore(snapshots(environment), release.version(), EtcdFlags.ofSettings(newest, settings)));
     }
 
     @Override

@@ -103,14 +103,18 @@ public final class EtcdSnapshots implements SnapshotControl {
     }
 
     /**
-     * Makes a database without a checksum the data of a node that has never started.
+     * Makes a database without a checksum the data of all nodes, before any has started.
      *
      * @throws FaultException if the restore fails
      */
-    public void seed(Path database, Node node) {
-        stage(database, node, "backup", List.of("--skip-hash-check"));
-        if (!provisioning().replaceData(node, "backup")) {
-            throw new FaultException("the restore wrote no data for " + node);
+    public void seed(Path database) {
+        List<Node> nodes = operator.environment().nodes();
+        // The first replacement begins a new Raft trace, which must not take the tool's writes for a member's.
+        nodes.forEach(node -> stage(database, node, "backup", List.of("--skip-hash-check")));
+        for (Node node : nodes) {
+            if (!provisioning().replaceData(node, "backup")) {
+                throw new FaultException("the restore wrote no data for " + node);
+            }
         }
     }
 

@@ -1,6 +1,5 @@
 package io.schism.etcd.internal.backup;
 
-import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.system.Settings;
 import io.schism.api.system.SystemOptions;
@@ -11,7 +10,6 @@ import io.schism.etcd.internal.admin.EtcdSnapshots;
 import io.schism.etcd.spi.server.EtcdVersion;
 import io.schism.etcd.spi.settings.EtcdSettings;
 import io.schism.nemesis.FaultException;
-import io.schism.nemesis.control.Node;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -69,7 +67,7 @@ public final class EtcdBackup {
      * @param flags the flags of the members
      * @throws UsageException if the backup is unusable, or does not suit the members
      */
-    public void restore(Environment environment, EtcdSnapshots snapshots, EtcdVersion version, List<String> flags) {
+    public void restore(EtcdSnapshots snapshots, EtcdVersion version, List<String> flags) {
         snapshots.unsupportedReason().ifPresent(reason -> {
             throw new UsageException("--data: " + reason);
         });
@@ -80,9 +78,7 @@ public final class EtcdBackup {
                     + ", " + Formats.bytes(copy.bytes())
                     + (copy.dropped().isEmpty() ? "" : ", without its " + String.join(" and ", copy.dropped())));
             description = Map.of("data-revision", Long.toString(copy.revision()));
-            for (Node node : environment.nodes()) {
-                snapshots.seed(copy.file(), node);
-            }
+            snapshots.seed(copy.file());
         } catch (FaultException e) {
             throw new EnvironmentException(
                     "cannot restore --data " + file + ": " + e.getMessage()
