@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.plan;
 
+import io.schism.checkers.spi.history.FaultPeriod.Family;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.result.CheckKind;
@@ -78,6 +79,8 @@ final class TargetScope {
         target.leftOut().keySet().stream()
                 .map(TargetScope::family)
                 .filter(family -> !family.equals(CampaignRun.EXPLORE)
+                        && !(family.equals(Family.UPGRADE.id())
+                                && target.builds().rehearses())
                         && CheckKind.withId(family).isEmpty()
                         && !Matrix.selectsAny(family, target.faults()))
                 .distinct()
