@@ -71,7 +71,7 @@ class ComposeIsolationIT {
                       entrypoint:
                         - bash
                         - -c
-                        - printf 'GET /%%s HTTP/1.0\\r\\n\\r\\n' $$0 >/dev/tcp/host.docker.internal/%d; exit 0
+                        - printf 'GET /%%s HTTP/1.0\\r\\n\\r\\n' $$0 >/dev/tcp/host.docker.internal/%d; %s
                     services:
                       a:
                         image: %s
@@ -84,6 +84,7 @@ class ComposeIsolationIT {
                     """.formatted(
                             new LocalImages(client, line -> {}).sidecar(),
                             service.getAddress().getPort(),
+                            condition.equals("service_started") ? "exec sleep 600" : "exit 0",
                             StandInImages.of("etcd"),
                             NODE,
                             condition));
