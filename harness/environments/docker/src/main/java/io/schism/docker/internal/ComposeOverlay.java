@@ -72,8 +72,10 @@ final class ComposeOverlay {
                 .ifPresent(mount -> {
                     String volume = mount.path("source").asText();
                     Path inside = target(mount).relativize(data);
-                    // The job that prepares a scratch volume has its name.
-                    List<String> writers = Stream.concat(earlier.stream(), Stream.of(volume))
+                    // The job that prepares a scratch volume has its name. So may a node, which is no dependency.
+                    Stream<String> preparer =
+                            Stream.of(volume).filter(services.path(name).path("depends_on")::has);
+                    List<String> writers = Stream.concat(earlier.stream(), preparer)
                             .distinct()
                             .filter(job -> !targets(job, volume).isEmpty())
                             .toList();
