@@ -1,5 +1,6 @@
 package io.schism.results.spi.store;
 
+import io.schism.base.spi.file.Owned;
 import io.schism.base.spi.secret.Secrets;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,8 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import java.util.UUID;
-import shaded.schism.org.apache.commons.io.FileUtils;
 
 /** Replaces files and links atomically: readers see the old or the new version, never a partial one. */
 public final class AtomicFile {
@@ -21,12 +22,14 @@ public final class AtomicFile {
     public static void write(Path file, String text) {
         Path temporary = file.resolveSibling("." + file.getFileName() + ".part");
         boolean interrupted = Thread.interrupted(); // it would close the channel
+        Optional<Owned> partial = Optional.empty();
         try {
             try (FileChannel channel = FileChannel.open(
                     temporary,
                     StandardOpenOption.CREATE,
                     StandardOpenOption.TRUNCATE_EXISTING,
                     StandardOpenOption.WRITE)) {
+                partial = Optional.of(Owned.recognized(temporary, truncated -> true)); // all its content is ours
                 ByteBuffer bytes = ByteBuffer.wrap(Secrets.mask(text).getBytes(StandardCharsets.UTF_8));
                 while (bytes.hasRemaining()) {
                     channel.write(bytes);
@@ -35,7 +38,13 @@ public final class AtomicFile {
             }
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
-            FileUtils.deleteQuietly(temporary.toFile()); // it would keep a full disk full
+            try {
+                if (partial.isPresent()) {
+                    partial.get().delete(); // it would keep a full disk full
+                }
+            } catch (IOException undeleted) {
+                e.addSuppressed(undeleted);
+            }
             throw new RunStoreException("cannot write", file, e);
         } finally {
             if (interrupted) {
