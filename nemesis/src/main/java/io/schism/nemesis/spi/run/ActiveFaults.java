@@ -95,6 +95,12 @@ final class ActiveFaults {
         return impact != null && maskedBy(other -> other != id, impact);
     }
 
+    /** Returns whether a fault takes a node down or cuts a link. */
+    synchronized boolean maskAnything() {
+        return impacts.values().stream()
+                .anyMatch(impact -> !impact.down().isEmpty() || !impact.cut().isEmpty());
+    }
+
     /** Returns whether a fault targets a node, takes it down or cuts one of its links. */
     synchronized boolean disturb(Node node) {
         return impacts.values().stream()

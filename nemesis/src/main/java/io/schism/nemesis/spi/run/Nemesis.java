@@ -202,6 +202,16 @@ public final class Nemesis implements AutoCloseable {
         return dispatch(fault, options.withVerifyGracePeriod(gracePeriod), Optional::empty);
     }
 
+    /** Like {@link #execute(PlannedFault, Duration)}, with the usual grace period. */
+    Optional<FaultRun> execute(PlannedFault fault) {
+        return execute(fault, options.verifyGracePeriod());
+    }
+
+    /** Returns whether an active fault takes a node down or cuts a link. Thread-safe. */
+    boolean masksAnything() {
+        return activeFaults.maskAnything();
+    }
+
     /** Returns whether an active fault targets a node, takes it down or cuts one of its links. Thread-safe. */
     boolean disturbs(Node node) {
         return activeFaults.disturb(node);

@@ -201,6 +201,49 @@ class NemesisTest {
     }
 
     @Test
+    void repeatsARequiredFaultOnceNothingMasksIt() {
+        // Given a fault that is due while another has taken its target down
+        ScriptedFault masking = new ScriptedFault("hiding", Impact.down(List.of(cluster.node(1))));
+        fault.onCreate = () -> awaitCondition(() -> masking.activeCount.get() > 0 || masking.healAttempts.get() > 0);
+        masking.onVerify = () -> {
+            awaitCondition(() -> kinds(2).contains(Skipped.class));
+            return new Verification(true, "seen", Map.of());
+        };
+        Plan plan = plan(planned(1, "hiding", SHORT), planned(2, "scripted", SHORT));
+        ExtraTurns turns = new ExtraTurns(plan, LONG);
+        // When
+        try (Nemesis nemesis = nemesis(new FaultCatalog(List.of(fault.family(), masking.family()), List.of()))) {
+            nemesis.start(plan);
+            turns.require(nemesis, planned -> planned.fault().equals("hiding"));
+            turns.require(nemesis, planned -> planned.fault().equals("scripted"));
+            assertThat(nemesis.await(LONG)).isTrue();
+            // Then only that one is repeated, as a planned fault
+            assertThat(kinds(3)).containsExactly(Planned.class, Begun.class, Evidence.class, Healed.class);
+            assertThat(nemesis.summary().planned()).isEqualTo(3);
+            assertThat(nemesis.summary().exercised())
+                    .allMatch(turns::includes)
+                    .extracting(PlannedFault::fault)
+                    .containsExactly("hiding", "scripted");
+        }
+    }
+
+    @Test
+    void repeatsAFaultThatIsAlwaysSkippedOnlyThreeTimes() {
+        fault.onInject = () -> {
+            throw new FaultSkippedException("there is no snapshot yet");
+        };
+        Plan plan = plan(planned(1, "scripted", SHORT), planned(2, "other", SHORT));
+        try (Nemesis nemesis = started(plan)) {
+            new ExtraTurns(plan, LONG)
+                    .require(nemesis, planned -> planned.fault().equals("scripted"));
+
+            assertThat(nemesis.await(LONG)).isTrue();
+
+            assertThat(nemesis.summary().skipped()).isEqualTo(4);
+        }
+    }
+
+    @Test
     void retriesFailedMeasurement() {
         AtomicInteger measurements = new AtomicInteger();
         fault.onVerify = () -> {

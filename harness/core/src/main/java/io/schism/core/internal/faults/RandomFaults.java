@@ -15,6 +15,7 @@ import io.schism.nemesis.spi.plan.FaultDistribution;
 import io.schism.nemesis.spi.plan.Plan;
 import io.schism.nemesis.spi.plan.PlanGenerator;
 import io.schism.nemesis.spi.plan.TimeScale;
+import io.schism.nemesis.spi.run.ExtraTurns;
 import io.schism.nemesis.spi.run.FaultSource;
 import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.nemesis.spi.run.NemesisSummary;
@@ -47,6 +48,7 @@ final class RandomFaults implements FaultSource {
     private final FaultSelection selection;
     private Set<Control<?>> needs;
     private Plan plan = Plan.NONE;
+    private ExtraTurns turns = new ExtraTurns(Plan.NONE, Duration.ZERO);
 
     /**
      * Parses the fault selection.
@@ -96,6 +98,7 @@ final class RandomFaults implements FaultSource {
     public String prepare(Context context) {
         plan = isEmpty() ? Plan.NONE : draw(context.controls(), context.timeScale(), context.skipped());
         needs = catalog.needs(plan);
+        turns = new ExtraTurns(plan, configuration.timeLimit());
         return PlanFile.describe(plan);
     }
 
@@ -207,12 +210,15 @@ final class RandomFaults implements FaultSource {
                 () -> faultsOptional() && feedback.writeOutage().compareTo(MAX_OUTAGE) > 0
                         ? Optional.of("no write had succeeded for " + MAX_OUTAGE.toSeconds() + " s")
                         : Optional.empty());
+        if (!faultsOptional() && configuration.profile().overlaps()) {
+            selection.items().forEach(item -> turns.require(nemesis, item::matches));
+        }
     }
 
     /** Each item of the selection must be exercised. If faults are optional, any one of them suffices. */
     @Override
     public Optional<Missing> missing(NemesisSummary summary) {
-        Predicate<PlannedFault> own = fault -> fault.id() <= plan.faults().size();
+        Predicate<PlannedFault> own = turns::includes;
         if (faultsOptional()) {
             return isEmpty() ? Optional.empty() : unlessExercised(own, summary).map(Missing::anyFault);
         }
