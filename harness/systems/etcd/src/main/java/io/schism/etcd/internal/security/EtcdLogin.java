@@ -26,7 +26,7 @@ import shaded.schism.io.grpc.stub.ClientCalls;
 
 /**
  * Adds the token of the user in {@code ETCDCTL_USER}, if any, to every call. A token expires, and a restarted member
- * forgets it. The rejected call is not repeated, but a later one logs in again. Thread-safe.
+ * forgets it. The rejected call ends as unavailable and is not repeated, but a later one logs in again. Thread-safe.
  */
 public final class EtcdLogin implements ClientInterceptor {
     static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
@@ -110,7 +110,7 @@ public final class EtcdLogin implements ClientInterceptor {
                         if (rejectsToken(status) && sent.equals(token)) {
                             rejected = true;
                         }
-                        super.onClose(status, trailers);
+                        super.onClose(forgotToken(status) ? unavailable(status) : status, trailers);
                     }
                 };
                 super.start(observing, headers);
@@ -121,6 +121,16 @@ public final class EtcdLogin implements ClientInterceptor {
     private static boolean rejectsToken(Status status) {
         return status.getCode() == Status.Code.UNAUTHENTICATED
                 || String.valueOf(status.getDescription()).endsWith("revision of auth store is old");
+    }
+
+    private static boolean forgotToken(Status status) {
+        return status.getCode() == Status.Code.UNAUTHENTICATED
+                && String.valueOf(status.getDescription()).endsWith("invalid auth token");
+    }
+
+    /** The member has issued the token, so the user is not refused, and the error is expected after a restart. */
+    private static Status unavailable(Status rejection) {
+        return Status.UNAVAILABLE.withDescription(rejection.getDescription());
     }
 
     private void renew(AuthenticateRequest request, Channel channel) {
