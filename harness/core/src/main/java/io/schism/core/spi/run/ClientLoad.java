@@ -75,14 +75,8 @@ final class ClientLoad {
         return options.concurrency();
     }
 
-    /** Preloads a cluster that is ready, and narrows the workload to what its server implements. */
+    /** Narrows the workload to what the server of a ready cluster implements, and preloads it. */
     void prepare(Environment environment) {
-        long bytes = configuration.get(TestKey.PRELOAD);
-        if (bytes > 0) {
-            run.progress().enter(Phase.PRELOADING);
-            run.progressLog().accept("preloading " + Formats.bytes(bytes));
-            preload = Preload.write(sessions(environment, Preload.CALL_TIMEOUT), bytes);
-        }
         if (run.system() instanceof CapabilityProbe probe) {
             ClientContext context =
                     ClientContext.of(environment, environment.nodes().get(0), PROBE_TIMEOUT);
@@ -90,6 +84,13 @@ final class ClientLoad {
             RunFacts.requireCapabilities(workload, run.system());
             options = RunFacts.workload(configuration, run.system());
             finalPhase = new FinalPhaseFeed(workload.finalPhase(options));
+        }
+        // After the probe, which may confine the sessions to a prefix, and would take this data for the user's.
+        long bytes = configuration.get(TestKey.PRELOAD);
+        if (bytes > 0) {
+            run.progress().enter(Phase.PRELOADING);
+            run.progressLog().accept("preloading " + Formats.bytes(bytes));
+            preload = Preload.write(sessions(environment, Preload.CALL_TIMEOUT), bytes);
         }
         workload.warmUp(sessions(environment, PROBE_TIMEOUT));
         workload.untested(options).ifPresent(run.events()::note);
