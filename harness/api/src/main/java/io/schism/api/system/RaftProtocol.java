@@ -3,7 +3,6 @@ package io.schism.api.system;
 import io.schism.api.environment.Environment;
 import io.schism.checkers.raft.RaftEvent.Configured;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * A {@link Database} that is known to use a Raft library whose messages Schism decodes. The {@linkplain RaftRule rules
@@ -11,11 +10,6 @@ import java.util.Optional;
  * optional.
  */
 public interface RaftProtocol {
-    /** Returns why the peer traffic cannot be decoded with the current settings, or empty if it can. */
-    default Optional<String> raftUnsupportedReason() {
-        return Optional.empty();
-    }
-
     /** Returns whether the settings turn fsync off. A power failure then releases a member from what it has sent. */
     default boolean raftSkipsSyncs() {
         return false;

@@ -122,8 +122,8 @@ public final class ProtocolExtension implements RunExtension {
     private static Optional<String> undecodedReason(RunConfiguration configuration, Database system) {
         if (configuration.protocol() == ProtocolMode.OFF) {
             return Optional.of("Raft messages are not decoded; remove --protocol off");
-        } else if (system instanceof RaftProtocol protocol) {
-            return protocol.raftUnsupportedReason();
+        } else if (system instanceof RaftProtocol) {
+            return Optional.empty();
         } else if (NodeRequirements.of(system).peersUseUdp()) {
             return Optional.of("the nodes use UDP, which Schism does not decode");
         }
