@@ -22,5 +22,5 @@ services:
     image: 127.0.0.1:1/absent:1
   writer:
     <<: *other
-    restart: always
+    expose: [8000]
     command: sh -c 'while :; do etcdctl --endpoints a:2379 put foreign 1; done'

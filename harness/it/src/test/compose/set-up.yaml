@@ -19,8 +19,12 @@ services:
   seed:
     image: ${IMAGE}
     depends_on: [a]
-    restart: on-failure
+    restart: always
     command: etcdctl --endpoints 198.19.200.11:2379 put seeded 1
+  stays:
+    image: ${IMAGE}
+    depends_on: [b]
+    command: sh -c 'until etcdctl --endpoints b:2379 put stayed 1; do :; done; sleep infinity'
 
 networks:
   default: {name: absent, external: true}

@@ -85,7 +85,7 @@ class ComposeShapesIT {
         ForkedJvm.Result result = test("set-up.yaml");
 
         assertThat(result.output())
-                .contains(NODES, "before the workload starts: prepare, seed")
+                .contains(NODES, "before the workload starts: prepare, seed, stays")
                 .doesNotContain("not available", "another service");
         assertThat(result.exit()).as(result.output()).isZero();
     }

@@ -122,6 +122,25 @@ final class ComposeModel {
                 && !IDLES.matcher(commandLine(name)).find();
     }
 
+    /**
+     * Returns whether a service may set a system up even if it never ends, because it restarts or idles afterwards. Such
+     * a service has no ports, and names the system or its tools.
+     */
+    boolean mayConfigure(String name, String system) {
+        String command = commandLine(name);
+        boolean onlyIdles = IDLES.matcher(command).find() && !command.strip().matches("(?s).*[;&\\n].*");
+        return replicas(name) > 0
+                && declaredPorts(name).isEmpty()
+                && !onlyIdles
+                && Stream.of(name, repository(name), command).anyMatch(text -> text.contains(system));
+    }
+
+    /** Returns whether the file says that a service ends by itself. */
+    boolean isDeclaredJob(String name) {
+        return service(name).path("restart").asText().equals("no")
+                || !waitingFor(name, "service_completed_successfully").isEmpty();
+    }
+
     /** Returns the services that start only when a service meets a condition of {@code depends_on}. */
     List<String> waitingFor(String name, String condition) {
         return services().stream()

@@ -15,9 +15,18 @@ final class ComposeOverlay {
     private static final List<String> OF_NETWORK =
             List.of("networks", "hostname", "domainname", "dns", "dns_opt", "dns_search", "extra_hosts", "mac_address");
 
-    /** Copies a directory, if it exists, so that no power failure undoes it. */
-    private static final String FILL =
-            "[ -d \"$1\" ] || exit 0; cp --archive --sparse=always \"$1/.\" /to; shopt -s globstar dotglob; sync /to/**";
+    /**
+     * Copies a directory, if it exists, so that no power failure undoes it. Syncs during the copy too, because the disk
+     * needs memory for every unsynced page.
+     */
+    private static final String FILL = """
+            [ -d "$1" ] || exit 0
+            shopt -s globstar dotglob
+            cp --archive --sparse=always "$1/." /to &
+            while kill -0 $! 2>/dev/null; do sleep 0.2; sync /to/** || true; done
+            wait $!
+            sync /to/**
+            """;
 
     private final ObjectNode project;
     private final ObjectNode services;
@@ -77,7 +86,7 @@ final class ComposeOverlay {
                             Stream.of(volume).filter(services.path(name).path("depends_on")::has);
                     List<String> writers = Stream.concat(earlier.stream(), preparer)
                             .distinct()
-                            .filter(job -> !targets(job, volume).isEmpty())
+                            .filter(job -> !mounts(job, volume).isEmpty())
                             .toList();
                     if (!writers.isEmpty()) {
                         VolumeJob fill = new VolumeJob(
@@ -87,21 +96,22 @@ final class ComposeOverlay {
                         services.withObjectProperty(name + "-schism-fill")
                                 .set("labels", services.path(name).path("labels"));
                     }
-                    later.forEach(job -> targets(job, volume)
-                            .forEach(at -> replace(
-                                    job,
-                                    new UserContainers.DiskVolume(
-                                            disk.name(), at.resolve(inside).toString()))));
+                    later.forEach(job -> mounts(job, volume)
+                            .forEach(old -> replace(
+                                            job,
+                                            new UserContainers.DiskVolume(
+                                                    disk.name(),
+                                                    target(old).resolve(inside).toString()))
+                                    .put("read_only", old.path("read_only").asBoolean())));
                 });
         replace(name, disk);
     }
 
-    private List<Path> targets(String service, String volume) {
+    private List<JsonNode> mounts(String service, String volume) {
         return services.path(service)
                 .path("volumes")
                 .valueStream()
                 .filter(mount -> mount.path("source").asText().equals(volume))
-                .map(ComposeOverlay::target)
                 .toList();
     }
 
@@ -109,15 +119,20 @@ final class ComposeOverlay {
         return Path.of(mount.path("target").asText());
     }
 
-    private void replace(String name, UserContainers.DiskVolume disk) {
+    /** Returns the new mount. */
+    private ObjectNode replace(String name, UserContainers.DiskVolume disk) {
         ObjectNode service = services.withObjectProperty(name);
         ArrayNode mounts = service.withArrayProperty("volumes");
         mounts.removeIf(mount -> target(mount).equals(Path.of(disk.target())));
-        mounts.addObject().put("type", "volume").put("source", disk.name()).put("target", disk.target());
+        ObjectNode added = mounts.addObject()
+                .put("type", "volume")
+                .put("source", disk.name())
+                .put("target", disk.target());
         if (service.path("tmpfs") instanceof ArrayNode inMemory) {
             inMemory.removeIf(mount -> Path.of(mount.asText().split(":", 2)[0]).equals(Path.of(disk.target())));
         }
         project.withObjectProperty("volumes").putObject(disk.name()).put("external", true);
+        return added;
     }
 
     /** Moves the addresses and names of a service to a new service that holds them, and returns that one's name. */

@@ -225,6 +225,7 @@ final class ComposeProject implements UserContainers {
                 .collect(Collectors.joining(", ")));
         ObjectNode prepared = new ComposeIsolation(model)
                 .isolated(DockerCleanup.labels(preparation.run()), preparation.helperImage());
+        SetUp.runOnce(prepared, selection.jobs()::contains);
         for (String service : selection.ports().keySet()) {
             options.forEach(option -> ServiceOptions.override(
                     prepared.withObjectProperty("services").withObjectProperty(service), option));
@@ -262,7 +263,7 @@ final class ComposeProject implements UserContainers {
 
     @Override
     public void awaitSetUp() {
-        new SetUp(DockerEngine.connect().client(), model, compose).await(selection.jobs());
+        new SetUp(DockerEngine.connect().client(), model, compose, selection.jobs()::contains).await(selection.jobs());
     }
 
     /** Starts the given services, or all if none is given. */

@@ -29,6 +29,9 @@ import java.util.stream.Stream;
  */
 final class NodeSelection {
     private static final String HINT = "name the nodes with --compose-nodes or x-schism: {nodes: [a, b]}";
+    private static final String CLIENT = "is a client of the nodes, and could write to them";
+    private static final String UNFINISHED = "; it did not finish in the trial start, so any users that it creates are"
+            + " missing; if it only needs longer, give it restart: \"no\"";
 
     /**
      * The decision.
@@ -36,7 +39,7 @@ final class NodeSelection {
      * @param model the file without the services that are left out
      * @param ports the services that are nodes, in order, with their client ports
      * @param needed those services, and all that they depend on or connect to
-     * @param jobs the services that have exited with status 0
+     * @param jobs the services that have {@linkplain SetUp finished}
      */
     record Result(
             ComposeModel model,
@@ -65,10 +68,11 @@ final class NodeSelection {
 
     final LeftOut leftOut;
 
-    /** The services that have exited with status 0. They run again before each workload. */
+    /** The services that have finished. They run again before each workload. */
     final Set<String> jobs = new TreeSet<>();
 
     private final ComposeModel model;
+    private final String system;
     private final Map<String, OptionalInt> named;
     private final OptionalInt defaultPort;
     private final boolean askable;
@@ -85,6 +89,7 @@ final class NodeSelection {
      */
     NodeSelection(ComposeModel model, List<String> option, String system, OptionalInt defaultPort, boolean askable) {
         this.model = model;
+        this.system = system;
         this.named = model.namedNodes(option);
         this.defaultPort = defaultPort;
         this.askable = askable;
@@ -109,9 +114,25 @@ final class NodeSelection {
             // These would be left out as clients later, so do not pull, build or await them.
             leaveOutClients(
                     expected,
-                    service ->
-                            !hasExpectedImage(service) && dependsOnAny(service, expected) && !model.mayBeJob(service));
+                    service -> !hasExpectedImage(service) && dependsOnAny(service, expected) && !mayBeJob(service));
         }
+    }
+
+    /** Returns whether the trial start must wait to see if a service finishes. */
+    boolean mayBeJob(String service) {
+        return model.mayBeJob(service) || mayConfigure(service);
+    }
+
+    /** Returns whether a service would be left out as a client, with all that it sets up, unless it is seen to finish. */
+    boolean mayConfigure(String service) {
+        return askable
+                && model.mayConfigure(service, system)
+                && !model.withDependencies(expected).contains(service);
+    }
+
+    /** Returns whether the file, with the services that are left out, says that a service ends by itself. */
+    boolean isDeclaredJob(String service) {
+        return model.isDeclaredJob(service) && mayBeJob(service);
     }
 
     /** A service with obstacles is eligible, so that the error names them. */
@@ -548,7 +569,7 @@ final class NodeSelection {
         Set<String> needed = model.withDependencies(kept);
         model.services().stream()
                 .filter(service -> !needed.contains(service) && isClient.test(service))
-                .forEach(service -> leftOut.add(service, "is a client of the nodes, and could write to them", ""));
+                .forEach(service -> leftOut.add(service, mayBeJob(service) ? CLIENT + UNFINISHED : CLIENT, ""));
     }
 
     private static List<TrialStartResult> containersOf(List<String> services, List<TrialStartResult> seen) {

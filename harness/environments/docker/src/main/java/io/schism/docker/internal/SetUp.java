@@ -2,22 +2,32 @@ package io.schism.docker.internal;
 
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.InspectContainerResponse.ContainerState;
+import com.github.dockerjava.api.exception.DockerException;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.nemesis.Polling;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
 /**
- * Awaits the jobs of a Compose project. A job is a service that exits with status 0 in the trial start, such as one that
- * creates users or restores a backup.
+ * Awaits the jobs of a Compose project. A job is a service that finishes in the trial start, such as one that creates
+ * users or restores a backup. It finishes by exiting with status 0, or by idling for good.
  */
 final class SetUp {
     /** How long the trial start waits, once the nodes serve, to see whether a service exits. */
     static final Duration TRIAL_TIMEOUT = Duration.ofMinutes(1);
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    /** How long a service may take that is known to be a job. */
+    static final Duration TIMEOUT = Duration.ofMinutes(5);
+
+    private static final Pattern IDLE =
+            Pattern.compile("(\\S*/)?(sleep (inf\\w*|\\d{4,}|\\d+[hd])|tail -[fF] /dev/null)");
+    private static final Pattern PARENT = Pattern.compile("(?s)(\\S*/)?(\\w*sh|tini|\\w+-init)(\\s.*)?");
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     enum Progress {
@@ -29,23 +39,59 @@ final class SetUp {
     private final DockerClient client;
     private final ComposeModel model;
     private final ComposeCommand compose;
+    private final Predicate<String> mayIdle;
 
-    SetUp(DockerClient client, ComposeModel model, ComposeCommand compose) {
+    /** Creates an instance for which only the services that match {@code mayIdle} finish by idling. */
+    SetUp(DockerClient client, ComposeModel model, ComposeCommand compose, Predicate<String> mayIdle) {
+        this.mayIdle = mayIdle;
         this.client = client;
         this.model = model;
         this.compose = compose;
     }
 
+    /** Changes the restart policy of some services of a project, so that they stay down once they have succeeded. */
+    static void runOnce(ObjectNode project, Predicate<String> jobs) {
+        for (var entry : project.path("services").properties()) {
+            if (jobs.test(entry.getKey()) && entry.getValue() instanceof ObjectNode service) {
+                if (service.path("restart").asText().matches("always|unless-stopped")) {
+                    service.put("restart", "on-failure");
+                }
+                if (service.at("/deploy/restart_policy") instanceof ObjectNode policy
+                        && policy.path("condition").asText().equals("any")) {
+                    policy.put("condition", "on-failure");
+                }
+            }
+        }
+    }
+
+    /** Returns whether the command lines of a container's processes show that it will do nothing more. */
+    static boolean idles(List<String> commands) {
+        return commands.stream().anyMatch(IDLE.asMatchPredicate())
+                && commands.stream().allMatch(IDLE.asMatchPredicate().or(PARENT.asMatchPredicate()));
+    }
+
+    private boolean idles(String container) {
+        try {
+            return idles(
+                    Stream.ofNullable(client.topContainerCmd(container).exec().getProcesses())
+                            .flatMap(Stream::of)
+                            .map(columns -> columns[columns.length - 1])
+                            .toList());
+        } catch (DockerException notRunning) {
+            return false;
+        }
+    }
+
     /** Returns how far all containers of a service are. One that the engine will restart is running. */
     Progress progress(String service) {
-        List<ContainerState> states =
-                compose.containers(service).stream().map(this::state).toList();
+        List<String> containers = compose.containers(service);
+        List<ContainerState> states = containers.stream().map(this::state).toList();
         if (states.stream().anyMatch(state -> !Boolean.TRUE.equals(state.getRunning()) && isError(state))) {
             return Progress.FAILED;
         }
-        return !states.isEmpty() && states.stream().allMatch(state -> "exited".equals(state.getStatus()))
-                ? Progress.DONE
-                : Progress.RUNNING;
+        boolean done = states.stream().allMatch(state -> "exited".equals(state.getStatus()))
+                || (mayIdle.test(service) && containers.stream().allMatch(this::idles));
+        return done && !containers.isEmpty() ? Progress.DONE : Progress.RUNNING;
     }
 
     /** Returns whether a container of a service has exited with an error, even if the engine restarts it. */
@@ -54,7 +100,7 @@ final class SetUp {
     }
 
     /**
-     * Waits until the jobs are done.
+     * Waits until the jobs are done, and ends those that idle, as they might wake up and write.
      *
      * @throws EnvironmentException if one fails or does not finish
      */
@@ -64,6 +110,9 @@ final class SetUp {
                     != Progress.DONE) {
                 throw failure(job);
             }
+            compose.containers(job).stream()
+                    .filter(id -> Boolean.TRUE.equals(state(id).getRunning()))
+                    .forEach(id -> client.killContainerCmd(id).exec());
         }
     }
 

@@ -103,7 +103,10 @@ final class TrialStart {
     }
 
     private ObjectNode isolated() {
-        return new ComposeIsolation(leftOut.rest()).isolated(DockerCleanup.labels(run), helperImage);
+        ObjectNode project = new ComposeIsolation(leftOut.rest()).isolated(DockerCleanup.labels(run), helperImage);
+        SetUp.runOnce(
+                project, service -> leftOut.rest().services().contains(service) && selection.mayConfigure(service));
+        return project;
     }
 
     private NodeSelection.Result run(Optional<ClusterIdentity> identity) {
@@ -302,18 +305,20 @@ final class TrialStart {
      */
     private List<TrialStartResult> awaitJobs(ContainerObserver observer) {
         ComposeModel model = leftOut.rest();
-        SetUp setUp = new SetUp(client, model, compose);
+        SetUp setUp = new SetUp(client, model, compose, selection::mayConfigure);
+        Deadline undeclared = Deadline.after(SetUp.TRIAL_TIMEOUT);
         List<TrialStartResult> seen = Polling.until(
                 now -> model.services().stream()
-                        .filter(service -> model.mayBeJob(service) && !listens(service, now))
+                        .filter(service -> selection.mayBeJob(service) && !listens(service, now))
+                        .filter(service -> selection.isDeclaredJob(service) || !undeclared.passed())
                         .noneMatch(service -> setUp.progress(service) == SetUp.Progress.RUNNING),
                 observer::observe,
                 POLL_INTERVAL,
-                SetUp.TRIAL_TIMEOUT);
+                SetUp.TIMEOUT);
         for (String service : model.services()) {
             if (setUp.progress(service) == SetUp.Progress.DONE) {
                 selection.jobs.add(service);
-            } else if (model.mayBeJob(service)
+            } else if (selection.mayBeJob(service)
                     && !selection.isExpected(service)
                     && selection.usesNodes(service, seen)
                     && setUp.hasFailed(service)) {

@@ -41,6 +41,25 @@ class NodeSelectionTest {
         assertThat(result.notes()).first().asString().contains("[a, c] and [b]");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            image: "tools"                                                    | true
+            image: "store-tools", restart: "always"                           | true
+            image: "tools", command: ["storectl add user && sleep infinity"]  | true
+            image: "store-tools", command: ["sleep", "infinity"]              | false
+            image: "store-tools", expose: ["80"]                              | false
+            image: "shop", restart: "always"                                  | false
+            """)
+    void startsClientThatMaySetUpAndSaysIfItDoesNotFinish(String definition, boolean started) throws IOException {
+        NodeSelection selection =
+                askable("{services: {a: {image: \"store\"}, x: {depends_on: {a: {}}, " + definition + "}}}");
+
+        assertThat(selection.leftOut.contains("x")).isNotEqualTo(started);
+        assertThat(decide(selection, member("a", "x", 1)).notes())
+                .singleElement()
+                .matches(note -> note.contains("x is a client") && note.contains("did not finish") == started);
+    }
+
     @Test
     void asksIfClustersAreEquallyLarge() {
         assertThatThrownBy(() -> decide(askable(FOUR), member("a", "x", 1), member("b", "y", 1)))

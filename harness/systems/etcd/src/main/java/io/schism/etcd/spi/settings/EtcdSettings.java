@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The {@code --set} settings of etcd. Heartbeat, election timeout and snapshot threshold use etcd's defaults. */
+/** The {@code --set} settings of etcd. Heartbeat and election timeout use etcd's defaults. */
 public final class EtcdSettings {
     /** The {@code upgrade-to} value that selects the target automatically. */
     public static final String NEWEST = "newest";
@@ -33,7 +33,7 @@ public final class EtcdSettings {
             "How long a follower waits for a heartbeat before it starts an election. At least five heartbeat intervals.");
     public static final Parameter<Long> SNAPSHOT_THRESHOLD = Parameter.number(
             "snapshot-threshold",
-            0,
+            10_000,
             0,
             100_000_000,
             "Log entries between two snapshots (etcd's `--snapshot-count`). With 0, etcd's default: 100,000 before 3.6, and 10,000 since.");
