@@ -6,7 +6,10 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.model.Container;
 import com.github.dockerjava.api.model.HostConfig;
 import io.schism.api.Await;
+import io.schism.api.environment.DoctorCheck;
 import io.schism.cli.spi.console.ExitCode;
+import io.schism.core.spi.doctor.Doctor;
+import io.schism.core.spi.plugin.Plugins;
 import io.schism.docker.internal.DockerCleanup;
 import io.schism.docker.internal.DockerEngine;
 import io.schism.docker.internal.RequiresDocker;
@@ -49,6 +52,14 @@ class DockerRunIT {
     void assumeDockerIsAvailable() {
         RequiresDocker.containers();
         Requires.etcd();
+    }
+
+    @Test
+    void doctorFindsTheFaultsThatNeedTheProxyAndThoseThatRuleItOut() {
+        assertThat(new Doctor(Plugins.installed(), Optional.empty(), List.of()).faults("docker", "etcd"))
+                .filteredOn(DoctorCheck::passed)
+                .extracting(DoctorCheck::name)
+                .contains("message:drop", "packet:loss");
     }
 
     @Tag("smoke")

@@ -3,6 +3,7 @@ package io.schism.core.spi.doctor;
 import io.schism.api.environment.DoctorCheck;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.environment.Placement;
 import io.schism.api.spi.file.ScratchFiles;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.ContractReport;
@@ -23,6 +24,7 @@ import io.schism.core.spi.protocol.ProtocolExtension;
 import io.schism.core.spi.run.LockStepService;
 import io.schism.core.spi.run.TestRun;
 import io.schism.nemesis.family.Controls;
+import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.results.spi.result.Omission;
@@ -32,6 +34,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,12 +46,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Checks which features this machine supports and how to enable the missing ones. Not thread-safe. */
 public final class Doctor {
     private static final Duration RECOGNITION_RUN = Duration.ofSeconds(1);
+    private static final String PACKETS = "packets";
 
     private final Plugins plugins;
     private final Optional<String> program;
@@ -198,19 +202,21 @@ public final class Doctor {
             Database system = configuration.image().isPresent()
                     ? configuration.createSystem(false, progress)
                     : configuration.system().create(SystemOptions.local(configuration.settings(), program));
-            try (Environment cluster = Environments.create(configuration, system, directory, true, progress)) {
-                Controls controls = FaultPlanning.controls(configuration, cluster, system, recognized);
-                Leadership.of(system).observe(controls.cluster());
-                Stream<DoctorCheck> packetFindings =
-                        cluster.network().mechanism().stream().map(method -> new DoctorCheck("packets", true, method));
-                Stream<DoctorCheck> faults = plugins.faults().families().stream()
-                        .flatMap(family -> family.variants().stream()
-                                .map(variant -> DoctorCheck.of(
-                                        FaultLabel.of(family.name(), variant.name()),
-                                        variant.unsupportedReason(controls),
-                                        variant.summary())));
-                return Stream.concat(packetFindings, faults).toList();
+            boolean proxied = ProtocolExtension.decodes(configuration, system);
+            Map<String, DoctorCheck> findings = new LinkedHashMap<>();
+            try (Environment cluster = Environments.create(configuration, system, directory, true, proxied, progress)) {
+                findings.putAll(faults(configuration, system, cluster, variant -> true));
             }
+            if (proxied && configuration.placement() == Placement.CONTAINERS) {
+                // A run that needs these faults goes without the proxy.
+                try (Environment cluster = Environments.create(configuration, system, directory, false, line -> {})) {
+                    findings.putAll(faults(
+                            configuration, system, cluster, variant -> Environments.rulesOutProxy(variant.needs())));
+                }
+            }
+            return findings.values().stream()
+                    .sorted(Comparator.comparing(check -> !check.name().equals(PACKETS)))
+                    .toList();
         } catch (EnvironmentException | InputException unavailable) {
             return List.of(new DoctorCheck("nodes", false, String.valueOf(unavailable.getMessage())));
         } catch (IOException e) {
@@ -218,6 +224,23 @@ public final class Doctor {
         } finally {
             delete(directory);
         }
+    }
+
+    private Map<String, DoctorCheck> faults(
+            RunConfiguration configuration, Database system, Environment cluster, Predicate<FaultVariant> asked) {
+        Controls controls = FaultPlanning.controls(configuration, cluster, system, recognized);
+        Leadership.of(system).observe(controls.cluster());
+        Map<String, DoctorCheck> findings = new LinkedHashMap<>();
+        cluster.network()
+                .mechanism()
+                .ifPresent(method -> findings.put(PACKETS, new DoctorCheck(PACKETS, true, method)));
+        for (FaultFamily family : plugins.faults().families()) {
+            family.variants().stream().filter(asked).forEach(variant -> {
+                String label = FaultLabel.of(family.name(), variant.name());
+                findings.put(label, DoctorCheck.of(label, variant.unsupportedReason(controls), variant.summary()));
+            });
+        }
+        return findings;
     }
 
     /** Reports the version of the system that would be tested, or what is missing, and runs the system's own checks. */

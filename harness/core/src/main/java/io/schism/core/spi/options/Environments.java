@@ -6,12 +6,20 @@ import io.schism.api.environment.provider.EnvironmentRequest;
 import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.spi.environment.Placement;
 import io.schism.api.system.Database;
+import io.schism.nemesis.control.Control;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.function.Consumer;
 
 /** Creates the environment that a configuration selects. */
 public final class Environments {
     private Environments() {}
+
+    /** Returns whether containers must go without the proxy if their faults need these controls. */
+    public static boolean rulesOutProxy(Collection<Control<?>> needs) {
+        // Proxied containers get disks. Their data then counts toward no node's memory, and limits rarely kill one.
+        return needs.contains(Control.SINGLE_PACKETS) || needs.contains(Control.MEMORY);
+    }
 
     /**
      * Creates the environment of a run without starting any node.

@@ -89,10 +89,8 @@ final class Deployment implements AutoCloseable {
         boolean disks = planning.needs().contains(Control.DISKS)
                 || (configuration.placement() == Placement.PROCESSES
                         && ProtocolExtension.needsDisks(configuration, system));
-        // Proxied containers get disks. Their data then counts toward no node's memory, and limits rarely kill one.
-        boolean proxied = ProtocolExtension.decodes(configuration, system)
-                && !planning.needs().contains(Control.SINGLE_PACKETS)
-                && !planning.needs().contains(Control.MEMORY);
+        boolean proxied =
+                ProtocolExtension.decodes(configuration, system) && !Environments.rulesOutProxy(planning.needs());
         environment = Environments.create(configuration, system, directory.path(), disks, proxied, run.progressLog());
         protocol = new ProtocolExtension(configuration, environment, system, raftObserver);
         controls = planning.controls(environment, system, protocol.gate());

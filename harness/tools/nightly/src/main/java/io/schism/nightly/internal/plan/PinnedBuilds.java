@@ -106,9 +106,7 @@ public record PinnedBuilds(
         if (target.has(TestKey.COMPOSE) || target.has(TestKey.IMAGE)) {
             if (named.isPresent() && !declined) {
                 throw new UsageException(
-                        target.has(TestKey.COMPOSE)
-                                ? "--against cannot change the images of a Compose file; give a member's settings with --from FILE instead"
-                                : "--against cannot compare images of " + target.get(TestKey.SYSTEM) + "; remove it");
+                        "--against cannot compare images of " + target.get(TestKey.SYSTEM) + "; remove it");
             }
             return UNKNOWN;
         }

@@ -53,8 +53,8 @@ public record PlannedRun(
     /** A time limit that leaves most of the run for crashes, after the points have been discovered. */
     private static final Duration SWEEP_TIME_LIMIT = Duration.ofSeconds(90);
 
-    /** A sweep crashes one node at a time and then waits for all, so more nodes and their clients only slow it down. */
-    private static final int SWEEP_NODES = 3;
+    /** Sweeps and rehearsals restart one node at a time, so more nodes and their clients only slow them down. */
+    private static final int FEW_NODES = 3;
 
     /** The keys of a target that also apply in lock-step. */
     private static final Set<TestKey<?>> LOCK_STEP_KEYS = Set.of(
@@ -98,7 +98,7 @@ public record PlannedRun(
             return exploring(target, seed);
         }
         if (faults.contains(CampaignRun.REHEARSAL)) {
-            return rehearsing(target, workload, seed);
+            return rehearsing(plugins, target, workload, seed);
         }
         TestSpec test = target.options()
                 .without(TestKey.AGAINST)
@@ -116,8 +116,8 @@ public record PlannedRun(
         if (!targeted && !sweep) {
             test = test.with(TestKey.OPTIONAL_FAULTS, true).with(TestKey.FAULT_INTERVAL, RANDOM_FAULT_INTERVAL);
         }
-        if (sweep && !target.keepsSettings() && defaultNodeCount(plugins, target, workload) > SWEEP_NODES) {
-            test = test.with(TestKey.NODES, SWEEP_NODES);
+        if (sweep && !target.keepsSettings() && defaultNodeCount(plugins, target, workload) > FEW_NODES) {
+            test = test.with(TestKey.NODES, FEW_NODES);
         }
         test = test.withDefault(
                 TestKey.TIME_LIMIT, targeted ? TARGETED_TIME_LIMIT : sweep ? SWEEP_TIME_LIMIT : RANDOM_TIME_LIMIT);
@@ -194,7 +194,7 @@ public record PlannedRun(
     }
 
     /** Returns a run that starts on the older build of a target, with the user's settings, and changes back and forth. */
-    static PlannedRun rehearsing(CampaignTarget target, String workload, long seed) {
+    static PlannedRun rehearsing(Plugins plugins, CampaignTarget target, String workload, long seed) {
         Upgrade upgrade = Objects.requireNonNull(target.builds().upgrade());
         TestKey<String> build = BuildPair.buildKey(target.options());
         TestSpec test = target.options()
@@ -205,6 +205,9 @@ public record PlannedRun(
                 .withPlan(new FaultPlan.Reference(TestSpec.BUILTIN + CampaignRun.REHEARSAL))
                 .with(TestKey.TIME_LIMIT, REHEARSAL_TIME_LIMIT)
                 .with(TestKey.SEED, seed);
+        if (defaultNodeCount(plugins, target, workload) > FEW_NODES) {
+            test = test.with(TestKey.NODES, FEW_NODES);
+        }
         return new PlannedRun(
                 target.name(), workload, List.of(CampaignRun.REHEARSAL), List.of(CampaignRun.TEST), test, false);
     }

@@ -2,10 +2,14 @@ package io.schism.nightly.internal.plan;
 
 import io.schism.api.spi.application.ApplicationProvider;
 import io.schism.api.spi.client.ClientWorkloads;
+import io.schism.api.spi.environment.Placement;
+import io.schism.core.spi.options.Environments;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.nemesis.control.Control;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.spi.crash.CrashPointSweep;
 import io.schism.nemesis.spi.run.Scenarios;
+import io.schism.results.spi.spec.TestKey;
 import io.schism.workloads.spi.catalog.Workloads;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -15,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -134,7 +139,7 @@ final class RunChooser {
                     .distinct()
                     .toList();
             return PlannedRun.rehearsing(
-                    target, workloads.get((int) (rehearsed % workloads.size())), random.nextInt(1_000_000));
+                    plugins, target, workloads.get((int) (rehearsed % workloads.size())), random.nextInt(1_000_000));
         }
         int previousRuns = runs.getOrDefault(target.name(), 0L).intValue();
         List<String> general = general(target);
@@ -169,7 +174,7 @@ final class RunChooser {
         for (int i = 0; i < CANDIDATES; i++) {
             String candidate =
                     target.workloads().get(random.nextInt(target.workloads().size()));
-            List<String> drawn = draw(target.faults(), random);
+            List<String> drawn = draw(target, random);
             long score = pairs(target.name(), candidate, drawn).stream()
                     .mapToLong(pair -> covered.containsKey(pair) ? totalRuns - covered.getOrDefault(pair, 0L) : NEVER)
                     .sum();
@@ -241,16 +246,34 @@ final class RunChooser {
     }
 
     /** Draws random faults from distinct families. */
-    private static List<String> draw(List<String> faults, Random random) {
+    private List<String> draw(CampaignTarget target, Random random) {
+        List<String> faults = target.faults();
         List<String> drawn = new ArrayList<>();
         for (int tries = 0; drawn.size() < FAULTS && tries < 10 * FAULTS; tries++) {
             String fault = faults.get(random.nextInt(faults.size()));
-            if (drawn.stream().noneMatch(other -> family(other).equals(family(fault)))) {
+            if (drawn.stream()
+                    .noneMatch(other -> family(other).equals(family(fault))
+                            || excludes(target, fault, other)
+                            || excludes(target, other, fault))) {
                 drawn.add(fault);
             }
         }
         drawn.sort(null);
         return drawn;
+    }
+
+    /** In containers, some faults take away the proxy that message faults need. */
+    private boolean excludes(CampaignTarget target, String fault, String other) {
+        return target.options()
+                        .find(TestKey.ENV)
+                        .filter(name -> plugins.environment(name).placement() == Placement.CONTAINERS)
+                        .isPresent()
+                && Environments.rulesOutProxy(needs(fault))
+                && needs(other).contains(Control.MESSAGES);
+    }
+
+    private Set<Control<?>> needs(String fault) {
+        return plugins.faults().needs(plugins.faults().parse(fault));
     }
 
     private static String family(String fault) {

@@ -194,7 +194,11 @@ public final class TargetResolver {
 
     private CampaignTarget probedWithReference(int index) {
         Entry entry = matrix.targets().get(index);
-        if (!entry.test().has(TestKey.FROM)) {
+        if (FromTarget.standsInForCompose(entry.test(), matrix.plugins())) {
+            progress.accept("--against changes the image, so " + entry.test().get(TestKey.COMPOSE)
+                    + " is read as with --from: the runs have its image and settings, but not its other services,"
+                    + " certificates or users");
+        } else if (!entry.test().has(TestKey.FROM)) {
             return probedWithReference(entry.test(), () -> entry.test(), entry);
         }
         FromTarget file = new FromTarget(matrix, index);

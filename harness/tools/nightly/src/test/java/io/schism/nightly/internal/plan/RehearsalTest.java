@@ -60,6 +60,17 @@ class RehearsalTest {
     }
 
     @Test
+    void readsAComposeFileAsAConfigurationOnlyToCompareImages() {
+        Function<String, Boolean> standsIn =
+                options -> FromTarget.standsInForCompose(TestSpec.parse("--compose c.yaml " + options), PLUGINS);
+
+        assertThat(standsIn.apply("--system etcd --against a/next:1")).isTrue();
+        assertThat(standsIn.apply("--system etcd --against none")).isFalse();
+        assertThat(standsIn.apply("--system etcd")).isFalse();
+        assertThat(standsIn.apply("--system ratis --against a/next:1")).isFalse();
+    }
+
+    @Test
     void storedPlanStartsWithARehearsalOnTheOlderBuild() throws IOException {
         StoredPlan plan = plan(target("", ""));
         StoredPlan read = StoredPlan.read(Files.writeString(runs.resolve("plan.json"), plan.json()));
@@ -68,6 +79,7 @@ class RehearsalTest {
 
         assertThat(read.digest()).isEqualTo(plan.digest());
         assertThat(first.rehearsal()).isTrue();
+        assertThat(first.test().get(TestKey.NODES)).isEqualTo(3);
         assertThat(first.test().get(TestKey.BINARY)).isEqualTo("3.6");
         assertThat(first.test().get(TestKey.SET)).isEqualTo(Map.of("tls", "mutual", "upgrade-to", "3.7"));
     }

@@ -188,6 +188,20 @@ class RunChooserTest {
     }
 
     @Test
+    void keepsMessageFaultsFromRunsWhoseContainersHaveNoProxy() {
+        assertThat(combinesMessagesWithLoss("docker")).isFalse();
+        assertThat(combinesMessagesWithLoss("local")).isTrue();
+    }
+
+    private static boolean combinesMessagesWithLoss(String environment) {
+        List<String> both = List.of("message:drop", "packet:loss");
+        CampaignTarget target =
+                new CampaignTarget("a", TestSpec.parse("--env " + environment), WORKLOADS, both, 1, Map.of(), "");
+        RunChooser chooser = new RunChooser(Plugins.installed(), List.of(target), 7);
+        return IntStream.range(0, 10).anyMatch(i -> chooser.next().faults().containsAll(both));
+    }
+
+    @Test
     void usesTargetedFaultsInEveryFourthRunWhenAllowed() {
         List<String> all =
                 List.copyOf(Scenarios.forCluster(FaultCatalog.standard()).faults());
