@@ -126,6 +126,14 @@ class SecureComposeIT {
     }
 
     @Test
+    void preloadsUnderTheUsersPrefix() throws Exception {
+        ForkedJvm.Result result = test("--preload=1MB", "--workload=store", "--time-limit=5s", "--faults=none");
+
+        assertThat(result.exit()).as(result.output()).isZero();
+        assertThat(result.output()).contains("preloading").doesNotContain("permission denied");
+    }
+
+    @Test
     void refusesAPrefixThatTheUserLacksAtTheTrialStart() throws Exception {
         ForkedJvm.Result result = test("--set=prefix=/other/");
 

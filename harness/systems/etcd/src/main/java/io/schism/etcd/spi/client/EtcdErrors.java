@@ -102,6 +102,8 @@ public final class EtcdErrors {
         if (message.getCancelReason().endsWith("required revision is a future revision")) {
             return new StoreException(Kind.UNSUPPORTED, "watch from a future revision", null); // etcd would wait
         }
-        return new StoreException(Kind.OTHER, "the watch was cancelled: " + message.getCancelReason(), null);
+        // A token expires, and a restarted member forgets it.
+        Kind kind = message.getCancelReason().endsWith("invalid auth token") ? Kind.UNAVAILABLE : Kind.OTHER;
+        return new StoreException(kind, "the watch was cancelled: " + message.getCancelReason(), null);
     }
 }

@@ -7,6 +7,7 @@ import io.schism.workloads.client.StoreException.Kind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import shaded.schism.io.etcd.jetcd.api.WatchResponse;
 import shaded.schism.io.grpc.Status;
 
 class EtcdErrorsTest {
@@ -55,5 +56,15 @@ class EtcdErrorsTest {
         assertThat(EtcdErrors.kindOf(Status.RESOURCE_EXHAUSTED).definite()).isFalse();
         assertThat(EtcdErrors.kindOf(Status.UNAVAILABLE).definite()).isFalse();
         assertThat(EtcdErrors.kindOf(Status.ABORTED).definite()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"invalid auth token, UNAVAILABLE", "permission denied, OTHER"})
+    void expectsAWatchWithAForgottenTokenToBeCanceled(String reason, Kind kind) {
+        WatchResponse canceled = WatchResponse.newBuilder()
+                .setCancelReason("etcdserver: " + reason)
+                .build();
+
+        assertThat(EtcdErrors.ofCanceledWatch(canceled).kind()).isEqualTo(kind);
     }
 }
