@@ -1,5 +1,7 @@
 package io.schism.nemesis.internal.clock;
 
+import io.schism.nemesis.Polling;
+import io.schism.nemesis.FaultException;
 import io.schism.base.spi.text.Formats;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
@@ -71,7 +73,7 @@ record StrobeClock(List<Node> nodes, Duration offset, Duration period, Controls 
             // Skip round 0, which runs immediately: the offset set at injection must last a full period.
             if (round > 0) {
                 Skew next = round % 2 == 0 ? new Skew(offset, 0) : Skew.NONE;
-                nodes.forEach(node -> holds.on(node).change(next));
+                nodes.forEach(node -> jump(() -> holds.on(node).change(next), period));
             }
             return true;
         });
@@ -79,6 +81,21 @@ record StrobeClock(List<Node> nodes, Duration offset, Duration period, Controls 
             strobe.close();
             holds.close();
         });
+    }
+
+    /**
+     * Tries a jump twice. A process cannot be stopped while a power failure blocks its fsync, and that fault cannot kill
+     * it until the first attempt has ended.
+     */
+    static void jump(Runnable attempt, Duration pause) {
+        try {
+            attempt.run();
+        } catch (FaultException blocked) {
+            if (!Polling.sleep(pause)) {
+                throw blocked;
+            }
+            attempt.run();
+        }
     }
 
     private Verification verify(ClockReadings readings, PerNode<SharedClocks.Hold> holds, RecurringTask strobe) {
