@@ -93,14 +93,15 @@ final class TestCommand extends Subcommand {
         TestSpec written = file.map(path -> TestFile.read(path, input -> TestNames.read(input, given, plugins())))
                 .orElse(TestSpec.EMPTY)
                 .overriddenBy(given);
-        TestSpec test = FromFile.resolve(written, plugins(), json ? line -> {} : err()::println);
+        FromFile.Resolved resolved = FromFile.read(written, plugins(), json ? line -> {} : err()::println);
+        TestSpec test = resolved.test();
         err().flush();
         Optional<Baseline> baseline = BaselineReader.load(plugins(), baselines, json ? line -> {} : err()::println);
         Optional<LivePage> page = live ? Optional.of(installedPage()) : Optional.empty();
         RunSeries series = new RunSeries(out(), err(), json, repeat, page, baseline);
         try {
             return series.execute(
-                    new RunOptions().plugins(plugins()).with(test),
+                    new RunOptions().plugins(plugins()).with(test).droppedSettings(resolved.dropped()),
                     TestOptions.commandLine(spec, test),
                     run -> rejectIgnoredOptions(test, run));
         } finally {

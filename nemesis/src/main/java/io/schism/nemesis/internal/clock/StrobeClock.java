@@ -1,11 +1,11 @@
 package io.schism.nemesis.internal.clock;
 
-import io.schism.nemesis.Polling;
-import io.schism.nemesis.FaultException;
 import io.schism.base.spi.text.Formats;
 import io.schism.nemesis.ActiveFault;
 import io.schism.nemesis.Fault;
+import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Impact;
+import io.schism.nemesis.Polling;
 import io.schism.nemesis.Verification;
 import io.schism.nemesis.control.ClockControl;
 import io.schism.nemesis.control.ClockControl.Skew;

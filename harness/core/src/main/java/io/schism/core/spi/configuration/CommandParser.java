@@ -149,7 +149,7 @@ final class CommandParser {
                         word.startsWith("-") ? Syntax.FLAG : Syntax.VARIABLE);
             } else if (flag.matches()) {
                 boolean hasValue = next < words.size()
-                        && !words.get(next).startsWith("-")
+                        && !words.get(next).matches("(?s)-(?!\\d+$).*")
                         && !MORE_FLAGS.matcher(words.get(next)).matches();
                 parser.add(section, flag.group(1), hasValue ? expand(words.get(next++), section) : "true", Syntax.FLAG);
             } else if (ConfigurationParser.TIMEOUT.matcher(word).find()) {

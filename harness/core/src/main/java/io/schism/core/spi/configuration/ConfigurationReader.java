@@ -133,7 +133,8 @@ final class ConfigurationReader {
         if (members.stream().noneMatch(member -> member.kind == Kind.SERVER) && isOfProduct(namedDeployments())) {
             return Optional.of(Reader.PRODUCT);
         }
-        if (members.stream().anyMatch(member -> isOfServer(member) && !hasInstallerVariables(member))) {
+        if (members.stream()
+                .anyMatch(member -> isOfServer(member) && !member.ofChart && !hasInstallerVariables(member))) {
             return Optional.of(Reader.SERVER);
         }
         return Optional.of(Reader.INSTALLER)

@@ -275,6 +275,7 @@ final class DocumentParser {
         if (own && (command.isEmpty() || command.get(0).matches("(?s)[-$].*"))) {
             // The chart that includes another one can have its own defaults for it.
             section.kind = chart && !(topLevel && ownImage) ? Kind.VALUES : Kind.SERVER;
+            section.ofChart = chart && topLevel;
             commands.readFlags(command, section);
         } else {
             if (own && command.get(command.size() - 1).matches("\\S*\\.sh")) {

@@ -12,6 +12,8 @@ import io.schism.base.spi.secret.Secrets;
 import io.schism.base.spi.text.TextFiles;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.results.spi.result.Omission;
+import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import java.nio.file.Path;
@@ -58,12 +60,28 @@ public final class FromFile {
      * @throws UsageException if the file is no complete configuration, or the tested version rejects it
      */
     public static TestSpec resolve(TestSpec test, Plugins plugins, Consumer<String> progress) {
-        return test.has(TestKey.FROM) ? new FromFile(test, plugins, progress, false).resolve() : test;
+        return read(test, plugins, progress).test();
+    }
+
+    /**
+     * A test without the key {@code from}.
+     *
+     * @param dropped the file's settings that it does not test
+     */
+    public record Resolved(TestSpec test, List<ScopeItem> dropped) {}
+
+    /** Like {@link #resolve(TestSpec, Plugins, Consumer)}, with what belongs in the scope of a run. */
+    public static Resolved read(TestSpec test, Plugins plugins, Consumer<String> progress) {
+        return test.has(TestKey.FROM)
+                ? new FromFile(test, plugins, progress, false).resolve()
+                : new Resolved(test, List.of());
     }
 
     /** Like {@link #resolve(TestSpec, Plugins, Consumer)}, for lock-step, which has neither images nor TLS. */
     public static TestSpec resolveForLockStep(TestSpec test, Plugins plugins, Consumer<String> progress) {
-        return test.has(TestKey.FROM) ? new FromFile(test, plugins, progress, true).resolve() : test;
+        return test.has(TestKey.FROM)
+                ? new FromFile(test, plugins, progress, true).resolve().test()
+                : test;
     }
 
     /**
@@ -145,7 +163,7 @@ public final class FromFile {
         }
     }
 
-    private TestSpec resolve() {
+    private Resolved resolve() {
         Found found = find();
         Optional<Integer> size = found.deployed.size().filter(members -> members > 1 && !test.has(TestKey.NODES));
         TestSpec resolved = test.without(TestKey.FROM)
@@ -185,12 +203,18 @@ public final class FromFile {
         report("took", Map.of("", taken));
         report("replaced", imported.replaced());
         report("dropped", dropped);
+        List<ScopeItem> gaps = dropped.values().stream()
+                .flatMap(List::stream)
+                .distinct()
+                .map(name -> ScopeItem.leftOut(
+                        ScopeItem.Kind.DATA, name, Omission.Cause.TARGET, "dropped from " + file.getFileName()))
+                .toList();
         if (resolved.has(TestKey.AGAINST) && lockStep) {
             Map<String, String> both = new LinkedHashMap<>(imported.settings());
             both.putAll(test.get(TestKey.SET_BOTH));
-            return resolved.with(TestKey.SET_BOTH, both);
+            return new Resolved(resolved.with(TestKey.SET_BOTH, both), gaps);
         }
-        return resolved.withSettings(imported.settings());
+        return new Resolved(resolved.withSettings(imported.settings()), gaps);
     }
 
     private Optional<String> obstacleToImage() {
@@ -236,17 +260,24 @@ public final class FromFile {
     /** Takes what {@code tune} would, for a system that imports no more than that. */
     private Imported importTimeouts(TimeoutModel model) {
         Configuration read = aboutFile(() -> Configuration.read(file.toString(), text, model, Optional.empty()));
-        Map<String, String> settings = new LinkedHashMap<>(model.settings(read.timeouts()));
+        Map<String, String> settings = new LinkedHashMap<>();
         List<String> others = new ArrayList<>();
         read.otherKeys()
                 .forEach((key, value) -> model.settingFor(key)
                         .filter(name -> Secrets.seal(key, value).equals(value) && !value.matches(".*[/:$].*"))
                         .ifPresentOrElse(name -> settings.put(name, value), () -> others.add(key)));
+        Map<String, String> implied = new LinkedHashMap<>(model.settings(read.timeouts()));
+        implied.keySet().removeAll(settings.keySet());
+        implied.keySet().removeAll(test.get(TestKey.SET).keySet());
         settings.keySet().removeAll(test.get(TestKey.SET).keySet());
+        List<String> taken = settings.entrySet().stream().map(Object::toString).toList();
+        settings.putAll(implied);
         return new Imported(
                 settings,
-                settings.entrySet().stream().map(Object::toString).toList(),
-                Map.of(),
+                taken,
+                implied.isEmpty()
+                        ? Map.of()
+                        : Map.of("as tune --check tests them: " + implied, List.of("the timeouts")),
                 Map.of("no setting of the test's servers", others));
     }
 

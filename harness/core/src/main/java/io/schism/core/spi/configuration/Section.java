@@ -64,6 +64,9 @@ final class Section {
     /** The image of a container, with its tag; empty if unknown. */
     String image = "";
 
+    /** Whether it holds the values of the system's own chart, which spells the keys in its own way. */
+    boolean ofChart;
+
     Section(String name, Kind kind) {
         this.name = name;
         this.kind = kind;

@@ -20,6 +20,7 @@ import io.schism.nemesis.plan.Intensity;
 import io.schism.nemesis.plan.Target;
 import io.schism.nemesis.spi.crash.CrashPointSweep;
 import io.schism.nemesis.spi.run.Scenarios;
+import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.spec.FaultPlan;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
@@ -59,13 +60,19 @@ public final class RunConfiguration {
     private final ProtocolMode protocol;
     private final List<String> commandLine;
     private final Optional<String> testName;
+    private final List<ScopeItem> droppedSettings;
 
     /**
      * Applies the defaults and validates the result.
      *
      * @throws UsageException if a value is not allowed; the message names the option
      */
-    RunConfiguration(Plugins plugins, RunDefaults selection, List<String> commandLine, Optional<String> testName) {
+    RunConfiguration(
+            Plugins plugins,
+            RunDefaults selection,
+            List<String> commandLine,
+            Optional<String> testName,
+            List<ScopeItem> droppedSettings) {
         this.plugins = plugins;
         this.selection = selection;
         this.impliedSettings = Collections.unmodifiableMap(selection.impliedSettings());
@@ -76,7 +83,13 @@ public final class RunConfiguration {
         this.protocol = ProtocolMode.parse(effective.get(TestKey.PROTOCOL));
         this.commandLine = List.copyOf(commandLine);
         this.testName = testName;
+        this.droppedSettings = List.copyOf(droppedSettings);
         validate();
+    }
+
+    /** Returns the settings of the {@code --from} file that the run does not test. */
+    public List<ScopeItem> droppedSettings() {
+        return droppedSettings;
     }
 
     private void validate() {

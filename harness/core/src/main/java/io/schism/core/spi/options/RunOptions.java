@@ -16,6 +16,7 @@ import io.schism.checkers.UsageException;
 import io.schism.checkers.spi.raft.ProtocolMode;
 import io.schism.core.spi.configuration.FromFile;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.spec.FaultPlan;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
@@ -42,6 +43,7 @@ public final class RunOptions {
     private @Nullable OwnEnvironment suppliedContainers;
     private List<String> commandLine = List.of();
     private Optional<String> testName = Optional.empty();
+    private List<ScopeItem> droppedSettings = List.of();
 
     /**
      * Builds the configuration.
@@ -62,7 +64,11 @@ public final class RunOptions {
                     "set-both, expect-same and diff compare builds in lock-step; remove them, or use explore");
         }
         Plugins registry = Objects.requireNonNullElseGet(plugins, Plugins::installed);
-        test = FromFile.resolve(test, registry, line -> {});
+        if (test.has(TestKey.FROM)) {
+            FromFile.Resolved resolved = FromFile.read(test, registry, line -> {});
+            test = resolved.test();
+            droppedSettings = resolved.dropped();
+        }
         DatabaseProvider system = selectedSystem(registry);
         Secrets.mark(system.secretSettings());
         test = test.withSettings(Map.of()); // seals what the system has just marked
@@ -82,7 +88,11 @@ public final class RunOptions {
                 .with(TestKey.WORKLOAD, workload.name())
                 .withDefault(TestKey.SEED, 0L);
         return new RunConfiguration(
-                registry, new RunDefaults(requested, system, workload, environment, containers), commandLine, testName);
+                registry,
+                new RunDefaults(requested, system, workload, environment, containers),
+                commandLine,
+                testName,
+                droppedSettings);
     }
 
     private Optional<Compose> readCompose(EnvironmentProvider environment, DatabaseProvider system) {
@@ -301,6 +311,12 @@ public final class RunOptions {
     /** Turns {@code --fail-fast} on, unless it was set explicitly. */
     public void failFastByDefault() {
         test = test.withDefault(TestKey.FAIL_FAST, true);
+    }
+
+    /** Sets what the test lacks of a file that has been {@linkplain FromFile#read read} already. */
+    public RunOptions droppedSettings(List<ScopeItem> items) {
+        this.droppedSettings = items;
+        return this;
     }
 
     /** Sets the command that reproduces the run. */

@@ -104,6 +104,7 @@ final class RealTimeScope {
      */
     CheckResult addTo(CheckResult result, List<Checker> checkers) {
         List<ScopeItem> all = new ArrayList<>(items);
+        all.addAll(configuration.droppedSettings());
         Optional<ProtocolReport> protocol =
                 result.find(ProtocolReport.NAME).flatMap(part -> part.details(ProtocolReport.class));
         if (configuration.protocol() == ProtocolMode.OFF) {

@@ -55,6 +55,13 @@ class ReferencedFilesTest {
         assertThat(server.entries.stream().filter(Entry::flag).map(Entry::key)).containsExactly("name");
     }
 
+    @Test
+    void aNegativeNumberIsTheValueOfAFlag() {
+        assertThat(server("etcd --quota-backend-bytes -1 --enable-pprof -name a").entries.stream()
+                        .map(entry -> entry.key() + "=" + entry.value()))
+                .containsExactly("quota-backend-bytes=-1", "enable-pprof=true", "name=a");
+    }
+
     private Section server(String text) {
         return ConfigurationParser.parse(text, "etcd", Optional.of(new ReferencedFiles(directory.resolve("file"))))
                 .stream()

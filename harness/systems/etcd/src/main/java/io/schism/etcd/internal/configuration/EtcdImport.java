@@ -40,6 +40,8 @@ public final class EtcdImport {
     private static final Pattern CERTIFICATES =
             Pattern.compile(".*(cert|key|ca|crl)-file|.*client-cert-auth|.*auto-tls");
 
+    private static final Pattern LIMITS =
+            Pattern.compile("(.*\\.)?resources\\.limits\\..*|mem_limit|cpus|MemoryMax|MemoryLimit|CPUQuota");
     private static final Pattern LOGGING = Pattern.compile("(enable-)?log(ger|-.*)|debug");
 
     /** Matches a path, a URL, or a host with a port. */
@@ -106,6 +108,9 @@ public final class EtcdImport {
         server.keys().stream()
                 .filter(key -> key.name().matches("GO(MAXPROCS|GC|MEMLIMIT|DEBUG)"))
                 .forEach(key -> note(dropped, "only etcd's own variables are passed on", key.name()));
+        server.keys().stream()
+                .filter(key -> LIMITS.matcher(key.name()).matches())
+                .forEach(key -> note(dropped, "the run limits no resources", key.name()));
         if (!lockStep) {
             secureConnections();
         }
@@ -147,7 +152,9 @@ public final class EtcdImport {
         } else if (LOGGING.matcher(name).matches()) {
             note(replaced, "a log in the run directory", written);
         } else if (name.equals("force-new-cluster")) {
-            note(dropped, "the cluster is new", written);
+            if (flag.isOn()) {
+                note(dropped, "the cluster is new", written);
+            }
         } else if (EtcdSettings.leadsOutside(name)
                 || PLACE.matcher(flag.value()).find()
                 || name.matches("host-whitelist|cors")) {
@@ -298,7 +305,14 @@ public final class EtcdImport {
 
     /** A flag that has only changed its spelling is translated, and one that {@code omit-flags} names is left out. */
     private void requireAccepted(UnaryOperator<List<String>> rejected) {
-        List<String> omitted = List.of(given.getOrDefault("omit-flags", "").split(",", -1));
+        List<String> omitted =
+                List.of(given.getOrDefault(EtcdSettings.OMIT_FLAGS.name(), "").split(",", -1));
+        for (String name : omitted) {
+            // The setting stays, since a campaign asks other versions about it.
+            if (taken.removeIf(setting -> setting.startsWith(name + "="))) {
+                note(dropped, "--set omit-flags names it", name);
+            }
+        }
         List<String> refused = rejected.apply(passed.stream()
                 .filter(flag -> !omitted.contains(flag.substring(2).split("=", 2)[0]))
                 .toList());
@@ -312,7 +326,7 @@ public final class EtcdImport {
         if (!remaining.isEmpty()) {
             throw new UsageException(
                     "has " + join(remaining.stream().map(written::get).toList()) + ", which etcd " + version.text()
-                            + " rejects; correct the file, or test another version with --binary or --image");
+                            + " rejects; correct the file, name the flags in --set omit-flags, or test another version with --binary or --image");
         }
         written.forEach((translated, flag) ->
                 note(replaced, "etcd " + version.text() + " rejects it, and needs " + translated, flag));

@@ -27,9 +27,20 @@ final class MemberFlags {
 
         /** Returns whether its spelling shows that it is meant for etcd, unlike the keys of a pod or a chart. */
         boolean isMeantForEtcd() {
-            return source.syntax() != Syntax.KEY || source.name().matches("(?i:etcd_.*)|[a-z0-9]+[-][a-z0-9.-]+");
+            return source.syntax() != Syntax.KEY
+                    || SPELLINGS.containsKey(source.name())
+                    || source.name().matches("(?i:etcd_.*)|[a-z0-9]+[-][a-z0-9.-]+");
         }
     }
+
+    /** The keys of etcd's file and of Bitnami's chart whose flag has another name. */
+    private static final Map<String, String> SPELLINGS = Map.of(
+            "reuse-address", "socket-reuse-address",
+            "reuse-port", "socket-reuse-port",
+            "auth.client.secureTransport", "cert-file",
+            "auth.client.enableAuthentication", "client-cert-auth",
+            "auth.peer.secureTransport", "peer-cert-file",
+            "auth.rbac.create", "root-password");
 
     private MemberFlags() {}
 
@@ -58,6 +69,9 @@ final class MemberFlags {
         }
         if (key.syntax() != Syntax.KEY || reader == Reader.PRODUCT) {
             return Optional.empty();
+        }
+        if (SPELLINGS.containsKey(name)) {
+            return Optional.of(SPELLINGS.get(name));
         }
         String words = reader == Reader.INSTALLER ? name.replaceAll("([a-z])([A-Z])", "$1-$2") : name;
         return Optional.of(words.toLowerCase(Locale.ROOT)

@@ -283,7 +283,7 @@ public final class EtcdSettings {
     /** Returns whether a flag, given without dashes, makes a member use a file or another host. */
     public static boolean leadsOutside(String flag) {
         return flag.matches(
-                ".*-(dir|file|path|outputs?|urls?|address|endpoints?)|(.*-)?(discovery|tracing|proxy)(-.*)?");
+                "(?!socket-).*-(dir|file|path|outputs?|urls?|address|endpoints?)|(.*-)?(discovery|tracing|proxy)(-.*)?");
     }
 
     /** The setting can come from a file or the command line. Feature gates are capitalized, and never take text. */

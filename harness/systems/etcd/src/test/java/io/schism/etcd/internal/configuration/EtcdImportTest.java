@@ -21,8 +21,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class EtcdImportTest {
 
-    private static final Set<String> HELP =
-            Set.of("quota-backend-bytes", "grpc-keepalive-timeout", "peer-auto-tls", "feature-gates");
+    private static final Set<String> HELP = Set.of(
+            "quota-backend-bytes", "grpc-keepalive-timeout", "peer-auto-tls", "feature-gates", "socket-reuse-address");
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -35,6 +35,7 @@ class EtcdImportTest {
             grpc-keepalive-timeout=20000000000                      | etcd.grpc-keepalive-timeout=20000000000ns
             --cert-file=/a --listen-client-urls=https://a:1         | tls=server peer-tls=none
             --cert-file=/a --trusted-ca-file=/b --peer-cert-file=/c | tls=mutual
+            reuse-address=true                                      | etcd.socket-reuse-address=true
             peer-transport-security.auto-tls=true                   | peer-tls=auto
             --peer-cert-file=/a --peer-cert-allowed-cn=corp         | peer-tls=mutual etcd.peer-cert-allowed-cn=member
             --auth-token=jwt,priv-key=/a,sign-method=RS256          | auth=on
@@ -69,6 +70,16 @@ class EtcdImportTest {
                         .settings())
                 .doesNotContainKeys("election-timeout", "tls", "peer-tls")
                 .containsEntry("flag", "--a=x-y --b=2");
+    }
+
+    @Test
+    void namesLimitsAndOmittedFlagsAsDropped() {
+        Imported imported =
+                imported("resources.limits.memory=1Gi --enable-v2=true", Map.of("omit-flags", "enable-v2"), false);
+
+        assertThat(imported.taken()).isEmpty();
+        assertThat(imported.dropped().values())
+                .containsExactlyInAnyOrder(List.of("resources.limits.memory"), List.of("enable-v2"));
     }
 
     @Test

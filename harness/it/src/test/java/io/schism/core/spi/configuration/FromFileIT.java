@@ -1,0 +1,77 @@
+package io.schism.core.spi.configuration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.core.spi.options.RunOptions;
+import io.schism.core.spi.plugin.Plugins;
+import io.schism.etcd.internal.NeedsEtcd;
+import io.schism.results.spi.result.ScopeItem;
+import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Resolves whole files against a real etcd's list of flags, and starts no cluster. */
+class FromFileIT {
+
+    @TempDir
+    Path directory;
+
+    private final List<String> printed = new ArrayList<>();
+
+    @Test
+    void takesTheSettingsAndTheTlsOfAChart() throws IOException {
+        TestSpec test = FromFile.resolve(etcd("""
+                image: {repository: bitnami/etcd, tag: 3.5.16}
+                replicaCount: 3
+                auth:
+                  rbac: {create: true, rootPassword: corp-secret}
+                  client: {secureTransport: true}
+                  peer: {secureTransport: true}
+                autoCompactionMode: revision
+                """), Plugins.installed(), printed::add);
+
+        assertThat(test.get(TestKey.SET))
+                .containsEntry("etcd.auto-compaction-mode", "revision")
+                .containsEntry("tls", "server")
+                .containsEntry("auth", "on");
+        assertThat(test.toString() + printed).doesNotContain("corp-secret");
+    }
+
+    @Test
+    void keepsWhatItDropsForTheScopeOfTheRun() throws IOException {
+        TestSpec test = etcd("etcd --max-wals=3 --discovery-srv=example.com");
+
+        assertThat(new RunOptions().with(test).build().droppedSettings())
+                .extracting(ScopeItem::id)
+                .containsExactly("discovery-srv");
+    }
+
+    @Test
+    void doesNotClaimToHaveTakenWhatTheFileLacks() throws IOException {
+        TestSpec test = from("raft.server.rpc.timeout.min=1s\nraft.server.rpc.timeout.max=2s\n");
+
+        var unused = FromFile.resolve(test.with(TestKey.SYSTEM, "ratis"), Plugins.installed(), printed::add);
+
+        assertThat(printed)
+                .filteredOn(line -> line.contains("read=logged"))
+                .singleElement()
+                .asString()
+                .contains("replaced");
+    }
+
+    private TestSpec etcd(String text) throws IOException {
+        NeedsEtcd.version("3.7");
+        return from(text).with(TestKey.BINARY, "3.7");
+    }
+
+    private TestSpec from(String text) throws IOException {
+        return TestSpec.EMPTY.with(
+                TestKey.FROM, Files.writeString(directory.resolve("file"), text).toString());
+    }
+}
