@@ -31,8 +31,8 @@ import shaded.schism.org.apache.commons.compress.archivers.tar.TarArchiveOutputS
 final class ContainerFactory {
     static final String DATA = "/data";
 
-    /** A regular file with mode 0600. */
-    private static final int OWNER_ONLY_MODE = 0100600;
+    /** A regular file that the image's user can read, who need not be root. */
+    private static final int READABLE_MODE = 0100644;
 
     private final DockerClient client;
     private final DockerOptions options;
@@ -96,7 +96,7 @@ final class ContainerFactory {
                     .getId();
             launch.files()
                     .forEach(file -> client.copyArchiveToContainerCmd(id)
-                            .withTarInputStream(ownerOnlyArchive(file))
+                            .withTarInputStream(archiveOf(file))
                             .withRemotePath("/")
                             .exec());
             beforeStart.run();
@@ -125,14 +125,14 @@ final class ContainerFactory {
         return output;
     }
 
-    /** Returns a tar archive that puts a local file at the same path in a container, with mode 0600. */
-    private static InputStream ownerOnlyArchive(Path file) {
+    /** Returns a tar archive that puts a local file at the same path in a container. */
+    static InputStream archiveOf(Path file) {
         ByteArrayOutputStream archive = new ByteArrayOutputStream();
         try (TarArchiveOutputStream tar = new TarArchiveOutputStream(archive, StandardCharsets.UTF_8.name())) {
             tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
             byte[] content = Files.readAllBytes(file);
             TarArchiveEntry entry = new TarArchiveEntry(file.toString());
-            entry.setMode(OWNER_ONLY_MODE);
+            entry.setMode(READABLE_MODE);
             entry.setSize(content.length);
             tar.putArchiveEntry(entry);
             tar.write(content);
