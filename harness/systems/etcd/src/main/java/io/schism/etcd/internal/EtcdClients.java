@@ -30,6 +30,7 @@ import io.schism.etcd.spi.client.EtcdStore;
 import io.schism.etcd.spi.client.OptionalApi;
 import io.schism.etcd.spi.client.RangeStream;
 import io.schism.etcd.spi.server.EtcdVersion;
+import io.schism.etcd.spi.settings.EtcdFlags;
 import io.schism.etcd.spi.settings.EtcdIssue;
 import io.schism.etcd.spi.settings.EtcdSettings;
 import io.schism.etcd.spi.settings.EtcdSettings.Client;
@@ -200,8 +201,16 @@ final class EtcdClients {
         if (Set.of("watch", "kubernetes").contains(context.workload().orElse(""))) {
             // Their watches always ask for prev_kv, which a compaction by the nemesis may remove.
             abilities.add(0, new SharedHistory(store));
+        } else if (user.isPresent() || compactsByItself(oldest, settings)) {
+            abilities.add(0, SharedHistory.withAllOptions(store));
         }
         return new CompositeSession(channel::close, abilities.toArray());
+    }
+
+    /** Returns whether the members compact on their own, which no history shows. */
+    static boolean compactsByItself(EtcdVersion version, Settings settings) {
+        return EtcdFlags.ofSettings(version, settings).stream()
+                .anyMatch(flag -> flag.matches("--?auto-compaction-retention(=.*[1-9].*)?"));
     }
 
     Set<Feature> storeFeatures() {

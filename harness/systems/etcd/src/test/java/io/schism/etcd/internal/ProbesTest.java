@@ -71,6 +71,20 @@ class ProbesTest {
         assertThat(EtcdClients.partsToProbe("store", true)).contains(OptionalApi.PROGRESS);
     }
 
+    @Test
+    void expectsUnseenCompactionsOnlyWithARetention() {
+        EtcdVersion version = new EtcdVersion(3, 7, "3.7.4");
+
+        assertThat(EtcdClients.compactsByItself(
+                        version, EtcdSettings.of(Map.of("etcd.auto-compaction-retention", "5m"))))
+                .isTrue();
+        assertThat(EtcdClients.compactsByItself(
+                        version, EtcdSettings.of(Map.of("etcd.auto-compaction-retention", "0"))))
+                .isFalse();
+        assertThat(EtcdClients.compactsByItself(version, EtcdSettings.of(Map.of())))
+                .isFalse();
+    }
+
     /** The exemption {@code retried-revoke} applies only to a store that is not direct. */
     @Test
     void aNodeOfAComposeFileMayBeAProxy() throws IOException {

@@ -19,8 +19,21 @@ import java.util.List;
 public final class SharedHistory implements FilteredWatchStore {
     private final FilteredWatchStore store;
 
+    private final boolean plainWatches;
+
+    /** Leaves out the idle watches, pauses and scripts, which only add load. */
     public SharedHistory(FilteredWatchStore store) {
+        this(store, true);
+    }
+
+    private SharedHistory(FilteredWatchStore store, boolean plainWatches) {
         this.store = store;
+        this.plainWatches = plainWatches;
+    }
+
+    /** Opens every watch as it is requested. */
+    public static SharedHistory withAllOptions(FilteredWatchStore store) {
+        return new SharedHistory(store, false);
     }
 
     @Override
@@ -33,12 +46,14 @@ public final class SharedHistory implements FilteredWatchStore {
         return store.watch(from);
     }
 
-    /** Leaves out the idle watches, which only add load. */
     @Override
     public WatchStream watch(long from, WatchOptions watched) {
         WatchStream stream = store.watch(
                 from,
-                new WatchOptions(watched.keys(), watched.previous(), 0, watched.events(), watched.requireLeader()));
+                plainWatches
+                        ? new WatchOptions(
+                                watched.keys(), watched.previous(), 0, watched.events(), watched.requireLeader())
+                        : watched);
         return watched.previous() ? stream.map(this::requirePrevious) : stream;
     }
 
