@@ -26,7 +26,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -56,10 +58,16 @@ class DockerRunIT {
 
     @Test
     void doctorFindsTheFaultsThatNeedTheProxyAndThoseThatRuleItOut() {
-        assertThat(new Doctor(Plugins.installed(), Optional.empty(), List.of()).faults("docker", "etcd"))
-                .filteredOn(DoctorCheck::passed)
-                .extracting(DoctorCheck::name)
-                .contains("message:drop", "packet:loss");
+        Supplier<List<DoctorCheck>> probe =
+                () -> new Doctor(Plugins.installed(), Optional.empty(), List.of()).faults("docker", "etcd");
+        // The shards of a campaign ask at the same time.
+        CompletableFuture<List<DoctorCheck>> other = CompletableFuture.supplyAsync(probe);
+
+        assertThat(List.of(probe.get(), other.join()))
+                .allSatisfy(checks -> assertThat(checks)
+                        .filteredOn(DoctorCheck::passed)
+                        .extracting(DoctorCheck::name)
+                        .contains("message:drop", "packet:loss"));
     }
 
     @Tag("smoke")

@@ -177,7 +177,11 @@ public final class FromFile {
         if (found.model instanceof ConfigurationImport importer) {
             Optional<String> image = found.deployed.image();
             Optional<String> obstacle = image.flatMap(any -> obstacleToImage());
-            if (obstacle.isPresent()) {
+            if (test.has(TestKey.IMAGE)
+                    && image.isPresent()
+                    && (image.equals(test.find(TestKey.IMAGE)) || image.equals(test.find(TestKey.AGAINST)))) {
+                taken.add("image " + image.get());
+            } else if (obstacle.isPresent()) {
                 dropped.put(obstacle.get(), List.of("image " + image.orElseThrow()));
             } else if (image.isPresent()) {
                 if (Section.PLACEHOLDER.matcher(image.get()).find()) {

@@ -73,7 +73,8 @@ final class ContractRun {
     private static ContractReport checkCluster(
             RunConfiguration configuration, Consumer<String> progress, Function<Contract, ContractReport> checks) {
         Database system = RunFacts.system(configuration, configuration.selectedWorkload(), false, progress);
-        Path directory = createDirectory();
+        Path scratch = createDirectory();
+        Path directory = Environments.runDirectoryIn(scratch);
         boolean keepLogs = false;
         try (Environment environment = Environments.create(configuration, system, directory, false, progress)) {
             progress.accept(
@@ -95,7 +96,7 @@ final class ContractRun {
             if (keepLogs) {
                 progress.accept("the node logs are in " + directory.resolve("nodes"));
             } else {
-                remove(directory, progress);
+                remove(scratch, progress);
             }
         }
     }

@@ -203,13 +203,14 @@ public final class Doctor {
                     ? configuration.createSystem(false, progress)
                     : configuration.system().create(SystemOptions.local(configuration.settings(), program));
             boolean proxied = ProtocolExtension.decodes(configuration, system);
+            Path unique = Environments.runDirectoryIn(directory);
             Map<String, DoctorCheck> findings = new LinkedHashMap<>();
-            try (Environment cluster = Environments.create(configuration, system, directory, true, proxied, progress)) {
+            try (Environment cluster = Environments.create(configuration, system, unique, true, proxied, progress)) {
                 findings.putAll(faults(configuration, system, cluster, variant -> true));
             }
             if (proxied && configuration.placement() == Placement.CONTAINERS) {
                 // A run that needs these faults goes without the proxy.
-                try (Environment cluster = Environments.create(configuration, system, directory, false, line -> {})) {
+                try (Environment cluster = Environments.create(configuration, system, unique, false, line -> {})) {
                     findings.putAll(faults(
                             configuration, system, cluster, variant -> Environments.rulesOutProxy(variant.needs())));
                 }

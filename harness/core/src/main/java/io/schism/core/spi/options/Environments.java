@@ -7,6 +7,8 @@ import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.spi.environment.Placement;
 import io.schism.api.system.Database;
 import io.schism.nemesis.control.Control;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.function.Consumer;
@@ -14,6 +16,15 @@ import java.util.function.Consumer;
 /** Creates the environment that a configuration selects. */
 public final class Environments {
     private Environments() {}
+
+    /** Creates a directory for an environment outside of a run. Its name is unique, because containers take it. */
+    public static Path runDirectoryIn(Path scratch) {
+        try {
+            return Files.createTempDirectory(scratch, "probe-");
+        } catch (IOException e) {
+            throw new EnvironmentException("cannot create a temporary directory: " + e.getMessage(), e);
+        }
+    }
 
     /** Returns whether containers must go without the proxy if their faults need these controls. */
     public static boolean rulesOutProxy(Collection<Control<?>> needs) {

@@ -88,7 +88,9 @@ record BuildPair(TestSpec test, PinnedBuilds builds) {
             resolved = FromFile.resolve(newer(), plugins, progress);
         }
         TestKey<String> key = buildKey(test);
-        return new BuildPair(resolved.without(key).withOptional(key, test.find(key)), builds);
+        return new BuildPair(
+                resolved.without(key).withOptional(key, test.find(key)).with(TestKey.AGAINST, test.get(TestKey.AGAINST)),
+                builds);
     }
 
     private boolean testsOlder() {
@@ -97,11 +99,16 @@ record BuildPair(TestSpec test, PinnedBuilds builds) {
     }
 
     private TestSpec older() {
-        return testsOlder() ? test : test.with(buildKey(test), builds.against());
+        return testsOlder() ? test : swapped();
     }
 
     private TestSpec newer() {
-        return testsOlder() ? test.with(buildKey(test), builds.against()) : test;
+        return testsOlder() ? swapped() : test;
+    }
+
+    private TestSpec swapped() {
+        TestKey<String> key = buildKey(test);
+        return test.with(key, builds.against()).withOptional(TestKey.AGAINST, test.find(key));
     }
 
     /** Returns the key that selects a build of a target. */

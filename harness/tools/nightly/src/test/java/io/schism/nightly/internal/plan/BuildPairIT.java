@@ -63,6 +63,7 @@ class BuildPairIT {
 
         assertThat(pair.builds().problem()).contains("3.6.0 rejects --enable-v2, --proxy");
         assertThat(pair.test().get(TestKey.BINARY)).isEqualTo(test.get(TestKey.BINARY));
+        assertThat(pair.test().get(TestKey.AGAINST)).isEqualTo(test.get(TestKey.AGAINST));
         assertThat(pair.test().get(TestKey.SET))
                 .containsEntry("heartbeat", "50ms")
                 .containsEntry("omit-flags", "enable-v2");
