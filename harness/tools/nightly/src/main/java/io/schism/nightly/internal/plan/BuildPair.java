@@ -89,7 +89,9 @@ record BuildPair(TestSpec test, PinnedBuilds builds) {
         }
         TestKey<String> key = buildKey(test);
         return new BuildPair(
-                resolved.without(key).withOptional(key, test.find(key)).with(TestKey.AGAINST, test.get(TestKey.AGAINST)),
+                resolved.without(key)
+                        .withOptional(key, test.find(key))
+                        .with(TestKey.AGAINST, test.get(TestKey.AGAINST)),
                 builds);
     }
 

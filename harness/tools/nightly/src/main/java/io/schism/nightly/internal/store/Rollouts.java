@@ -30,18 +30,19 @@ public final class Rollouts {
         Map<String, Double> metrics = new HashMap<>();
         String current = initial;
         List<FaultPeriod> rollouts = faults.stream()
-                .filter(fault -> fault.is(Family.UPGRADE) && fault.variant().equals("rolling") && fault.verified())
+                .filter(fault -> fault.is(Family.UPGRADE) && fault.variant().equals("rolling"))
                 .sorted(Comparator.comparingLong(FaultPeriod::start))
                 .toList();
         for (FaultPeriod rollout : rollouts) {
             String before = current;
-            // A node that another fault has stopped reports no version.
+            // A node that another fault has stopped reports no version. The others still show where the cluster went.
             current = rollout.effect().measures().values().stream()
                     .map(String::valueOf)
                     .filter(version -> VersionOrder.isNumbered(version) && !version.equals(before))
                     .findFirst()
                     .orElse(before);
             if (!current.equals(before)
+                    && rollout.verified()
                     && rollout.healed() != null
                     && rollout.problem().isEmpty()) {
                 metrics.merge(TO + current, 1.0, Double::sum);

@@ -144,12 +144,13 @@ class RehearsalTest {
     void countsOnlyVerifiedAndCompleteChangesOfTheVersion() {
         List<FaultPeriod> faults = List.of(
                 rollout(1, NEW, false, ""),
-                rollout(2, NEW, true, ""),
+                rollout(2, OLD, true, ""),
                 rollout(3, NEW, true, ""),
-                rollout(4, OLD, true, "n2 did not start"));
+                rollout(4, NEW, true, ""),
+                rollout(5, OLD, true, "n2 did not start"));
 
         assertThat(Rollouts.metrics(OLD, faults, AvailabilityMetrics.in(null)))
-                .isEqualTo(Map.of("rollouts." + NEW, 1.0));
+                .isEqualTo(Map.of("rollouts." + NEW, 1.0, "rollouts." + OLD, 1.0));
     }
 
     private static FaultPeriod rollout(long id, String version, boolean verified, String problem) {
