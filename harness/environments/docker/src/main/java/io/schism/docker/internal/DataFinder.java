@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import shaded.schism.org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
 /**
@@ -62,7 +63,20 @@ record DataFinder(List<String> added, Optional<String> likeliest) {
             (inVolume.contains(volume) ? Optional.of(volume) : amongAdded(inVolume))
                     .ifPresent(directory -> files.put(directory, inVolume.size() - 1L));
         }
-        return new DataFinder(added, largest(files).or(() -> amongAdded(inLayer)));
+        List<String> mountPoints = Stream.concat(
+                        Stream.ofNullable(details.getMounts())
+                                .flatMap(List::stream)
+                                .map(mount -> String.valueOf(mount.getDestination())),
+                        Stream.ofNullable(details.getHostConfig().getTmpFs()).flatMap(all -> all.keySet().stream()))
+                .toList();
+        return new DataFinder(added, largest(files).or(() -> amongAdded(withoutMountPoints(inLayer, mountPoints))));
+    }
+
+    /** Leaves out what the engine has created, including the place of its init program. */
+    static List<String> withoutMountPoints(List<String> added, List<String> mountPoints) {
+        return added.stream()
+                .filter(path -> !mountPoints.contains(path) && !path.endsWith("/sbin/docker-init"))
+                .toList();
     }
 
     /**

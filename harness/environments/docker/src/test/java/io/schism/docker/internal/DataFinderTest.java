@@ -33,4 +33,15 @@ class DataFinderTest {
         assertThat(found.directory(new DataFiles(List.of("glob:member/wal/*.wal"), List.of())))
                 .isEqualTo(Optional.ofNullable(expected));
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            /sbin /sbin/docker-init /work /work/links                |
+            /usr/sbin/docker-init /work /work/links /db /db/0.log    | /db
+            """)
+    void ignoresWhatTheEngineHasCreated(String added, String expected) {
+        List<String> own = DataFinder.withoutMountPoints(List.of(added.split(" ")), List.of("/work/links"));
+
+        assertThat(DataFinder.amongAdded(own)).isEqualTo(Optional.ofNullable(expected));
+    }
 }
