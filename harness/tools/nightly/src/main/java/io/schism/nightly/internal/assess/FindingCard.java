@@ -191,7 +191,10 @@ public record FindingCard(
                 events,
                 stored.map(Failure.Card::consequences).orElse(""),
                 // Only a new failure has a first bad build.
-                builds.isEmpty() || decision.status() != Status.NEW ? run.build() : run.build() + "; " + builds,
+                // A rehearsal only starts on its build, which is therefore not to blame.
+                builds.isEmpty() || run.rehearsal() || decision.status() != Status.NEW
+                        ? run.build()
+                        : run.build() + "; " + builds,
                 RunLinks.report(directory, run),
                 command);
     }
