@@ -172,7 +172,8 @@ public final class RaftPb {
         long term = state.number(1);
         long vote = state.number(2);
         long commit = state.number(3);
-        return new HardState(term, vote == 0 ? "" : name(vote), commit);
+        // A restored log has a vote for a member that may not have shown its node yet, so this must not fix its name.
+        return new HardState(term, vote == 0 ? "" : names.getOrDefault(vote, Long.toHexString(vote)), commit);
     }
 
     private static long digest(ByteBuffer payload) {

@@ -66,6 +66,17 @@ final class EtcdDecoderTest {
         assertThat(backup.records).isEmpty();
     }
 
+    @Test
+    void namesAMemberAfterItsNodeIfARestoredLogHasVotedForIt() throws IOException {
+        EtcdDecoder decoder = new EtcdDecoder();
+        byte[] restored = concat(record(1, proto(1, 0x22)), record(3, proto(1, 1, 2, 0x11, 3, 3)));
+
+        decoder.file(N2, "member/wal/0.wal", new DecoderFixture()).write(0, restored);
+        decoder.file(N1, "member/wal/0.wal", new DecoderFixture()).write(0, WAL);
+
+        assertThat(List.of(decoder.member(N1), decoder.member(N2))).containsExactly("n1", "n2");
+    }
+
     /** Encodes pairs of a field number and a value. Numbers and lengths must be below 128. */
     private static byte[] proto(Object... fields) {
         byte[] encoded = new byte[0];
