@@ -131,6 +131,23 @@ public interface LockStep {
             return Optional.empty();
         }
 
+        /** Returns the methods that {@link Driver#api} can call. Empty, the default, if the servers do not say. */
+        default Optional<ApiSchema> api() {
+            return Optional.empty();
+        }
+
+        /**
+         * Checks the request of a {@code call} step, which is a JSON object, against {@link #api}.
+         *
+         * @throws UsageException if it cannot be sent; the message is one line
+         */
+        default void checkCall(String method, String request) {}
+
+        /** Returns these servers with a client that knows only the API of another build, and ignores newer fields. */
+        default Servers withApiOf(Servers reference) {
+            return this;
+        }
+
         /** Returns the operations of {@link Request.Maintain}, in lowercase letters and dashes. None by default. */
         default List<String> maintenance() {
             return List.of();
@@ -291,6 +308,11 @@ public interface LockStep {
 
         /** Returns the client of the {@code store} workload, which is present if {@link Servers#storeSupport} is. */
         default Optional<SteppedStore> store() {
+            return Optional.empty();
+        }
+
+        /** Returns the client for {@code call} steps, which is present if {@link Servers#api} is. */
+        default Optional<SteppedApi> api() {
             return Optional.empty();
         }
 

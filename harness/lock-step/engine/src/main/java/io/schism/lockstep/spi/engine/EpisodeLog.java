@@ -61,6 +61,7 @@ final class EpisodeLog {
     boolean leaderLeases;
 
     private final List<String> reactions = new ArrayList<>();
+    private final List<String> replies = new ArrayList<>();
     private final Set<Long> ledTerms = new HashSet<>();
     private int step;
     private long time;
@@ -86,12 +87,15 @@ final class EpisodeLog {
         step = lines.size() + 1;
         time = step * STEP_NANOS;
         reactions.clear();
+        replies.clear();
     }
 
     Line endStep(ScheduleStep applied) {
-        String reaction = reactions.isEmpty()
-                ? "nothing"
-                : String.join("; ", reactions.stream().distinct().sorted().toList());
+        List<String> parts = new ArrayList<>(replies);
+        if (!applied.kind().deliversAll()) {
+            parts.addAll(reactions.stream().distinct().sorted().toList());
+        }
+        String reaction = parts.isEmpty() ? "nothing" : String.join("; ", parts);
         // Healing adapts to the cluster, so its course is not a part of the recording.
         Line line = new Line(applied, applied.kind().adapts() ? Optional.empty() : Optional.of(reaction));
         lines.add(line);
@@ -134,6 +138,12 @@ final class EpisodeLog {
     void reacted(String reaction, NodeActivity.Aspect aspect, Map<String, String> details) {
         reactions.add(reaction);
         observed(aspect, reaction, details);
+    }
+
+    /** Adds a reply to a {@code call} step to the recording. */
+    void replied(String subject, Map<String, String> fields) {
+        replies.add(subject + NodeActivity.describe(fields));
+        observed(NodeActivity.Aspect.OUTPUT, subject, fields);
     }
 
     /** Records an observation, which is not a part of the recording. */

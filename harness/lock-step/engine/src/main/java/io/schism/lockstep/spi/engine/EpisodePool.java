@@ -58,6 +58,7 @@ public final class EpisodePool implements AutoCloseable {
 
     private Optional<String> disksUnsupportedReason = Optional.empty();
     private volatile ClassLoading loading = ClassLoading.WARM;
+    private volatile Optional<LockStep.Servers> apiSource = Optional.empty();
     private volatile boolean keepsSettings;
     private volatile boolean closed;
     private volatile Consumer<Episode> stuckListener = episode -> {};
@@ -115,6 +116,12 @@ public final class EpisodePool implements AutoCloseable {
         keepsSettings = true;
     }
 
+    /** Makes later episodes call this build {@linkplain LockStep.Servers#withApiOf with the API of another}. */
+    public void useApiOf(LockStep.Servers reference) {
+        apiSource = Optional.of(reference);
+        servers.clear();
+    }
+
     /** Returns whether {@link #keepSettings} was called. */
     public boolean keepsSettings() {
         return keepsSettings;
@@ -140,7 +147,7 @@ public final class EpisodePool implements AutoCloseable {
             if (unsupported.isPresent() && !(selected instanceof EmbeddedServers)) {
                 throw new UsageException(unsupported.get() + "; choose a Java system, or run this one in real time");
             }
-            return selected;
+            return apiSource.map(selected::withApiOf).orElse(selected);
         });
     }
 

@@ -41,7 +41,7 @@ final class NodeExits {
             recordStop(log, node);
         } else if (node.terminating && (status == 0 || status == TERMINATED)) {
             node.stopped = true;
-        } else if (status <= 1 && node.removalRequested && cluster.driver.exitedAfterRemoval(output)) {
+        } else if (status <= 1 && wasRemoved(cluster, node, output)) {
             log.milestone(node.name() + " left the cluster");
         } else if (status == 0
                 && cluster.startsBeforeAddition()
@@ -79,7 +79,7 @@ final class NodeExits {
         String output = cluster.output(node, node.logOffset);
         Optional<CrashReport> fatal = CrashReport.in(output.lines().toList())
                 .filter(report -> report.severity() == CrashReport.Severity.FATAL);
-        if (fatal.isEmpty() || (node.removalRequested && cluster.driver.exitedAfterRemoval(output))) {
+        if (fatal.isEmpty() || wasRemoved(cluster, node, output)) {
             return;
         }
         String message =
@@ -113,6 +113,11 @@ final class NodeExits {
                 node.name() + " sent a malformed message: "
                         + CrashReport.printable(String.valueOf(defect.getMessage())),
                 List.of()));
+    }
+
+    private static boolean wasRemoved(SteppedCluster cluster, SteppedNode node, String output) {
+        return (node.removalRequested || cluster.calls.mentioned(node.name()))
+                && cluster.driver.exitedAfterRemoval(output);
     }
 
     /** A node may give up after an I/O error. One that dereferences nil, for example, has ignored the error instead. */

@@ -51,6 +51,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
 
     final EpisodeLog log = new EpisodeLog();
     final SteppedClients clients = new SteppedClients(log);
+    final ApiCalls calls = new ApiCalls(log);
     final HeldMessages messages = new HeldMessages();
     final NodeThreads threads = new NodeThreads(this);
     final RetriedWrites retries = new RetriedWrites(this);
@@ -235,6 +236,7 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         node.gate.disable();
         driver.stopped(node.name());
         clients.abandon(node.name());
+        calls.abandon(node.name());
         application.ifPresent(all -> all.abandon(node.name()));
         store.ifPresent(all -> all.abandon(node.name()));
     }

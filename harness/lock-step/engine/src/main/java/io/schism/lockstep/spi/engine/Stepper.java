@@ -12,6 +12,7 @@ import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -207,6 +208,11 @@ public final class Stepper {
         return cluster.application;
     }
 
+    /** Returns the {@code call} steps so far, with their replies. */
+    public ApiCalls calls() {
+        return cluster.calls;
+    }
+
     /** Returns the arguments that a {@code maintain} step can have. */
     public List<String> maintenance() {
         return cluster.servers.maintenance();
@@ -261,6 +267,9 @@ public final class Stepper {
         cluster.fileFaults.beginStep();
         cluster.threads.beginStep(step);
         boolean applied = attempt(() -> perform(step));
+        if (applied) {
+            cluster.calls.endStep();
+        }
         if (cluster.log.stuck.isPresent()) {
             cluster.log.lines.add(new Line(step, Optional.empty()));
         }
@@ -362,7 +371,10 @@ public final class Stepper {
     }
 
     private boolean dispatch(ScheduleStep step) throws IOException {
-        if (step.nodes().isEmpty()) {
+        if (cluster.calls.begun() && step.kind().adapts()) {
+            ApiSteps.recover(this);
+            return true;
+        } else if (step.nodes().isEmpty()) {
             return actOnCluster(step);
         } else if (step.kind() == StepKind.DELIVER) {
             return deliver(step);
@@ -394,6 +406,8 @@ public final class Stepper {
             case CHECK_FAILOVER -> new LeaderChecks(this).checkFailover();
             case CHECK_STABILITY -> new LeaderChecks(this).checkStability();
             case CHECK_ELECTION -> new ElectionCheck(this).run();
+            case JUMP -> ApiSteps.jump(this, Duration.ofSeconds(Long.parseLong(step.argument())));
+            case QUIESCE -> ApiSteps.quiesce(this);
             case CHECK_LOGS -> cluster.internalErrors.check();
             case CHECK_SETUP -> {} // no step follows a failed setup
             default -> throw new IllegalArgumentException(step + " needs a node");
@@ -411,6 +425,7 @@ public final class Stepper {
         return switch (step.kind()) {
             case TICK, WAIT, TIMEOUT, PAUSE -> time.apply(node, step.kind());
             case SERVE -> Settling.serve(this, node, step);
+            case CALL, HANG_UP -> ApiSteps.apply(this, node, step);
             case RESTART -> GracefulRestart.run(this, node);
             case PARK, UNPARK -> cluster.threads.apply(node, step);
             case HOLD_SYNC, SYNC -> shape.disks() && outages.holdSyncs(node, step);
@@ -450,6 +465,8 @@ public final class Stepper {
         List<Node> members = step.nodes().subList(0, step.nodes().size() - (newcomer.isPresent() ? 1 : 0));
         boolean removes = step.kind() == StepKind.REMOVE || step.kind() == StepKind.REPLACE;
         if (!cluster.supports(request)
+                // A call may have changed the list.
+                || (request instanceof Request.Read && cluster.calls.begun())
                 // An impaired node needs a restart, which a removal would rule out.
                 || (removes
                         && cluster.find(members.get(1))

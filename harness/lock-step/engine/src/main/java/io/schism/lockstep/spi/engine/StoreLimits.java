@@ -15,6 +15,7 @@ import io.schism.checkers.store.WatchOptions;
 import io.schism.lockstep.EmbeddedServers;
 import io.schism.lockstep.LockStep;
 import io.schism.lockstep.SteppedStore.Support;
+import io.schism.lockstep.spi.schedule.ApiCall;
 import io.schism.lockstep.spi.schedule.EpisodeKind;
 import io.schism.lockstep.spi.schedule.EpisodeWorkload;
 import io.schism.lockstep.spi.schedule.RequestText;
@@ -111,6 +112,12 @@ public final class StoreLimits {
             return Optional.of("another workload for its call ID; use the steps request and retry");
         } else if (step.callId() > 0 && RetriedWrites.windowOf(servers).isEmpty()) {
             return Optional.of("retries, which this system lacks in lock-step; remove its call ID");
+        } else if (step.kind() == StepKind.CALL) {
+            return problemOfCall(servers, kind, ApiCall.of(step));
+        } else if (step.kind() == StepKind.JUMP) {
+            return unless(
+                    servers.skipsMissedTicks() && !kind.store(),
+                    "servers that skip missed ticks, and the append workload; use pause");
         } else if (!step.kind().needsStore()) {
             return Optional.empty();
         } else if (!kind.store()) {
@@ -136,6 +143,20 @@ public final class StoreLimits {
                 .map(feature -> feature + ", which this system lacks in lock-step; remove it")
                 .or(() -> unless(
                         kind.sharedClock() || !expires, "one clock for its TTL; add clock=shared to the cluster line"));
+    }
+
+    private static Optional<String> problemOfCall(LockStep.Servers servers, EpisodeKind kind, ApiCall call) {
+        if (kind.store()) {
+            return Optional.of("the append workload; remove workload=store from the cluster line");
+        } else if (servers.api().flatMap(api -> api.method(call.method())).isEmpty()) {
+            return Optional.of("the method " + call.method() + ", which this build does not describe; remove it");
+        }
+        try {
+            servers.checkCall(call.method(), call.request().toString());
+            return Optional.empty();
+        } catch (UsageException e) {
+            return Optional.of("another request: " + e.getMessage());
+        }
     }
 
     private static Optional<String> lacks(Support support, StepKind kind) {

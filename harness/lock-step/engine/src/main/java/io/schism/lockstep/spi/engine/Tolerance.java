@@ -20,6 +20,8 @@ public enum Tolerance {
             "check",
             "%s of administration or failover, because the leader changed or the cluster was free to refuse"),
 
+    /** A step such as {@code settle} checked no progress, because a {@code call} step may rightly have ended it. */
+    AFTER_CALLS("afterCalls", "check", "%s of progress and data after calls, whose effects no checker knows"),
     /** A known bug kept a progress notification from being checked for a new watch. */
     WITHHELD("withheld", "progress notification", "%s for new watches, because of a known bug"),
 

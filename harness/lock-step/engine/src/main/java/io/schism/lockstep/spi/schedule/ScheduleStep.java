@@ -68,6 +68,9 @@ public record ScheduleStep(StepKind kind, List<Node> nodes, String argument, int
             if (!kind.accepts(step.argument())) {
                 throw new UsageException(kind.id() + " has the form " + step.with(kind.example()));
             }
+            if (kind == StepKind.CALL) {
+                return ApiCall.of(step).at(step.nodes().get(0));
+            }
             return step.request()
                     .map(RequestText::format)
                     .map(step::with)
@@ -116,6 +119,9 @@ public record ScheduleStep(StepKind kind, List<Node> nodes, String argument, int
 
     /** Returns the command or query of an application that this step spells out, if it does. */
     public Optional<ApplicationRequest> applicationRequest() {
+        if (kind.deliversAll()) {
+            return Optional.empty();
+        }
         return CommandText.parse(
                 callId() == 0
                         ? argument

@@ -42,6 +42,14 @@ public enum StepKind {
     PROGRESS(1),
     /** Cancels the oldest watch at A; with {@code stream}, closes the stream of its watches instead. */
     CANCEL(1, "(stream)?", "stream"),
+    /** Calls a method of A's own API, and delivers all messages; see {@link ApiCall}. */
+    CALL(1, ApiCall.FORM, "KV/Put {\"key\":\"a\"}"),
+    /** Cancels the open calls of a method at A, and delivers all messages. */
+    HANG_UP(1, ApiCall.METHOD, "Watch/Watch"),
+    /** Advances all clocks by 1 to 1,000 seconds at once, and delivers all messages. */
+    JUMP(0, "[1-9]\\d{0,2}|1000", "300"),
+    /** Gives every node two ticks, and delivers all messages. It ends no fault, and checks nothing. */
+    QUIESCE(0),
     /** Kills and restarts A. */
     CRASH(1),
     /** Like {@link #CRASH}, but A's disk also loses what is not synced. A may have been stopped. */
@@ -181,6 +189,11 @@ public enum StepKind {
             case SETTLE, SERVE, ADMINISTER, CHECK_FAILOVER, CHECK_STABILITY, CHECK_ELECTION, HEAL -> true;
             default -> false;
         };
+    }
+
+    /** Returns whether a step of this kind delivers all messages itself, and records only the replies to calls. */
+    public boolean deliversAll() {
+        return this == CALL || this == HANG_UP || this == JUMP || this == QUIESCE;
     }
 
     /** Returns whether a step of this kind belongs to the {@code store} workload. */

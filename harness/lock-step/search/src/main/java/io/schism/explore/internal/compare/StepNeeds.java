@@ -60,7 +60,7 @@ public final class StepNeeds {
                         : List.of(Need.MESSAGE_LOSS);
             case DROP, BREAK, CUT -> List.of(Need.MESSAGE_LOSS);
             case TIMEOUT, TRANSFER, PREFER, STEP_DOWN, CHECK_FAILOVER, CHECK_ELECTION -> List.of(Need.LEADER_CHANGE);
-            case PAUSE -> List.of(Need.PAUSE);
+            case PAUSE, JUMP -> List.of(Need.PAUSE);
             case RETRY -> List.of(Need.RETRY);
             case CRASH, STOP, RESTART -> List.of(Need.RESTART);
             case POWER -> List.of(Need.RESTART, Need.POWER_FAILURE);
@@ -77,7 +77,7 @@ public final class StepNeeds {
             case HEAL_LINK, TICK, WAIT, START, UNPARK, SYNC, JOIN, BACKUP -> List.of();
             // Settling retries a write that has a call ID, and shrinking removes an ID that does not matter.
             case WRITE -> step.callId() > 0 ? List.of(Need.RETRY) : List.of();
-            case WRITE_LARGE, READ, READ_LOCAL, REQUEST, PROGRESS, CANCEL -> List.of();
+            case WRITE_LARGE, READ, READ_LOCAL, REQUEST, PROGRESS, CANCEL, CALL, HANG_UP, QUIESCE -> List.of();
             case CHECK_LOGS, CHECK_SETUP, CHECK_STABILITY, SETTLE, SERVE, HEAL -> List.of();
         };
     }

@@ -65,6 +65,7 @@ final class ChangeAnalysis {
         this.progress = progress;
         expectsSame = options.expectsSame();
         Map<String, String> usual = pool.settingSpace().usual();
+        pool.useApiOf(reference.pool().servers(usual));
         code = CodeChange.between(reference.pool().servers(usual), pool.servers(usual), options.diff());
         guide = new ChangeGuide(code.size());
         running = new Cutoff(() -> !progress.stopped());
