@@ -268,6 +268,14 @@ public interface LockStep {
             return false;
         }
 
+        /**
+         * Begins what a new cluster needs before it serves clients, such as enabling authentication, and returns whether
+         * there is any such thing. Schism calls this for each voter, the leader first, and delivers all messages.
+         */
+        default boolean prepare(Node node) throws IOException {
+            return false;
+        }
+
         /** Closes the connections of a node whose process has ended. Its open requests get no response. */
         void stopped(Node node) throws IOException;
 

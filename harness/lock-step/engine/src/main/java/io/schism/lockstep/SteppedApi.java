@@ -31,6 +31,9 @@ public interface SteppedApi {
 
         /** Takes the status that ends the call, such as {@code OK} or {@code NOT_FOUND}. */
         void ended(String status);
+
+        /** Notes that the node has rejected the client's token. The client logs in again, and repeats the call. */
+        void tokenRejected();
     }
 
     /**

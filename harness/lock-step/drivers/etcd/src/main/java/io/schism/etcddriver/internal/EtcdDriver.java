@@ -11,6 +11,7 @@ import io.schism.lockstep.LockStep;
 import io.schism.lockstep.LockStep.Message;
 import io.schism.lockstep.LockStep.Request;
 import io.schism.lockstep.LockStep.Response;
+import io.schism.lockstep.SteppedApi;
 import io.schism.lockstep.SteppedStore;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import shaded.schism.com.google.protobuf.InvalidProtocolBufferException;
 import shaded.schism.io.netty.buffer.ByteBufUtil;
@@ -65,7 +67,9 @@ public final class EtcdDriver implements LockStep.Driver {
     private final PeerTransport transport = new PeerTransport();
     private final Map<Node, UnixGrpcClient> clients = new HashMap<>();
     private final PeerRelay relay;
+    private final Logins logins;
     private final SteppedStore store;
+    private final SteppedApi api;
 
     private String clusterId = "";
 
@@ -76,8 +80,10 @@ public final class EtcdDriver implements LockStep.Driver {
      * What is the same for all members.
      *
      * @param variables see {@link LockStep.Host#launch}
+     * @param auth whether the setup enables authentication
+     * @param schema the API that calls use
      */
-    record Program(LaunchSpec launch, Map<Long, Long> variables) {}
+    record Program(LaunchSpec launch, Map<Long, Long> variables, boolean auth, Supplier<GrpcSchema> schema) {}
 
     /**
      * Creates the sockets of a new cluster.
@@ -100,8 +106,13 @@ public final class EtcdDriver implements LockStep.Driver {
         this.voters = voters;
         this.host = host;
         relay = new PeerRelay(host, sockets);
+        logins = new Logins(
+                (node, method, token, receiver) -> client(node).call(method, token, receiver), program.auth());
         store = new SteppedEtcdStore(
-                (node, method, receiver) -> client(node).call(method, receiver), serializable, checkedIssues);
+                (node, method, receiver) -> logins.call(node, method, Logins.ROOT, receiver),
+                serializable,
+                checkedIssues);
+        api = new SchemaClient(program.schema(), new MessageText(raft::id), logins);
         for (Node voter : voters) {
             advertise(voter);
         }
@@ -184,7 +195,7 @@ public final class EtcdDriver implements LockStep.Driver {
 
     @Override
     public Optional<RaftEvent.Configured> configuration(Node node, long time) throws IOException {
-        byte[] request = HttpCodecs.request(HttpMethod.POST, "/v3/maintenance/status", Map.of(), NO_BODY);
+        byte[] request = new GatewayCall("maintenance/status", "").encode(logins.knownToken(Logins.ROOT));
         long applied = Json.plainMapper()
                 .readTree(ask(node, "client", request))
                 .path("raftAppliedIndex")
@@ -368,6 +379,19 @@ public final class EtcdDriver implements LockStep.Driver {
         return Optional.of(store);
     }
 
+    @Override
+    public Optional<SteppedApi> api() {
+        return Optional.of(api);
+    }
+
+    @Override
+    public boolean prepare(Node node) throws IOException {
+        if (program.auth()) {
+            logins.prepare(node);
+        }
+        return program.auth();
+    }
+
     private UnixGrpcClient client(Node node) throws IOException {
         UnixGrpcClient connection = clients.get(node);
         if (connection == null || !connection.isOpen()) {
@@ -387,11 +411,15 @@ public final class EtcdDriver implements LockStep.Driver {
         if (request instanceof Request.Add add) {
             advertise(add.member());
         }
-        sockets.connect(
+        logins.withToken(
                 node,
-                socket("client", node),
-                GatewayCall.of(request, serializable, raft::id).encode(),
-                HttpCodecs.responseReceiver((ok, body) -> response.accept(GatewayCall.response(ok, body))));
+                Logins.ROOT,
+                true,
+                (login, token) -> sockets.connect(
+                        node,
+                        socket("client", node),
+                        GatewayCall.of(request, serializable, raft::id).encode(token),
+                        HttpCodecs.responseReceiver((ok, body) -> response.accept(GatewayCall.response(ok, body)))));
     }
 
     @Override

@@ -77,9 +77,10 @@ record GatewayCall(String path, String body) {
         return withId("maintenance/transfer-leadership", "targetID", ids.applyAsLong(transferee));
     }
 
-    /** Returns the HTTP request. */
-    byte[] encode() {
-        return HttpCodecs.request(HttpMethod.POST, "/v3/" + path, Map.of(), body.getBytes(StandardCharsets.UTF_8));
+    /** Returns the HTTP request, with the token unless that is empty. */
+    byte[] encode(String token) {
+        Map<String, String> headers = token.isEmpty() ? Map.of() : Map.of("Authorization", token);
+        return HttpCodecs.request(HttpMethod.POST, "/v3/" + path, headers, body.getBytes(StandardCharsets.UTF_8));
     }
 
     private static GatewayCall withId(String path, String field, long id) {

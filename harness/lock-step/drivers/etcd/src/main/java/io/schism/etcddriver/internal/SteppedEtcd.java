@@ -12,6 +12,7 @@ import io.schism.etcd.spi.server.EtcdBuilds;
 import io.schism.etcd.spi.settings.EtcdFlags;
 import io.schism.etcd.spi.settings.EtcdIssue;
 import io.schism.etcd.spi.settings.EtcdSettings;
+import io.schism.lockstep.ApiSchema;
 import io.schism.lockstep.LockStep;
 import io.schism.lockstep.SteppedStore;
 import io.schism.nemesis.control.Node;
@@ -19,6 +20,7 @@ import io.schism.nemesis.plan.Parameter;
 import io.schism.wire.spi.etcd.EtcdDecoder;
 import io.schism.workloads.client.RevisionedStore.StreamingStore;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -42,6 +45,7 @@ final class SteppedEtcd implements LockStep.Servers {
                     EtcdSettings.SNAPSHOT_THRESHOLD,
                     EtcdSettings.CATCH_UP_ENTRIES,
                     EtcdSettings.WAL_SEGMENT_BYTES,
+                    EtcdSettings.AUTH,
                     EtcdSettings.VERIFY,
                     EtcdSettings.CORRUPT_CHECK,
                     EtcdSettings.PRE_VOTE,
@@ -66,8 +70,13 @@ final class SteppedEtcd implements LockStep.Servers {
             Map.of(EtcdSettings.VERIFY.name(), "on"),
             Map.of(EtcdSettings.CORRUPT_CHECK.name(), "3s"));
 
+    private static final int MAX_TICKS_WITH_TOKENS = 32;
+
     private final EtcdBuild build;
     private final Settings settings;
+
+    /** The binary whose API the client knows. */
+    private final String apiSource;
 
     SteppedEtcd(EtcdBuilds builds, SystemOptions options) {
         settings = EtcdSettings.of(options.settings());
@@ -79,6 +88,13 @@ final class SteppedEtcd implements LockStep.Servers {
             }
         }
         build = builds.build(options);
+        apiSource = build.program();
+    }
+
+    private SteppedEtcd(EtcdBuild build, Settings settings, String apiSource) {
+        this.build = build;
+        this.settings = settings;
+        this.apiSource = apiSource;
     }
 
     /** Returns the shortest election timeout that etcd allows, with and without pre-vote and frequent snapshots. */
@@ -136,15 +152,47 @@ final class SteppedEtcd implements LockStep.Servers {
         // The check rejects changes during the first 5 s of a connection, which outlast most episodes. A later flag
         // wins.
         command.add("--strict-reconfig-check=false");
+        command.add("--bcrypt-cost=4");
+        boolean auth = settings.get(EtcdSettings.AUTH);
+        if (auth) {
+            // The checks of progress need a token that every member accepts at once, even after a restart.
+            Path key = Files.writeString(
+                    host.directory().resolve("jwt.key"), UUID.randomUUID().toString());
+            command.add("--auth-token=jwt,sign-method=HS256,ttl=8760h,priv-key=" + key);
+        }
         command.addAll(EtcdFlags.ofSettings(build.version(), settings));
         boolean serializable = settings.get(EtcdSettings.READ) == EtcdSettings.Read.SERIALIZABLE;
         return new EtcdDriver(
-                new EtcdDriver.Program(new LaunchSpec(command, environment()), variables()),
+                new EtcdDriver.Program(new LaunchSpec(command, environment()), variables(), auth, this::schema),
                 build.version().text(),
                 serializable,
                 EtcdIssue.checkedIssues(build.version(), settings.get(EtcdSettings.KNOWN_BUGS)),
                 voters,
                 host);
+    }
+
+    private GrpcSchema schema() {
+        return GrpcSchema.ofProgram(apiSource);
+    }
+
+    @Override
+    public Optional<ApiSchema> api() {
+        return schema().description();
+    }
+
+    @Override
+    public void checkCall(String method, String request) {
+        // Simple tokens are made of the same random bytes as election timeouts, of which too few bits would be free.
+        if (method.equals("Auth/AuthEnable") && electionTimeout().dividedBy(tick()) > MAX_TICKS_WITH_TOKENS) {
+            throw new UsageException("authentication needs an election timeout of at most " + MAX_TICKS_WITH_TOKENS
+                    + " heartbeat intervals; shorten it");
+        }
+        var unused = new MessageText(node -> 0).parse(schema().method(method).getInputType(), request);
+    }
+
+    @Override
+    public LockStep.Servers withApiOf(LockStep.Servers reference) {
+        return reference instanceof SteppedEtcd other ? new SteppedEtcd(build, settings, other.apiSource) : this;
     }
 
     private Map<String, String> environment() {

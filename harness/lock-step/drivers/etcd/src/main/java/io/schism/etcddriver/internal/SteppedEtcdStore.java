@@ -70,7 +70,10 @@ final class SteppedEtcdStore implements SteppedStore {
         void received(byte[] message) throws IOException;
 
         /** Takes the status that ends the call. */
-        void ended(Status status);
+        void ended(Status status) throws IOException;
+
+        /** Notes that the member has rejected the token, and that the call is repeated after a login. */
+        default void tokenRejected() {}
     }
 
     private interface Continuation {

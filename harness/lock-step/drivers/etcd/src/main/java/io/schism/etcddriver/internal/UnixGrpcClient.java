@@ -63,8 +63,8 @@ final class UnixGrpcClient implements UnixSockets.Receiver {
         return socket.filter(Connection::isOpen).isPresent();
     }
 
-    /** Starts a call, which is sent with its first message. */
-    Sender call(String method, Receiver receiver) {
+    /** Starts a call, which is sent with its first message, and with the token unless that is empty. */
+    Sender call(String method, String token, Receiver receiver) {
         int stream = http.connection().local().incrementAndGetNextStreamId();
         calls.put(stream, new Call(receiver, HttpCodecs.HEAP.heapBuffer()));
         Http2Headers headers = new DefaultHttp2Headers()
@@ -74,6 +74,9 @@ final class UnixGrpcClient implements UnixSockets.Receiver {
                 .path("/" + method)
                 .add("content-type", "application/grpc")
                 .add("te", "trailers");
+        if (!token.isEmpty()) {
+            headers.add("token", token);
+        }
         var unusedHeaders = http.encoder().writeHeaders(context, stream, headers, 0, false, context.newPromise());
         return new Sender() {
             @Override

@@ -105,7 +105,8 @@ class EtcdDriverTest {
 
         ScriptedMembers(Path directory, String version) throws IOException {
             this.directory = directory;
-            EtcdDriver.Program program = new EtcdDriver.Program(new LaunchSpec(List.of("etcd"), Map.of()), Map.of());
+            EtcdDriver.Program program = new EtcdDriver.Program(
+                    new LaunchSpec(List.of("etcd"), Map.of()), Map.of(), false, () -> new GrpcSchema(List.of()));
             driver = new EtcdDriver(program, version, false, Set.of(), List.of(N1), this);
         }
 

@@ -140,6 +140,11 @@ public final class ApiCalls {
             open = false;
         }
 
+        @Override
+        public void tokenRejected() {
+            log.replied(node + " rejects the token for " + method.name(), Map.of());
+        }
+
         void flush() {
             JsonNode response = Json.plainMapper().createObjectNode();
             if (method.streamsResponses()) {

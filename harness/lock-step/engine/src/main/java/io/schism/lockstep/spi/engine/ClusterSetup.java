@@ -52,6 +52,12 @@ final class ClusterSetup {
         stepper.perform(ScheduleStep.of(StepKind.TIMEOUT, first));
         stepper.drain();
         heartbeat(first);
+        for (SteppedNode node : stepper.running()) {
+            if (cluster.driver.prepare(node.name())) {
+                cluster.settle(node);
+                stepper.drain();
+            }
+        }
         for (int number = shape.voters() + 1; number <= shape.size(); number++) {
             stepper.perform(ScheduleStep.of(StepKind.ADD_LEARNER, first, ClusterShape.node(number)));
             stepper.drain();

@@ -184,7 +184,9 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
         process.replaceVariables(variables);
         busyLoops.watch(process);
         changedLines.instrument(process);
-        if (!setup.replayable()) {
+        if (setup.replayable()) {
+            process.pinTimeouts(servers.electionTimeout().dividedBy(servers.tick()));
+        } else {
             process.keepRandomTimeouts();
         }
         node.process = new ControlledProcess.Native(process, node.gate::blocked);

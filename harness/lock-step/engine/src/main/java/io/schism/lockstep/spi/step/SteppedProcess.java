@@ -76,7 +76,7 @@ public final class SteppedProcess implements AutoCloseable {
     private long leadNanos;
     private boolean clockMoved;
     private long cpuLimitNanos = Long.MAX_VALUE;
-    private boolean pinDraws = true;
+    private int pinnedBits = Byte.SIZE;
     private Map<Long, Long> variables = Map.of();
     private OptionalInt exitStatus = OptionalInt.empty();
     private @Nullable Runnable exitHook;
@@ -293,7 +293,12 @@ public final class SteppedProcess implements AutoCloseable {
 
     /** Leaves its randomized timeouts random, so that runs differ. Call this before the first {@link #awaitIdle}. */
     public void keepRandomTimeouts() {
-        pinDraws = false;
+        pinnedBits = 0;
+    }
+
+    /** Pins only the bits of a random byte that choose among so many ticks. Call this before {@link #awaitIdle}. */
+    public void pinTimeouts(long ticks) {
+        pinnedBits = Math.min(Byte.SIZE, Math.max(2, Long.SIZE - Long.numberOfLeadingZeros(ticks - 1)));
     }
 
     /**
@@ -328,7 +333,7 @@ public final class SteppedProcess implements AutoCloseable {
             }
         } else if (event instanceof Event.Exec) {
             closeFiles();
-            clock = new FrozenClock(tracer.pid(), nanos, pinDraws);
+            clock = new FrozenClock(tracer.pid(), nanos, pinnedBits);
             for (Map.Entry<Long, Long> variable : variables.entrySet()) {
                 GlobalVariables.replace(tracer.pid(), variable.getKey(), variable.getValue());
             }
