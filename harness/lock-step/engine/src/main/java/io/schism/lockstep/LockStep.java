@@ -187,9 +187,31 @@ public interface LockStep {
             return Map.of();
         }
 
+        /**
+         * Returns values to try for the settings that the build itself documents, by the names of {@code --set}. It
+         * leaves out the settings that these servers already have. Only API programs draw them, so a value may restrict
+         * clients, and the servers may reject it. None may lead to a file or a host. None by default.
+         */
+        default Map<String, List<String>> documentedSettings() {
+            return Map.of();
+        }
+
+        /** Returns how an API program enables authentication; empty, the default, if it cannot. */
+        default Optional<Authentication> authentication() {
+            return Optional.empty();
+        }
+
         /** Returns the driver of a new cluster. */
         Driver drive(List<Node> voters, Host host) throws IOException;
     }
+
+    /**
+     * The documented way to enable authentication.
+     *
+     * @param user an ordinary user with a role
+     * @param calls the arguments of the steps that create both users and enable authentication
+     */
+    record Authentication(String administrator, String user, List<String> calls) {}
 
     /** A property that not every system has. */
     enum Guarantee {

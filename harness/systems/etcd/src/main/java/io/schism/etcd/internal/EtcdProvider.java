@@ -35,6 +35,7 @@ import io.schism.etcd.internal.bugs.SerializableReads;
 import io.schism.etcd.internal.external.ExternalEtcd;
 import io.schism.etcd.internal.release.EtcdRelease;
 import io.schism.etcd.internal.release.EtcdReleases;
+import io.schism.etcd.internal.release.FlagProbe;
 import io.schism.etcd.internal.security.UserAccess;
 import io.schism.etcd.spi.server.EtcdBuild;
 import io.schism.etcd.spi.server.EtcdBuilds;
@@ -247,6 +248,12 @@ public final class EtcdProvider
         EtcdRelease release = EtcdRelease.of(options);
         EtcdSystem system = new EtcdSystem(release, EtcdSettings.of(options.settings()), false);
         return new EtcdBuild(release.program(), release.version(), system.description(), system.storeFeatures());
+    }
+
+    @Override
+    public Map<String, List<String>> flagValues(EtcdBuild build) {
+        return new FlagProbe(new EtcdRelease(build.program(), build.version(), Optional.empty()), Optional.empty())
+                .values();
     }
 
     @Override

@@ -72,6 +72,19 @@ final class SteppedEtcd implements LockStep.Servers {
 
     private static final int MAX_TICKS_WITH_TOKENS = 32;
 
+    private static final LockStep.Authentication AUTHENTICATION =
+            new LockStep.Authentication("root", "u1", """
+            Auth/UserAdd {"name":"root","password":"one"}
+            Auth/RoleAdd {"name":"root"}
+            Auth/UserGrantRole {"user":"root","role":"root"}
+            Auth/RoleAdd {"name":"r1"}
+            Auth/RoleGrantPermission {"name":"r1","perm":{"permType":"READWRITE","key":"a","range_end":"f"}}
+            Auth/UserAdd {"name":"u1","password":"one"}
+            Auth/UserGrantRole {"user":"u1","role":"r1"}
+            Auth/AuthEnable {}
+            """.lines().toList());
+
+    private final EtcdBuilds builds;
     private final EtcdBuild build;
     private final Settings settings;
 
@@ -87,11 +100,13 @@ final class SteppedEtcd implements LockStep.Servers {
                         + " needs plain connections and its own client; remove it, or use schism test");
             }
         }
+        this.builds = builds;
         build = builds.build(options);
         apiSource = build.program();
     }
 
-    private SteppedEtcd(EtcdBuild build, Settings settings, String apiSource) {
+    private SteppedEtcd(EtcdBuilds builds, EtcdBuild build, Settings settings, String apiSource) {
+        this.builds = builds;
         this.build = build;
         this.settings = settings;
         this.apiSource = apiSource;
@@ -192,7 +207,9 @@ final class SteppedEtcd implements LockStep.Servers {
 
     @Override
     public LockStep.Servers withApiOf(LockStep.Servers reference) {
-        return reference instanceof SteppedEtcd other ? new SteppedEtcd(build, settings, other.apiSource) : this;
+        return reference instanceof SteppedEtcd other
+                ? new SteppedEtcd(builds, build, settings, other.apiSource)
+                : this;
     }
 
     private Map<String, String> environment() {
@@ -216,6 +233,23 @@ final class SteppedEtcd implements LockStep.Servers {
         OPTIONS.forEach(all::putAll);
         all.put("etcd.strict-reconfig-check", "true");
         return all;
+    }
+
+    @Override
+    public Map<String, List<String>> documentedSettings() {
+        String passed = String.join(" ", EtcdFlags.ofSettings(build.version(), settings));
+        Map<String, List<String>> documented = new HashMap<>();
+        builds.flagValues(build).forEach((flag, values) -> {
+            if (!passed.matches(".*[-=,]" + flag + "\\b.*")) {
+                documented.put("etcd." + flag, values);
+            }
+        });
+        return documented;
+    }
+
+    @Override
+    public Optional<LockStep.Authentication> authentication() {
+        return settings.get(EtcdSettings.AUTH) ? Optional.empty() : Optional.of(AUTHENTICATION);
     }
 
     @Override

@@ -318,6 +318,13 @@ public final class EpisodePool implements AutoCloseable {
         return threads.runNext(() -> play(shape, script, loading, proceed));
     }
 
+    /** Returns whether a cluster forms. One that does not is no stuck episode, because its settings may be invalid. */
+    public boolean forms(ClusterShape shape) throws IOException {
+        return threads.runNext(() -> play(shape, stepper -> {}, loading, () -> true, stuck -> {}))
+                .filter(episode -> episode.stuck().isEmpty())
+                .isPresent();
+    }
+
     /** Like {@link #run}, but no static field of an earlier episode can affect the result. */
     public Optional<Episode> runFresh(ClusterShape shape, Stepper.Script script, BooleanSupplier proceed)
             throws IOException {
@@ -337,6 +344,16 @@ public final class EpisodePool implements AutoCloseable {
     private Optional<Episode> play(
             ClusterShape shape, Stepper.Script script, ClassLoading classes, BooleanSupplier proceed)
             throws IOException {
+        return play(shape, script, classes, proceed, stuckListener);
+    }
+
+    private Optional<Episode> play(
+            ClusterShape shape,
+            Stepper.Script script,
+            ClassLoading classes,
+            BooleanSupplier proceed,
+            Consumer<Episode> onStuck)
+            throws IOException {
         BooleanSupplier wanted = () -> !closed && proceed.getAsBoolean();
         inUse.readLock().lock();
         try {
@@ -347,7 +364,7 @@ public final class EpisodePool implements AutoCloseable {
             Workspace workspace = Objects.requireNonNull(workspaces.get(Thread.currentThread()));
             Episode episode = Stepper.run(servers(shape.settings()), shape, workspace, script, classes, wanted);
             if (episode.stuck().isPresent()) {
-                stuckListener.accept(episode);
+                onStuck.accept(episode);
             }
             return Optional.of(episode);
         } catch (CancellationException abandoned) {

@@ -201,6 +201,7 @@ final class ExploreOutput {
         } else {
             printSystemChecks(result);
         }
+        output.row("api", totals.programs().describe());
         printFirstRequests(totals);
         if (result.change().isPresent()) {
             output.row("races", Formats.count(totals.parked(), "parked thread"));

@@ -15,6 +15,7 @@ import io.schism.core.spi.verdict.StatusRule;
 import io.schism.explore.internal.compare.Reference;
 import io.schism.explore.internal.compare.StepNeeds;
 import io.schism.explore.internal.compare.Suspect;
+import io.schism.explore.internal.search.ProgramGuide;
 import io.schism.explore.internal.search.RandomSearch;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.ScenarioGuide;
@@ -206,6 +207,7 @@ public final class Exploration {
                     new RandomSearch(pool, options.seed(), selectExtraSteps(pool, variants.usual(), scope));
             search.focusOn(options.focus());
             addScenarios(search, pool, scope);
+            addPrograms(search, pool, compared, scope);
             if (compared.isEmpty()) {
                 failures.searchAlone(search, variants);
             } else {
@@ -264,6 +266,25 @@ public final class Exploration {
             guide.unsupportedReason().ifPresent(reason -> scope.skip(Kind.DATA, "scenarios", Cause.TARGET, reason));
             search.guideBy(guide);
         }
+    }
+
+    /** Like scenarios, programs have their own requests and steps. */
+    private void addPrograms(RandomSearch search, EpisodePool pool, Optional<Reference> compared, SearchScope scope) {
+        EpisodePool reference = compared.filter(other -> !other.build().unchanged())
+                .map(Reference::pool)
+                .orElse(pool);
+        if (reference.servers(pool.settingSpace().usual()).api().isEmpty()) {
+            return;
+        } else if (options.extraSteps().isPresent() || !options.focus().equals(SearchFocus.NONE)) {
+            scope.skip(Kind.DATA, "API programs", Cause.NOT_REACHED, "not played with --workload or --extra-steps");
+            return;
+        }
+        search.mixIn(new ProgramGuide(
+                pool,
+                reference,
+                options.voters(),
+                search.openingLength(),
+                progress.totals().programs()));
     }
 
     /** Rejects steps that were asked for but are unsupported, which shows only once the disks exist. */

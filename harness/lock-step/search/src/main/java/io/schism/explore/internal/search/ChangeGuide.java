@@ -76,7 +76,8 @@ public final class ChangeGuide implements SearchGuide {
             LineVisits visit = visits.computeIfAbsent(line, first -> new LineVisits());
             visit.hits++;
             if (step < failedAt) {
-                visit.way = new Proposal(shape, steps.subList(0, Math.min(step, steps.size())));
+                visit.way = new Proposal(
+                        shape, steps.subList(0, Math.min(Math.max(step, minimalPrefix(steps)), steps.size())));
             }
         });
     }
@@ -86,7 +87,7 @@ public final class ChangeGuide implements SearchGuide {
         if (changedLines == 0) {
             return Optional.empty();
         }
-        Optional<Proposal> proposal = random.nextInt(RETURNING) == 0 ? returnToRareLine(random) : Optional.empty();
+        Optional<Proposal> proposal = mayReturn(random);
         if (proposal.isEmpty() && reached.size() < changedLines && random.nextBoolean()) {
             proposal = Stream.generate(others)
                     .limit(CANDIDATES)
@@ -99,6 +100,11 @@ public final class ChangeGuide implements SearchGuide {
                 .settings()
                 .forEach((name, value) -> trials.merge(Map.entry(name, value), 1, Integer::sum));
         return proposal;
+    }
+
+    /** Sometimes proposes a way to a rare line. */
+    Optional<Proposal> mayReturn(RandomGenerator random) {
+        return random.nextInt(RETURNING) == 0 ? returnToRareLine(random) : Optional.empty();
     }
 
     private int openTrials(ClusterShape shape) {
@@ -118,7 +124,12 @@ public final class ChangeGuide implements SearchGuide {
             int kept = random.nextBoolean()
                     ? 0
                     : way.prefix().size() - (random.nextBoolean() ? 0 : random.nextInt(MAX_REWIND));
-            return new Proposal(way.shape(), way.prefix().subList(0, Math.max(0, kept)));
+            return new Proposal(way.shape(), way.prefix().subList(0, Math.max(minimalPrefix(way.prefix()), kept)));
         });
+    }
+
+    /** The settings of a program may be too tight for other episodes, so its cluster stays with programs. */
+    private static int minimalPrefix(List<ScheduleStep> steps) {
+        return ApiProgram.recognizes(steps) ? 1 : 0;
     }
 }

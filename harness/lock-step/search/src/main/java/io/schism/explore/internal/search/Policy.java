@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  * Chooses the steps of one episode at random. Each episode draws its own {@link StepWeights} and rates. No policy
  * describes a particular bug. Not thread-safe.
  */
-abstract sealed class Policy permits SingleSteps, Rounds, ScenarioPolicy, WholeOperations {
+abstract sealed class Policy permits ApiProgram, SingleSteps, Rounds, ScenarioPolicy, WholeOperations {
     static final List<StepKind> RESTARTS = List.of(StepKind.CRASH, StepKind.POWER, StepKind.RESTART);
 
     private static final int MAX_LARGE_WRITES = 3;

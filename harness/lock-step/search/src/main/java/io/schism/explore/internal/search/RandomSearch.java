@@ -55,6 +55,7 @@ public final class RandomSearch {
     private final long seed;
     private final SplittableRandom seeds;
     private SearchFocus focus = SearchFocus.NONE;
+    private Optional<ProgramGuide> programs = Optional.empty();
     private boolean strict;
     private final Set<ExtraSteps> extras;
 
@@ -153,6 +154,12 @@ public final class RandomSearch {
         guides.add(guide);
     }
 
+    /** Adds API programs, which take precedence over the proposals of all other guides. */
+    public void mixIn(ProgramGuide guide) {
+        programs = Optional.of(guide);
+        guides.add(0, guide);
+    }
+
     /** See {@link SearchGuide#aimAt}. */
     public void aimAt(Set<SourceFunction> changed, boolean altersSynchronization) {
         guides.forEach(guide -> guide.aimAt(changed, altersSynchronization));
@@ -202,6 +209,10 @@ public final class RandomSearch {
             if (proposal.isPresent()) {
                 List<ScheduleStep> prefix = proposal.get().prefix();
                 Stepper.Script script = cluster -> {
+                    if (programs.isPresent() && ApiProgram.recognizes(prefix)) {
+                        programs.get().play(cluster, random, prefix);
+                        return;
+                    }
                     Stepper.Script.of(prefix).play(cluster);
                     Optional<LockStepScenario> scenario = proposal.get().scenario();
                     if (scenario.isPresent()) {

@@ -136,7 +136,13 @@ public final class ScenarioGuide implements SearchGuide {
 
     @Override
     public void observe(Episode episode, Optional<Proposal> origin) {
-        add(episode.shape().settings(), episode.reached().firstSteps().keySet(), origin.flatMap(Proposal::scenario));
+        // The settings of a program, such as a tiny quota, may rule out the progress that a scenario requires.
+        if (!ProgramGuide.isProgram(episode)) {
+            add(
+                    episode.shape().settings(),
+                    episode.reached().firstSteps().keySet(),
+                    origin.flatMap(Proposal::scenario));
+        }
     }
 
     /**

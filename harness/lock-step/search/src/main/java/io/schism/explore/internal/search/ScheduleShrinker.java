@@ -20,8 +20,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Future;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
@@ -234,9 +237,26 @@ public final class ScheduleShrinker {
     }
 
     private List<ShrinkTrial> simplerSettings() {
-        return pool.settingSpace().simplerThan(current.shape().settings()).stream()
+        Map<String, String> drawn = current.shape().settings();
+        List<Map<String, String>> simpler = new ArrayList<>();
+        Set<String> ofProgram = new TreeSet<>(drawn.keySet());
+        ofProgram.removeAll(pool.settingSpace().names());
+        if (!ofProgram.isEmpty()
+                && current.items().stream().anyMatch(item -> item.step().kind() == StepKind.CALL)) {
+            simpler.add(without(drawn, ofProgram));
+            ofProgram.forEach(name -> simpler.add(without(drawn, Set.of(name))));
+        }
+        simpler.addAll(pool.settingSpace().simplerThan(drawn));
+        return simpler.stream()
+                .distinct()
                 .map(settings -> new ShrinkTrial(current.shape().withSettings(settings), current.items()))
                 .toList();
+    }
+
+    private static Map<String, String> without(Map<String, String> settings, Set<String> names) {
+        Map<String, String> rest = new TreeMap<>(settings);
+        rest.keySet().removeAll(names);
+        return rest;
     }
 
     /** The messages that a resumed thread sent are then sent earlier, so their deliveries stay. */

@@ -25,6 +25,7 @@ public final class SearchTotals {
     private final Map<String, Long> workloadCases = new TreeMap<>();
     private final Map<String, Long> firstRequests = new TreeMap<>();
     private final Map<Tolerance, Long> tolerated = new EnumMap<>(Tolerance.class);
+    private final ProgramTotals programs = new ProgramTotals();
     private long served;
     private long parked;
     private long fileFaults;
@@ -99,6 +100,11 @@ public final class SearchTotals {
     /** Returns how often a running state machine of an application installed a snapshot. */
     public synchronized long installs() {
         return installs;
+    }
+
+    /** Returns what the API programs among the episodes have exercised. */
+    public ProgramTotals programs() {
+        return programs;
     }
 
     /** Returns the number of episodes. */

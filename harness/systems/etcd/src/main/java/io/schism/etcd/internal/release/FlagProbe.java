@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -29,9 +30,17 @@ public record FlagProbe(EtcdRelease release, Optional<ContainerImages> images) {
      * @throws EnvironmentException if it prints no help
      */
     public Set<String> documented() {
-        String help = run(List.of("--help"))
+        return LISTED.matcher(help()).results().map(flag -> flag.group(1)).collect(Collectors.toSet());
+    }
+
+    /** Returns {@linkplain FlagValues values to try} for the flags and feature gates in its help. */
+    public Map<String, List<String>> values() {
+        return FlagValues.in(help());
+    }
+
+    private String help() {
+        return run(List.of("--help"))
                 .orElseThrow(() -> new EnvironmentException(release.program() + " --help fails; is it etcd?"));
-        return LISTED.matcher(help).results().map(flag -> flag.group(1)).collect(Collectors.toSet());
     }
 
     /** Returns the flags whose name or value it rejects. It parses them all before it prints its version. */

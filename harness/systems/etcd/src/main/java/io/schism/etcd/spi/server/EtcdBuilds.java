@@ -2,6 +2,8 @@ package io.schism.etcd.spi.server;
 
 import io.schism.api.system.SystemOptions;
 import io.schism.checkers.UsageException;
+import java.util.List;
+import java.util.Map;
 
 /** Selects a build of etcd. The provider of {@code --system etcd} implements it. Thread-safe. */
 public interface EtcdBuilds {
@@ -11,4 +13,10 @@ public interface EtcdBuilds {
      * @throws UsageException if the options are invalid
      */
     EtcdBuild build(SystemOptions options);
+
+    /**
+     * Returns values to try for the flags and feature gates in a build's help, by name. It leaves out those for
+     * addresses, files, TLS, discovery, tracing, logging and unsafe modes. The build may reject some values.
+     */
+    Map<String, List<String>> flagValues(EtcdBuild build);
 }

@@ -1,0 +1,278 @@
+package io.schism.explore.internal.search;
+
+import io.schism.lockstep.ApiSchema.Field;
+import io.schism.lockstep.ApiSchema.Method;
+import io.schism.lockstep.LockStep;
+import io.schism.lockstep.spi.engine.ApiCalls.Reply;
+import io.schism.lockstep.spi.engine.SteppedNode;
+import io.schism.lockstep.spi.engine.Stepper;
+import io.schism.lockstep.spi.schedule.ApiCall;
+import io.schism.lockstep.spi.schedule.ClusterShape;
+import io.schism.lockstep.spi.schedule.ScheduleStep;
+import io.schism.lockstep.spi.schedule.StepKind;
+import io.schism.nemesis.control.Node;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+import shaded.schism.com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
+
+/**
+ * Calls a few services of the server's own API. Between the calls it disrupts the cluster, and then reads the state
+ * back from every member. It expects no response: those are compared with the reference's. Each step delivers all
+ * messages, so it applies to both builds. Single-use.
+ */
+final class ApiProgram extends Policy {
+    /** The first step of every program, by which its prefixes are recognized. */
+    static final ScheduleStep START = ScheduleStep.of(StepKind.QUIESCE);
+
+    private static final int CALLS = 90;
+    private static final int FURTHER_CALLS = 40;
+    private static final List<Integer> JUMP_SECONDS = List.of(3, 10, 70, 400, 400, 4000);
+
+    private final ApiMethods methods;
+    private final ApiMemory memory;
+    private final RandomRequests requests;
+    private final Optional<LockStep.Authentication> authentication;
+    private final ProgramTotals totals;
+    private final List<List<Method>> focus = new ArrayList<>();
+    private final Set<String> calledServices = new TreeSet<>();
+
+    /** The methods whose latest call has failed. */
+    private final Set<Method> failing = new HashSet<>();
+
+    /** The services that have turned the ordinary user away, and have not served it since. */
+    private final Set<String> restricted = new HashSet<>();
+
+    /** The calls that switch off what earlier ones have switched on. */
+    private final Deque<ApiCall> reversals = new ArrayDeque<>();
+
+    private final double asUser = oneOf(0, 0.5, 0.8);
+    private final double disruptions = oneOf(0.02, 0.04, 0.07);
+    private Optional<Node> isolated = Optional.empty();
+    private int seenReplies;
+    private int drawnCalls;
+
+    /** Creates a program for the API that {@code described} has, which is the reference if there is one. */
+    ApiProgram(Stepper cluster, RandomGenerator random, LockStep.Servers described, ProgramTotals totals) {
+        super(cluster, random, Set.of());
+        this.totals = totals;
+        methods = new ApiMethods(described.api().orElseThrow());
+        authentication = described.authentication();
+        memory = new ApiMemory(
+                methods,
+                authentication.map(LockStep.Authentication::administrator).orElse(""));
+        requests = new RandomRequests(
+                methods,
+                memory,
+                random,
+                cluster.shape().voters(),
+                described.description().getOrDefault("version", ""));
+    }
+
+    /** Returns whether steps are those of a program, or its first ones. */
+    static boolean recognizes(List<ScheduleStep> steps) {
+        return steps.stream().anyMatch(step -> step.kind() == StepKind.CALL || step.equals(START));
+    }
+
+    /** Takes the first steps of a program, and continues it. */
+    void play(List<ScheduleStep> prefix) throws IOException {
+        for (ScheduleStep step : prefix) {
+            take(step);
+        }
+        boolean fresh = calledServices.isEmpty();
+        chooseServices();
+        if (fresh && authentication.isPresent() && chance(0.5)) {
+            for (String call : authentication.get().calls()) {
+                take(ScheduleStep.of(StepKind.CALL, ClusterShape.node(1)).with(call));
+            }
+        }
+        // Until the first call, settling would check progress, which a drawn setting such as a quota may rule out.
+        call();
+        if (!fresh) {
+            settle();
+        }
+        while (drawnCalls < (fresh ? CALLS : FURTHER_CALLS) && !cluster.ended()) {
+            next();
+        }
+        if (!cluster.ended()) {
+            disrupt();
+        }
+    }
+
+    /** The first service is the main one, and gives the others something to work on. */
+    private void chooseServices() {
+        List<String> all =
+                methods.callable().stream().map(ApiMethods::service).distinct().toList();
+        List<String> chosen = new ArrayList<>(calledServices.isEmpty() ? List.of() : calledServices);
+        methods.callable().stream()
+                .filter(method -> method.name().endsWith("/Put"))
+                .forEach(method -> chosen.add(ApiMethods.service(method)));
+        for (int i = calledServices.isEmpty() ? 2 + random.nextInt(2) : 1; i > 0; i--) {
+            // Large services get more programs.
+            chosen.add(chance(0.6) ? anyOf(all) : ApiMethods.service(anyOf(methods.callable())));
+        }
+        for (String service : chosen) {
+            focus.add(methods.callable().stream()
+                    .filter(method -> ApiMethods.service(method).equals(service))
+                    .toList());
+        }
+    }
+
+    @Override
+    void next() throws IOException {
+        if (chance(disruptions)) {
+            disrupt();
+        } else if (chance(0.03)) {
+            take(ScheduleStep.of(StepKind.QUIESCE));
+        } else {
+            call();
+        }
+    }
+
+    private Method drawMethod() {
+        List<Method> service = anyOf(focus);
+        Method method = anyOf(service);
+        // Programs build more than they remove, and reads follow each disruption anyway.
+        boolean minor = failing.contains(method) || ApiMethods.removes(method) || ApiMethods.reads(method);
+        return minor && chance(failing.contains(method) ? 0.8 : 0.4) ? drawMethod() : requests.firstNeededFor(method);
+    }
+
+    private void call() throws IOException {
+        Method method = drawMethod();
+        // Calls on one stream meet only at one node.
+        Node node = method.streamsRequests() && chance(0.7)
+                ? cluster.runningOrAll().get(cluster.runningOrAll().size() - 1).name()
+                : anyNode(0.4, SteppedNode::leads).name();
+        if (isolated.equals(Optional.of(node)) && chance(0.9)) {
+            node = anyNode(1, SteppedNode::leads).name();
+        }
+        if (method.streamsResponses() && chance(0.05)) {
+            take(ScheduleStep.of(StepKind.HANG_UP, node).with(method.name()));
+        }
+        String user = authentication
+                .map(LockStep.Authentication::user)
+                .filter(name -> memory.values("user").contains(JsonNodeFactory.instance.textNode(name)))
+                .filter(name -> chance(restricted.contains(ApiMethods.service(method)) ? asUser / 6 : asUser))
+                .orElse("");
+        drawnCalls++;
+        Optional<Boolean> outcome =
+                take(new ApiCall(method.name(), user, requests.draw(method, cluster.length())).at(node));
+        outcome.ifPresent(totals::addCall);
+        if (!reversals.isEmpty() && chance(outcome.orElse(true) ? 0.05 : 0.5)) {
+            take(reversals.remove().at(node));
+        }
+    }
+
+    /** Applies a step and learns from it. For a call that has had a reply, returns whether it succeeded. */
+    private Optional<Boolean> take(ScheduleStep step) throws IOException {
+        cluster.apply(step);
+        Optional<ApiCall> sent = step.kind() == StepKind.CALL ? Optional.of(ApiCall.of(step)) : Optional.empty();
+        sent.flatMap(call -> methods.schema().method(call.method()))
+                .ifPresent(method -> calledServices.add(ApiMethods.service(method)));
+        List<Reply> replies = cluster.calls().replies();
+        Optional<Boolean> outcome = Optional.empty();
+        // The reply to this call follows those to earlier ones.
+        for (int i = replies.size() - 1; i >= seenReplies; i--) {
+            Reply reply = replies.get(i);
+            Method method = methods.schema().method(reply.method()).orElseThrow();
+            boolean ok = reply.status().isEmpty() || reply.status().equals("OK");
+            if (outcome.isEmpty()
+                    && sent.filter(call -> call.method().equals(reply.method())).isPresent()
+                    && step.nodes().contains(reply.node())) {
+                outcome = Optional.of(ok);
+                learn(method, sent.orElseThrow(), reply, ok);
+            } else if (ok) {
+                memory.succeeded(method, JsonNodeFactory.instance.objectNode(), reply.message());
+            }
+        }
+        seenReplies = replies.size();
+        return outcome;
+    }
+
+    private void learn(Method method, ApiCall call, Reply reply, boolean ok) {
+        if (!ok) {
+            failing.add(method);
+            if (reply.status().equals("NOT_FOUND")) {
+                memory.missed(method, call.request());
+            } else if (reply.status().equals("PERMISSION_DENIED")) {
+                restricted.add(ApiMethods.service(method));
+            }
+            return;
+        }
+        failing.remove(method);
+        if (!call.user().isEmpty()) {
+            restricted.remove(ApiMethods.service(method));
+        }
+        memory.succeeded(method, call.request(), reply.message());
+        for (Field field : methods.schema().fields(method.request())) {
+            String opposite = "DE" + call.request().path(field.name()).asText();
+            if (field.constants().contains(opposite)) {
+                reversals.add(
+                        new ApiCall(method.name(), "", call.request().deepCopy().put(field.name(), opposite)));
+            }
+        }
+    }
+
+    private void disrupt() throws IOException {
+        SteppedNode follower = anyNode(1, node -> !node.leads());
+        switch (random.nextInt(cluster.running().size() < LockStepScenario.MIN_VOTERS ? 3 : 6)) {
+            case 0, 1 -> {
+                // A timer that is set again after it fires needs several jumps.
+                do {
+                    take(ScheduleStep.of(StepKind.JUMP).with(anyOf(JUMP_SECONDS).toString()));
+                    take(ScheduleStep.of(StepKind.QUIESCE));
+                } while (chance(0.5));
+            }
+            case 2 -> {
+                for (SteppedNode node : chance(0.2) ? cluster.running() : List.of(anyOf(cluster.runningOrAll()))) {
+                    take(ScheduleStep.of(chance(0.5) ? StepKind.CRASH : StepKind.RESTART, node.name()));
+                }
+            }
+            case 3 -> {
+                for (SteppedNode node : cluster.running()) {
+                    if (!node.leads()) {
+                        take(ScheduleStep.of(node.equals(follower) ? StepKind.TIMEOUT : StepKind.WAIT, node.name()));
+                    }
+                }
+                take(ScheduleStep.of(StepKind.QUIESCE));
+            }
+            default -> leaveBehind(follower.name());
+        }
+        take(ScheduleStep.of(StepKind.SETTLE));
+        readBack();
+    }
+
+    /** Lets a member miss some calls, after which it needs a snapshot if those are frequent. */
+    private void leaveBehind(Node follower) throws IOException {
+        for (SteppedNode peer : cluster.running()) {
+            if (!peer.name().equals(follower)) {
+                take(ScheduleStep.of(StepKind.CUT, peer.name(), follower));
+            }
+        }
+        isolated = Optional.of(follower);
+        for (int i = 8 + random.nextInt(12); i > 0 && !cluster.ended(); i--) {
+            call();
+        }
+        isolated = Optional.empty();
+    }
+
+    private void readBack() throws IOException {
+        for (Method method : methods.callable()) {
+            if (ApiMethods.reads(method) && calledServices.contains(ApiMethods.service(method))) {
+                for (ObjectNode request : requests.survey(method)) {
+                    for (SteppedNode node : cluster.running()) {
+                        take(new ApiCall(method.name(), "", request).at(node.name()));
+                    }
+                }
+            }
+        }
+    }
+}

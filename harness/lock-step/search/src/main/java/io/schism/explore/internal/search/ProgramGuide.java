@@ -1,0 +1,132 @@
+package io.schism.explore.internal.search;
+
+import io.schism.lockstep.LockStep;
+import io.schism.lockstep.spi.engine.Episode;
+import io.schism.lockstep.spi.engine.EpisodePool;
+import io.schism.lockstep.spi.engine.Stepper;
+import io.schism.lockstep.spi.schedule.ClusterShape;
+import io.schism.lockstep.spi.schedule.ScheduleStep;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * Mixes {@linkplain ApiProgram API programs} into a search. Their methods and settings are those that the reference
+ * describes, so a new field or flag is tested without a change to Schism. Not thread-safe.
+ */
+public final class ProgramGuide implements SearchGuide {
+    /** In a comparison, one in this many episodes is a program. */
+    private static final int COMPARED_INTERVAL = 3;
+
+    /** Without another build, a program can show only a crash or a broken rule of Raft. */
+    private static final int LONE_INTERVAL = 8;
+
+    private static final int MAX_DRAWS = 3;
+
+    private final EpisodePool reference;
+    private final LockStep.Servers described;
+    private final OptionalInt chosenVoters;
+    private final ProgramTotals totals;
+    private final int interval;
+    private final int opening;
+    private final Map<String, List<String>> documented = new TreeMap<>();
+
+    /** Knows the ways to changed lines that only programs offer. */
+    private final ChangeGuide returns = new ChangeGuide(1);
+
+    private int episodes;
+
+    /**
+     * Creates a guide. Both pools must be open before its first proposal.
+     *
+     * @param reference the pool of a reference that {@linkplain LockStep.Servers#api describes its API}; the tested one
+     *     if there is no other build
+     * @param scenarios the number of opening scenarios, between which it plays programs
+     */
+    public ProgramGuide(
+            EpisodePool tested, EpisodePool reference, OptionalInt chosenVoters, int scenarios, ProgramTotals totals) {
+        this.reference = reference;
+        this.chosenVoters = chosenVoters;
+        this.totals = totals;
+        interval = tested.equals(reference) ? LONE_INTERVAL : COMPARED_INTERVAL;
+        opening = scenarios / (interval - 1);
+        Map<String, String> usual = tested.settingSpace().usual();
+        described = reference.servers(usual);
+        if (!tested.keepsSettings()) {
+            documented.putAll(described.documentedSettings());
+            // The tested build leaves out what it no longer has, and what the user has set.
+            documented
+                    .keySet()
+                    .retainAll(tested.servers(usual).documentedSettings().keySet());
+        }
+        totals.offer(new ApiMethods(described.api().orElseThrow()).callable().size(), documented.keySet());
+    }
+
+    /** Returns whether an episode is a program. */
+    public static boolean isProgram(Episode episode) {
+        return ApiProgram.recognizes(episode.steps());
+    }
+
+    @Override
+    public int openingLength() {
+        return opening;
+    }
+
+    @Override
+    public void observe(Episode episode, Optional<Proposal> origin) {
+        if (isProgram(episode)) {
+            totals.addProgram(episode);
+            returns.observe(episode, origin);
+        } else {
+            returns.add(episode.shape(), List.of(), episode.reached(), 0);
+        }
+    }
+
+    @Override
+    public Optional<Proposal> propose(ClusterShape drawn, Supplier<ClusterShape> others, RandomGenerator random) {
+        if (++episodes % interval != 0) {
+            return Optional.empty();
+        }
+        return returns.mayReturn(random)
+                .or(() -> Optional.of(new Proposal(draw(drawn, random), List.of(ApiProgram.START))));
+    }
+
+    private ClusterShape draw(ClusterShape drawn, RandomGenerator random) {
+        // A single member answers fastest.
+        int voters = chosenVoters.orElseGet(() -> random.nextInt(3) == 0 ? 1 : LockStepScenario.MIN_VOTERS);
+        for (int i = 0; i < MAX_DRAWS && !documented.isEmpty(); i++) {
+            Map<String, String> settings = new HashMap<>(drawn.settings());
+            double share = 0.15 + 0.35 * random.nextDouble();
+            documented.forEach((name, values) -> {
+                if (random.nextDouble() < share) {
+                    settings.putIfAbsent(name, values.get(random.nextInt(values.size())));
+                }
+            });
+            if (starts(settings)) {
+                return new ClusterShape(voters, 0, false, settings);
+            }
+        }
+        return new ClusterShape(voters, 0, false, drawn.settings());
+    }
+
+    /** Only a start shows whether the reference accepts a combination of settings. */
+    private boolean starts(Map<String, String> settings) {
+        try {
+            return reference.forms(new ClusterShape(1, 0, false, settings));
+        } catch (IOException e) {
+            // The next episode meets the same problem, and reports it.
+            return false;
+        }
+    }
+
+    /** Plays a program that begins with the given steps. */
+    void play(Stepper cluster, RandomGenerator random, List<ScheduleStep> prefix) throws IOException {
+        new ApiProgram(cluster, random, described, totals).play(prefix);
+    }
+}
