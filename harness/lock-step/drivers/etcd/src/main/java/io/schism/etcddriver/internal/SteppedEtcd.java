@@ -202,6 +202,9 @@ final class SteppedEtcd implements LockStep.Servers {
             throw new UsageException("authentication needs an election timeout of at most " + MAX_TICKS_WITH_TOKENS
                     + " heartbeat intervals; shorten it");
         }
+        if (method.equals("Maintenance/Downgrade") && !build.version().atLeast(3, 6)) {
+            throw new UsageException("before 3.6, a member rightly refuses to restart during a downgrade; remove it");
+        }
         var unused = new MessageText(node -> 0).parse(schema().method(method).getInputType(), request);
     }
 
@@ -287,6 +290,9 @@ final class SteppedEtcd implements LockStep.Servers {
 
     @Override
     public List<String> maintenance() {
-        return EtcdDriver.maintenance();
+        // A change of roles makes the JWT outdated at a moment that the client cannot know.
+        return EtcdDriver.maintenance().stream()
+                .filter(operation -> !(settings.get(EtcdSettings.AUTH) && operation.endsWith("-role")))
+                .toList();
     }
 }
