@@ -110,6 +110,10 @@ final class ReplaySeries {
      * @throws UsageException if a binary, a setting or an option is rejected
      */
     Result run() {
+        if (against.isPresent() && recording.showsDifference()) {
+            Assessment.Result outcome = compareResponses().orElseThrow();
+            return new Result(outcome.verdict(), lines(Optional.empty(), outcome), json(Optional.empty(), outcome));
+        }
         TrialSeries.alternate(
                 Stream.concat(old.stream(), Stream.of(tested)).toList(),
                 tally -> isComplete(tally) || tally.inconclusiveInARow() >= times);
@@ -150,6 +154,11 @@ final class ReplaySeries {
         }
         Optional<String> doubt = shortfall(before).map(reason -> "on the old build, " + reason);
         if (doubt.isEmpty() && before.tally().failed() == 0) {
+            Optional<Assessment.Result> differing =
+                    compareResponses().filter(responses -> responses.verdict() == Verdict.INVALID);
+            if (differing.isPresent()) {
+                return differing.get();
+            }
             doubt = Optional.of(
                     "the old build did not fail either, so no fix is proven; to prove one, pass a build that has the bug to --against");
         } else if (doubt.isEmpty() && statusIfReverted(before) != Status.NEW) {
@@ -158,6 +167,10 @@ final class ReplaySeries {
         }
         return doubt.map(reason -> new Assessment.Result(Verdict.UNKNOWN, reason))
                 .orElse(new Assessment.Result(Verdict.VALID, "only the old build fails"));
+    }
+
+    private Optional<Assessment.Result> compareResponses() {
+        return against.flatMap(reference -> recording.compareResponses(binary, reference));
     }
 
     /** Returns the status that the failure would have if the change were reverted. A fix is proven if that is new. */
@@ -190,8 +203,10 @@ final class ReplaySeries {
         if (old.isPresent() || times > 1 || shown.isEmpty()) {
             lines.add("");
             lines.add(outcome.verdict().id().toUpperCase(Locale.ROOT) + "  " + outcome.reason());
-            lines.add(old.map(before -> "old " + rate(before) + ", new " + rate(tested))
-                    .orElse(rate(tested) + " failed"));
+            if (against.isEmpty() || !recording.showsDifference()) {
+                lines.add(old.map(before -> "old " + rate(before) + ", new " + rate(tested))
+                        .orElse(rate(tested) + " failed"));
+            }
         }
         return lines;
     }

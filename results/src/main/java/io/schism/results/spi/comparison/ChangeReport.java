@@ -4,6 +4,7 @@ import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.results.spi.verdict.Trials;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
 
 /**
  * What a lock-step search has learned about the change between the reference and the tested build. Stored as
@@ -45,9 +46,28 @@ public record ChangeReport(
      * @param reproducer the name of its schedule in the run directory
      * @param steps the length of that schedule, whose last step differs
      * @param continuations how many episodes went on from it in search of harm
+     * @param response null unless it is in what a client receives
      */
     public record Difference(
-            String kind, long episodes, String reproducer, int steps, long continuations, SideBySide builds) {}
+            String kind,
+            long episodes,
+            String reproducer,
+            int steps,
+            long continuations,
+            SideBySide builds,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Response response) {}
+
+    /**
+     * A confirmed difference in what a client receives.
+     *
+     * @param id the id with which a baseline accepts it
+     * @param accepted whether the baseline does
+     * @param request the step that sent the request
+     * @param trials how often each build responded as the tested one, in words
+     */
+    public record Response(
+            String id, boolean accepted, String request, String reference, String build, String trials) {}
 
     /**
      * A failure that the reference has in a schedule, and that the tested build has neither there nor elsewhere in the

@@ -1,6 +1,7 @@
 package io.schism.results.spi.report;
 
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.Texts;
 import io.schism.results.spi.comparison.ChangeCoverage;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.ReferenceComparison;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
 public record ChangeAnswer(String label, String title, String text, List<String> items) {
     private static final int MAX_ITEMS = 6;
     private static final int MAX_RANGES = 12;
+    private static final int MAX_RESPONSE = 110;
 
     public ChangeAnswer {
         text = Abridged.line(text);
@@ -163,7 +165,13 @@ public record ChangeAnswer(String label, String title, String text, List<String>
     }
 
     private static String describe(ChangeReport.Difference difference) {
-        return difference.kind() + " (" + Formats.count(difference.episodes(), "episode") + ", "
+        ChangeReport.Response response = difference.response();
+        String text = difference.kind() + " (" + Formats.count(difference.episodes(), "episode") + ", "
                 + difference.reproducer() + ")";
+        return response == null
+                ? text
+                : (response.accepted() ? "accepted " : "") + response.id() + ": " + text + "; the reference returned "
+                        + Texts.truncate(response.reference(), MAX_RESPONSE) + ", and this build "
+                        + Texts.truncate(response.build(), MAX_RESPONSE);
     }
 }

@@ -100,7 +100,7 @@ public record ChangeSummary(
     private static List<ChangeExample> examples(ChangeReport report, UnaryOperator<String> replay) {
         List<ChangeExample> examples = new ArrayList<>();
         SideBySide failure = report.failure();
-        // With --expect-same, the failure is one of the differences.
+        // The failure may be one of the differences.
         if (failure != null
                 && report.differences().stream()
                         .map(ChangeReport.Difference::builds)
@@ -110,13 +110,16 @@ public record ChangeSummary(
                     "The failure on both builds", "", schedule, replay.apply(schedule), SideBySideCard.of(failure)));
         }
         for (ChangeReport.Difference difference : report.differences()) {
+            ChangeReport.Response response = difference.response();
             String continued = difference.continuations() == 0
                     ? "no episode"
                     : Formats.count(difference.continuations(), "episode");
             examples.add(new ChangeExample(
                     Abridged.line("Difference: " + difference.kind()),
-                    Formats.count(difference.steps(), "step") + "; " + continued
-                            + " continued from there to look for harm.",
+                    Formats.count(difference.steps(), "step") + "; "
+                            + (response == null
+                                    ? continued + " continued from there to look for harm."
+                                    : response.trials() + "."),
                     difference.reproducer(),
                     replay.apply(difference.reproducer()),
                     SideBySideCard.of(difference.builds())));

@@ -128,7 +128,7 @@ class ChangeSummaryTest {
                 List.of(HOSTILE),
                 List.of(new SideBySide.StepRow(1, HOSTILE, List.of(HOSTILE.repeat(1000)), List.of(HOSTILE))));
         ChangeReport.Difference difference =
-                new ChangeReport.Difference(HOSTILE, 2, "difference-1.schedule", 1, 0, builds);
+                new ChangeReport.Difference(HOSTILE, 2, "difference-1.schedule", 1, 0, builds, null);
         RunDirectory directory = store(new ChangeReport(
                 ChangeCoverage.notMeasured(HOSTILE), 9, 0, 0, Collections.nCopies(50, difference), List.of(), 0, null));
         RunRecord run = inLockStep(SampleRuns.valid(100));

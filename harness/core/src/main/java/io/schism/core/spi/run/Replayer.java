@@ -15,6 +15,7 @@ import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
+import io.schism.results.spi.verdict.Assessment;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.Status;
 import java.io.IOException;
@@ -180,6 +181,20 @@ public interface Replayer {
          * @throws IOException if the builds cannot be compared; the message says why
          */
         default Optional<SideBySide> compare(Optional<String> binary, String against) throws IOException {
+            return Optional.empty();
+        }
+
+        /** Returns whether it records a difference in a response, which only {@link #compareResponses} can show. */
+        default boolean showsDifference() {
+            return false;
+        }
+
+        /**
+         * Compares what the clients of two builds receive, without storing a run.
+         *
+         * @return empty unless it is played in lock-step
+         */
+        default Optional<Assessment.Result> compareResponses(Optional<String> binary, String against) {
             return Optional.empty();
         }
 

@@ -19,6 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -98,6 +99,7 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
     public static class Server implements EmbeddedNode {
         private static final AtomicInteger STARTS = new AtomicInteger();
 
+        private static final AtomicInteger RACES = new AtomicInteger();
         private final KeyValueStateMachine store = new KeyValueStateMachine();
         private String flaw = "";
         private Context context;
@@ -198,6 +200,11 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
             return wrapper;
         }
 
+        /** An even race, which no replay repeats, although a test does. */
+        private boolean losesRace() {
+            return new SplittableRandom(flaw.hashCode() * 1_000L + RACES.incrementAndGet()).nextBoolean();
+        }
+
         private synchronized long lastIndex() {
             return index;
         }
@@ -244,6 +251,10 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
                 context.injected("a failed read");
                 return CompletableFuture.failedFuture(new IllegalStateException("try again"));
             }
+            // Legal responses that only another build shows to be wrong. Threads race for the second.
+            if (index == 2 && reads == 1 && (flaw.contains("picky") || (flaw.contains("racy") && losesRace()))) {
+                return CompletableFuture.failedFuture(new IllegalStateException("not now"));
+            }
             if (flaw.contains("fragile") && index == 0) {
                 Runtime.getRuntime().halt(2);
             }
@@ -259,6 +270,9 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
 
         @Override
         public byte[] readLocal(byte[] request) {
+            if (flaw.contains("rigid") && index == 2) {
+                throw new IllegalStateException("not now");
+            }
             return store.read(request);
         }
 

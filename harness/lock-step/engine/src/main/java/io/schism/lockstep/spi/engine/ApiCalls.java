@@ -117,6 +117,7 @@ public final class ApiCalls {
         private final String user;
         private final List<Item> items = new ArrayList<>();
         private final SteppedApi.Call call;
+        private final long asked = log.time();
         private boolean open = true;
 
         /** The status, until it has been recorded. */
@@ -162,6 +163,7 @@ public final class ApiCalls {
 
         private void record(Reply reply) {
             replies.add(reply);
+            log.received(asked, method.name(), reply.status(), reply.message().toString());
             Map<String, String> fields = new LinkedHashMap<>();
             if (!reply.status().isEmpty()) {
                 fields.put("status", reply.status());

@@ -151,6 +151,25 @@ final class EpisodeLog {
         observations.add(new NodeActivity(time, aspect, subject, fields));
     }
 
+    /** Records a {@linkplain NodeActivity.Aspect#RESPONSE response} to the request of a given {@link #time}. */
+    void received(long asked, String method, String status, String json) {
+        observed(
+                NodeActivity.Aspect.RESPONSE,
+                method,
+                Map.of(
+                        NodeActivity.ASKED,
+                        Long.toString(asked),
+                        NodeActivity.STATUS,
+                        status,
+                        NodeActivity.VALUE,
+                        json));
+    }
+
+    /** Returns the time of the latest event. */
+    long time() {
+        return time;
+    }
+
     /** Returns whether the rules of Raft apply to a type of message. */
     boolean traces(MessageType type) {
         return !leaderLeases || (type != MessageType.READ_INDEX && type != MessageType.READ_INDEX_RESPONSE);

@@ -12,10 +12,23 @@ import java.util.stream.Collectors;
  * @param fields the values that belong to it, in a fixed order
  */
 public record NodeActivity(long time, Aspect aspect, String subject, Map<String, String> fields) {
+    /** The field with the time of the request. */
+    public static final String ASKED = "asked";
+
+    /** The field that says how the request has ended, without the text of an error; empty for an item of a stream. */
+    public static final String STATUS = "status";
+
+    /** The field with the response or the item as JSON. */
+    public static final String VALUE = "value";
+
     /** What an observation is about. */
     public enum Aspect {
         /** A message, a response or an exit. */
         OUTPUT,
+        /** What a client has received. The subject is the method; the fields are {@link #ASKED} and the next two. */
+        RESPONSE,
+        /** What responses rightly depend on after a step: who runs and leads, the clocks, and Schism's own writes. */
+        SITUATION,
         /** A {@linkplain FileActivity file operation}. */
         FILE,
         /** Values in memory or on disk, each of which holds until a later observation replaces it. */

@@ -74,7 +74,10 @@ final class SteppedClients {
         /** All attempts at its request, in order. They share this list. */
         final List<Invocation> attempts;
 
-        private Invocation(int process, Node node, Request request, List<Invocation> attempts) {
+        private final long asked;
+
+        private Invocation(int process, Node node, Request request, List<Invocation> attempts, long asked) {
+            this.asked = asked;
             this.attempts = attempts;
             attempts.add(this);
             this.process = process;
@@ -125,7 +128,7 @@ final class SteppedClients {
     }
 
     Invocation invoke(Node node, Request request, Optional<ApplicationCall> applicationCall) {
-        Invocation call = new Invocation(invocations++, node, request, new ArrayList<>());
+        Invocation call = new Invocation(invocations++, node, request, new ArrayList<>(), log.time());
         open.add(call);
         call.addedBefore = Set.copyOf(added);
         call.applicationCall = applicationCall;
@@ -144,7 +147,7 @@ final class SteppedClients {
 
     /** Returns another attempt at a write, whose operation is open again unless it has succeeded. */
     Invocation retry(Node node, Invocation first) {
-        Invocation call = new Invocation(invocations++, node, first.request, first.attempts);
+        Invocation call = new Invocation(invocations++, node, first.request, first.attempts, log.time());
         call.applicationCall = first.applicationCall;
         open.add(call);
         operations.removeIf(
@@ -162,6 +165,11 @@ final class SteppedClients {
         if (call.applicationCall.isPresent()) {
             return;
         }
+        log.received(
+                call.asked,
+                name(call.request).replaceAll("^the (request )?(?!to )|( (of|to|by))? n?\\d+", ""),
+                call.succeeded() ? "OK" : "an error",
+                call.request instanceof Request.Read ? "{\"list\":" + call.elements() + "}" : "{}");
         if (!call.succeeded()) {
             log.reacted(name(call.request) + " returns an error");
             record(

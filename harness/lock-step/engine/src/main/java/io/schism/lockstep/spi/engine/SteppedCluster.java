@@ -38,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * The processes of one episode. Each method gives one node an input, and returns when the node is idle again and its
@@ -134,6 +135,18 @@ final class SteppedCluster implements LockStep.Host, AutoCloseable {
     /** Returns the nodes that are or were members, or whose addition has been requested. */
     Collection<SteppedNode> nodes() {
         return nodes.values();
+    }
+
+    /** Records the {@link NodeActivity.Aspect#SITUATION}. Only leases and tokens make the clocks matter. */
+    void observeSituation() {
+        boolean timed = store.isPresent() || calls.begun();
+        String members = nodes().stream()
+                .filter(SteppedNode::running)
+                .map(node -> node.name()
+                        + (node.leads() ? " leads " + node.state().term() : "")
+                        + (timed ? " at " + node.clock : ""))
+                .collect(Collectors.joining(", "));
+        log.observed(NodeActivity.Aspect.SITUATION, members + " before " + clients.nextAppend(false), Map.of());
     }
 
     Optional<SteppedNode> find(Node node) {

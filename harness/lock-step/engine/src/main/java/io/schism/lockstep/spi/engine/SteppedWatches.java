@@ -2,6 +2,7 @@ package io.schism.lockstep.spi.engine;
 
 import io.schism.api.spi.process.CrashReport;
 import io.schism.checkers.Anomaly;
+import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.store.Entry;
 import io.schism.checkers.store.StoreChecker;
 import io.schism.checkers.store.StoreRequest.Changes;
@@ -76,6 +77,7 @@ final class SteppedWatches {
         /** A revision that its node had applied before the watch was requested. */
         private final long appliedBefore;
 
+        private final long asked = log.time();
         private boolean compacted;
 
         private Watch(Node node, Changes request, boolean observer, Watches stream) {
@@ -105,6 +107,11 @@ final class SteppedWatches {
             }
             events.forEach(event -> latestEvents.merge(node, event.modRevision(), Math::max));
             notified |= events.isEmpty();
+            // How a server batches events, and how often Schism polls, is a matter of timing.
+            events.forEach(event -> observe("", Map.of("event", event.json())));
+            if (events.isEmpty() && !(stream instanceof PolledWatches)) {
+                observe("", Map.of("progress", response.revision()));
+            }
             react(
                     events.isEmpty()
                             ? "reports progress to revision " + response.revision()
@@ -143,6 +150,7 @@ final class SteppedWatches {
                     log.tolerate(Tolerance.ENDED_WATCH);
                 }
             }
+            observe(error.kind().name(), Map.of());
             react(compacted ? "is compacted" : "ends");
             Changes poll = poll();
             Map<String, Object> value = new LinkedHashMap<>(poll.json());
@@ -156,6 +164,12 @@ final class SteppedWatches {
             Changes poll = new Changes(next, next == request.from(), 0, 0, request.watched());
             history.invoked(process, node, poll);
             return poll;
+        }
+
+        private void observe(String status, Map<String, Object> item) {
+            if (!observer) {
+                log.received(asked, "watch", status, OperationJson.text(item));
+            }
         }
 
         private void react(String reaction) {

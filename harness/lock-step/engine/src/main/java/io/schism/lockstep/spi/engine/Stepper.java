@@ -108,6 +108,7 @@ public final class Stepper {
             if (stepper.attempt(() -> new ClusterSetup(stepper, cluster, setup.checked()).run())) {
                 stepper.counts.clear();
                 stepper.unrolled.clear();
+                cluster.observeSituation();
                 script.play(stepper);
             } else {
                 // A schedule needs a step, although the failure precedes it.
@@ -274,6 +275,7 @@ public final class Stepper {
             cluster.log.lines.add(new Line(step, Optional.empty()));
         }
         Optional<Line> line = applied ? Optional.of(cluster.log.endStep(step)) : Optional.empty();
+        line.ifPresent(taken -> cluster.observeSituation());
         cluster.transitions.notifyListener();
         if (watchesLogs && !ended() && cluster.internalErrors.floodsLog()) {
             cluster.log.tolerate(Tolerance.FLOODED);

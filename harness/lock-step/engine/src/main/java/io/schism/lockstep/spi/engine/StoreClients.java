@@ -117,7 +117,7 @@ public final class StoreClients {
         }
     }
 
-    record Attempt(Call call, int number, Node node) {}
+    record Attempt(Call call, int number, Node node, long asked) {}
 
     StoreClients(SteppedCluster cluster, SteppedStore store, SteppedStore.Support support) {
         this.cluster = cluster;
@@ -304,7 +304,7 @@ public final class StoreClients {
         } else if (call.response.isEmpty()) {
             history.reopen(call.process);
         }
-        Attempt attempt = new Attempt(call, call.attempts, node);
+        Attempt attempt = new Attempt(call, call.attempts, node, cluster.log.time());
         open.add(attempt);
         store.execute(
                 node,
@@ -326,13 +326,15 @@ public final class StoreClients {
             revisions.put(attempt.node(), response.revision());
             call.listClient.accept(new Response(Optional.empty(), elements(response)));
         } else {
+            String json = OperationJson.text(response.json());
+            cluster.log.received(attempt.asked(), call.request.f(), "OK", json);
             cluster.log.reacted(
                     call.request.f()
                             + (response instanceof LeaseResponse leased
                                     ? " returns TTL=" + leased.seconds()
                                     : " returns revision " + response.revision()),
                     NodeActivity.Aspect.OUTPUT,
-                    Map.of("response", OperationJson.text(response.json())));
+                    Map.of("response", json));
             if (!call.request.readOnly()) {
                 cluster.log.milestone(attempt.node() + " acknowledged " + call.request);
             }
@@ -362,6 +364,7 @@ public final class StoreClients {
         open.remove(attempt);
         Call call = attempt.call();
         if (call.listClient == null) {
+            cluster.log.received(attempt.asked(), call.request.f(), error.kind().name(), "{}");
             cluster.log.reacted(call.request.f() + " returns an error");
             if (call.request.readOnly() && isUnexplained(call.request, error)) {
                 call.rejection = Optional.of(error);

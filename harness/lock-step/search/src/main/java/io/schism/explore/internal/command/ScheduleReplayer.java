@@ -147,6 +147,19 @@ public final class ScheduleReplayer implements Replayer {
                     .play(binary, Optional.of(against)));
         }
 
+        @Override
+        public boolean showsDifference() {
+            return ScheduleComparison.showsDifference(schedule);
+        }
+
+        @Override
+        public Optional<Assessment.Result> compareResponses(Optional<String> binary, String against) {
+            DatabaseProvider system = options.plugins().system(schedule.system());
+            LockStepCommand.requireLockStep(options.plugins(), system);
+            return Optional.of(new ScheduleComparison(LockStep.require(system), schedule, options.settings())
+                    .compareResponses(binary, Optional.of(against), options.baseline()));
+        }
+
         /** Does nothing, because an episode is short. */
         @Override
         public void stop() {}

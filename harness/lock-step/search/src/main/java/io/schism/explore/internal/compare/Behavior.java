@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -104,6 +105,19 @@ final class Behavior {
                     }
                 }));
         return set;
+    }
+
+    /** Returns the messages of a step for each link and type, with their order and repetitions. */
+    Map<String, List<Map<String, String>>> messagesIn(int step) {
+        return all(step, Aspect.OUTPUT)
+                .filter(output -> output.subject().contains(" sends "))
+                .collect(Collectors.groupingBy(
+                        NodeActivity::subject, Collectors.mapping(NodeActivity::fields, Collectors.toList())));
+    }
+
+    /** Returns whether another build has the same observations of an aspect in a step. */
+    boolean agrees(Behavior other, int step, Aspect aspect) {
+        return in(step, aspect).keySet().equals(other.in(step, aspect).keySet());
     }
 
     private Stream<NodeActivity> all(int step, Aspect aspect) {

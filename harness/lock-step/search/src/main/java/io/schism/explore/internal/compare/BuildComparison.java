@@ -111,6 +111,11 @@ public final class BuildComparison {
         ordinalStep = step;
     }
 
+    /** Returns the {@linkplain Sampled#ordinal ordinal} of a comparison that begins now. */
+    public int nextOrdinal() {
+        return ++ordinal * ordinalStep;
+    }
+
     /** Sets the receiver of each violation that is about to be shrunk. */
     public void onShrink(Consumer<Hit> listener) {
         shrinkListener = listener;
@@ -185,7 +190,7 @@ public final class BuildComparison {
             Hit hit = unmatched.getValue();
             onReference.playKnownSchedules(unmatched.getKey(), limits.running());
             Suspect suspect = suspects.computeIfAbsent(
-                    unmatched.getKey(), symptom -> new Suspect(symptom, hit, Sampled.pending(++ordinal * ordinalStep)));
+                    unmatched.getKey(), symptom -> new Suspect(symptom, hit, Sampled.pending(nextOrdinal())));
             suspect.count(searchEpisode, hit);
             suspect.offerSchedule(hit, replay.followed(hit));
             found.add(suspect);

@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** An episode of the tested build beside its replay on the reference. Immutable. */
@@ -36,6 +37,7 @@ public final class EpisodeComparison {
     private final Behavior ofBuild;
     private final Behavior ofReference;
     private final List<StepComparison> steps = new ArrayList<>();
+    private final ResponseComparison responses;
 
     EpisodeComparison(Episode episode, Reference.ReferenceReplay replay) {
         this.episode = episode;
@@ -53,11 +55,38 @@ public final class EpisodeComparison {
                     new Reaction(ofBuild.outputsIn(number, ofReference), select(buildState, differing)),
                     new Reaction(ofReference.outputsIn(number, ofBuild), select(referenceState, differing))));
         }
+        responses = new ResponseComparison(
+                episode, replay, steps.stream().map(this::alignmentOf).toList());
     }
 
     /** Replays an episode on an open reference. */
     public static EpisodeComparison of(Episode episode, Reference reference) throws IOException {
         return reference.compare(episode);
+    }
+
+    /** Returns the comparison of what the clients have received. */
+    public ResponseComparison responses() {
+        return responses;
+    }
+
+    /** Returns whether nothing differs before the first response that does. */
+    public boolean startsWithResponse() {
+        return responses.differences().stream()
+                .limit(1)
+                .anyMatch(first -> firstDifference().stream().allMatch(step -> step.number() >= first.step()));
+    }
+
+    private ResponseComparison.Alignment alignmentOf(StepComparison step) {
+        int number = step.number();
+        return new ResponseComparison.Alignment(
+                isUnstuck(number)
+                        && replay.script().applied(number)
+                        && ofBuild.agrees(ofReference, number, Aspect.INJECTED),
+                isComparable(number),
+                step.build().state().isEmpty()
+                        && ofBuild.agrees(ofReference, number, Aspect.FILE)
+                        && ofBuild.messagesIn(number).equals(ofReference.messagesIn(number)),
+                ofBuild.agrees(ofReference, number, Aspect.SITUATION));
     }
 
     private static Map<Variable, String> select(Map<Variable, String> state, Set<Variable> variables) {
@@ -84,13 +113,15 @@ public final class EpisodeComparison {
      * getter to a log statement. The outputs of a stuck step are incomplete.
      */
     private boolean isComparable(int step) {
-        return Stream.of(episode, replay.episode())
-                        .flatMap(played -> played.stuck().stream())
-                        .allMatch(stuck -> step < stuck.step())
-                && ofBuild.in(step, Aspect.SCHEDULING)
-                        .keySet()
-                        .equals(ofReference.in(step, Aspect.SCHEDULING).keySet())
+        return isUnstuck(step)
+                && ofBuild.agrees(ofReference, step, Aspect.SCHEDULING)
                 && replay.episode().parkedLike(episode, step);
+    }
+
+    private boolean isUnstuck(int step) {
+        return Stream.of(episode, replay.episode())
+                .flatMap(played -> played.stuck().stream())
+                .allMatch(stuck -> step < stuck.step());
     }
 
     /**
@@ -123,10 +154,24 @@ public final class EpisodeComparison {
         return new StepRow(
                 number,
                 number == 0 ? "setup" : episode.lines().get(number - 1).step().toString(),
-                linesOf(number, step.build(), step.reference(), violations),
+                withResponses(
+                        number, ResponseDifference::build, linesOf(number, step.build(), step.reference(), violations)),
                 applied
-                        ? linesOf(number, step.reference(), step.build(), replay.violations())
+                        ? withResponses(
+                                number,
+                                ResponseDifference::reference,
+                                linesOf(number, step.reference(), step.build(), replay.violations()))
                         : List.of("the step does not apply"));
+    }
+
+    /** Puts the responses that differ first, because the other lines may be abridged, or lack their details. */
+    private List<String> withResponses(
+            int number, Function<ResponseDifference, Responses.Received> side, List<String> lines) {
+        Stream<String> received = responses.differences().stream()
+                .filter(difference -> difference.step() == number)
+                .map(difference -> "RESPONSE to step " + difference.request().step() + ": " + difference.show(side))
+                .distinct();
+        return Stream.concat(received, lines.stream()).toList();
     }
 
     private static List<String> linesOf(int number, Reaction own, Reaction other, List<Occurrence> violations) {

@@ -1,6 +1,7 @@
 package io.schism.explore.internal.compare;
 
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.base.InputException;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.SystemFailure;
@@ -253,6 +254,11 @@ public final class Reference implements AutoCloseable {
         Reference reversed = new Reference(tested.orElseThrow(), Optional.empty(), defaults, Map.of());
         reversed.compareWith(pool);
         return reversed;
+    }
+
+    /** Returns whether it is an unmodified release. */
+    public boolean isRelease() {
+        return KnownBugs.RELEASE.equals(description.get(KnownBugs.BUILD));
     }
 
     String version() {

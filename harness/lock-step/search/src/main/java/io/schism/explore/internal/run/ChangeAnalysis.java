@@ -6,6 +6,8 @@ import io.schism.explore.internal.compare.Differences;
 import io.schism.explore.internal.compare.EpisodeComparison;
 import io.schism.explore.internal.compare.Fixes;
 import io.schism.explore.internal.compare.Reference;
+import io.schism.explore.internal.compare.ResponseFindings;
+import io.schism.explore.internal.compare.ResponseFindings.Finding;
 import io.schism.explore.internal.search.ChangeGuide;
 import io.schism.explore.internal.search.RandomSearch;
 import io.schism.explore.internal.search.RandomSearch.Hit;
@@ -14,6 +16,8 @@ import io.schism.lockstep.spi.change.CodeChange;
 import io.schism.lockstep.spi.engine.Cutoff;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
+import io.schism.lockstep.spi.schedule.Occurrence;
+import io.schism.lockstep.spi.schedule.StepKind;
 import io.schism.results.spi.comparison.ChangeReport;
 import io.schism.results.spi.comparison.SideBySide;
 import io.schism.results.spi.store.RunFile;
@@ -26,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntSupplier;
 
 /** Gathers the {@link ChangeReport} of a search whose builds differ. Not thread-safe. */
 final class ChangeAnalysis {
@@ -43,10 +48,13 @@ final class ChangeAnalysis {
     private final boolean expectsSame;
     private final Cutoff running;
     private final Differences differences;
+    private final ResponseFindings responses;
+    private final ResponseGate gate;
     private final Fixes fixes;
     private final CodeChange code;
     private final ChangeGuide guide;
     private Optional<SideBySide> failure = Optional.empty();
+    private Optional<Finding> failing = Optional.empty();
     private Optional<SavedSchedule> rejected = Optional.empty();
 
     ChangeAnalysis(
@@ -56,7 +64,8 @@ final class ChangeAnalysis {
             Fixes fixes,
             LockStepRun run,
             SearchProgress progress,
-            ReferenceOptions options) {
+            ReferenceOptions options,
+            IntSupplier ordinals) {
         this.target = target;
         this.pool = pool;
         this.reference = reference;
@@ -70,6 +79,13 @@ final class ChangeAnalysis {
         guide = new ChangeGuide(code.size());
         running = new Cutoff(() -> !progress.stopped());
         differences = new Differences(pool, reference);
+        responses = new ResponseFindings(pool, reference, ordinals);
+        gate = ResponseGate.of(
+                target.baseline(),
+                pool.describe(usual),
+                reference,
+                options.against().isPresent(),
+                !options.unshared(target.settings()).isEmpty());
         if (!expectsSame) {
             differences.deferConfirmation();
         }
@@ -93,32 +109,72 @@ final class ChangeAnalysis {
     }
 
     private boolean isCompared(Episode episode, RandomSearch.Origin origin) {
-        if (expectsSame || episode.result().verdict() == Verdict.INVALID) {
+        // Only the reference can check the responses to calls.
+        if (expectsSame
+                || episode.result().verdict() == Verdict.INVALID
+                || episode.steps().stream().anyMatch(step -> step.kind() == StepKind.CALL)) {
             return true;
-        } else if (origin.proposal().flatMap(SearchGuide.Proposal::scenario).isPresent()) {
-            // Each step of a scenario stands for hundreds of messages, whose order a harmless change can alter.
-            return false;
         }
         boolean missedChange = code.size() > 0 && episode.reached().firstSteps().isEmpty();
         return (origin.index() < FIRST_EPISODES && !missedChange) || origin.index() % SAMPLED == 0;
     }
 
-    /** Takes the next episode of the search. */
-    void add(Episode episode, RandomSearch.Origin origin) throws IOException {
+    /** Takes the next episode of the search, and returns the differences in responses that would fail the run. */
+    List<Finding> add(Episode episode, RandomSearch.Origin origin) throws IOException {
         fixes.addOfBuild(episode);
         boolean continued =
                 origin.proposal().filter(differences::countContinuation).isPresent();
         if (!isCompared(episode, origin)) {
-            return;
+            return List.of();
         }
+        EpisodeComparison builds = EpisodeComparison.of(episode, reference);
+        // Each step of a scenario stands for hundreds of messages, whose order a harmless change can alter.
+        boolean onlyResponses = builds.startsWithResponse()
+                || origin.proposal().flatMap(SearchGuide.Proposal::scenario).isPresent();
         if (continued) {
             // Its difference is known, but the reference may fail after it.
             fixes.replayOnReference(episode);
-        } else {
+        } else if (expectsSame || !onlyResponses) {
             differences
                     .add(episode, running)
                     .ifPresent(kind -> progress.log("confirmed a difference after "
                             + Formats.count(origin.index() + 1, "episode") + ": " + kind));
+        }
+        return responses
+                .add(
+                        episode,
+                        builds,
+                        () -> running.getAsBoolean() && unexpectedDifference().isEmpty())
+                .stream()
+                .filter(gate::rejects)
+                .toList();
+    }
+
+    /** Decides differences that would fail the run, until one does. Their trials outlast the time for shrinking. */
+    void decide(List<Finding> findings, Cutoff shrinking, Duration perShrink) throws IOException {
+        for (Finding finding : findings) {
+            if (unexpectedDifference().isEmpty()) {
+                progress.log("found that " + finding.kind() + "; shrinking "
+                        + Formats.count(finding.example().hit().step(), "step"));
+                progress.enter("comparing responses");
+                pool.suspendQueued();
+                try {
+                    responses.decide(finding, shrinking.within(perShrink), running);
+                } finally {
+                    pool.resumeQueued();
+                }
+                failing = Optional.of(finding).filter(Finding::confirmed);
+                progress.enter("searching");
+            }
+        }
+    }
+
+    /** Decides the differences in responses that are only listed, as far as the time allows. */
+    void decideOthers(Cutoff deadline, Duration limit) throws IOException {
+        List<Finding> open = responses.findings(finding -> finding.undecided() && !gate.rejects(finding));
+        for (Finding finding : open) {
+            progress.enter("comparing responses");
+            responses.decide(finding, deadline.within(limit.dividedBy(2L * open.size())), deadline);
         }
     }
 
@@ -152,29 +208,38 @@ final class ChangeAnalysis {
         return target.over(settings);
     }
 
-    /** Returns the confirmed difference that ends the search because the user expects none. */
+    /** Returns the confirmed difference that ends the search because it fails the run. */
     Optional<Hit> unexpectedDifference() {
         return differences.groups().stream()
                 .filter(group -> expectsSame)
                 .findFirst()
-                .map(group -> group.example().hit());
+                .map(group -> group.example().hit())
+                .or(() -> failing.map(ResponseGate::hitOf));
     }
 
     /** Makes the {@link #unexpectedDifference} the failure of the run, and shrinks it. */
     void rejectDifference(Cutoff deadline) throws IOException {
+        if (failing.isPresent()) {
+            reject(ResponseGate.hitOf(failing.get()), failing.get().example().builds());
+            return;
+        }
         Differences.Group group = differences.groups().get(0);
         // Saved first, so that the schedule survives whatever happens while it is shrunk.
-        reject(group.example());
+        reject(group.example().hit(), group.example().builds());
         progress.enter("shrinking");
         differences.shrink(group, deadline, running);
-        reject(group.example());
+        reject(group.example().hit(), group.example().builds());
     }
 
-    private void reject(Differences.Example example) throws IOException {
-        Hit hit = example.hit();
-        Path file = run.save("reproducer", hit.episode(), hit.failure().message(), List.of(), Optional.empty());
+    private Path save(String name, Hit hit) throws IOException {
+        Optional<Occurrence> shows = Optional.of(hit.occurrence()).filter(ResponseGate::isAboutResponse);
+        return run.save(name, hit.episode(), hit.failure().message(), List.of(), shows);
+    }
+
+    private void reject(Hit hit, EpisodeComparison builds) throws IOException {
+        Path file = save("reproducer", hit);
         rejected = Optional.of(new SavedSchedule(file, hit.episode().lines(), FailureStory.of(hit)));
-        failure = Optional.of(example.builds().sideBySide(example.step(), unusualSettings(example.episode())));
+        failure = Optional.of(builds.sideBySide(hit.step(), unusualSettings(hit.episode())));
     }
 
     /** Returns the schedule of the difference that fails the run. */
@@ -187,8 +252,12 @@ final class ChangeAnalysis {
         if (unexpectedDifference().isPresent()) {
             return Optional.of("the search ended at its first difference");
         }
-        if (!expectsSame) {
-            return Optional.empty();
+        Optional<String> undecided =
+                responses.findings(finding -> finding.undecided() && gate.rejects(finding)).stream()
+                        .findFirst()
+                        .map(ResponseGate::doubtAbout);
+        if (undecided.isPresent() || !expectsSame) {
+            return undecided;
         }
         String hint = "; search for longer, or remove --expect-same";
         if (differences.unconfirmed() > 0 && 2 * differences.unconfirmed() >= differences.compared()) {
@@ -204,21 +273,28 @@ final class ChangeAnalysis {
     /** Writes {@value ChangeReport#FILE} and its schedules. Plays nothing. */
     ChangeReport store() throws IOException {
         List<ChangeReport.Difference> listed = new ArrayList<>();
+        for (Finding finding : responses.findings(Finding::confirmed)) {
+            Hit hit = finding.example().hit();
+            listed.add(new ChangeReport.Difference(
+                    finding.kind(),
+                    finding.episodes(),
+                    save("difference-" + (listed.size() + 1), hit).getFileName().toString(),
+                    hit.episode().lines().size(),
+                    0,
+                    finding.example().builds().sideBySide(hit.step(), unusualSettings(hit.episode())),
+                    gate.describe(finding)));
+        }
         for (Differences.Group group : differences.groups()) {
             Differences.Example example = group.example();
-            Path file = run.save(
-                    "difference-" + (listed.size() + 1),
-                    example.episode(),
-                    example.hit().failure().message(),
-                    List.of(),
-                    Optional.empty());
+            Path file = save("difference-" + (listed.size() + 1), example.hit());
             listed.add(new ChangeReport.Difference(
                     example.kind(),
                     group.episodes(),
                     file.getFileName().toString(),
                     example.episode().lines().size(),
                     group.continuations(),
-                    example.builds().sideBySide(example.step(), unusualSettings(example.episode()))));
+                    example.builds().sideBySide(example.step(), unusualSettings(example.episode())),
+                    null));
         }
         List<ChangeReport.Fix> fixed = new ArrayList<>();
         for (Fixes.Verified fix : fixes.verified()) {
@@ -234,9 +310,12 @@ final class ChangeAnalysis {
         }
         ChangeReport report = new ChangeReport(
                 code.coverage(guide.reached()),
-                differences.compared(),
-                differences.cutShort(),
-                differences.unconfirmed(),
+                responses.compared(),
+                Math.max(responses.cutShort(), differences.cutShort()),
+                differences.unconfirmed()
+                        + responses.findings(finding -> !finding.confirmed()).stream()
+                                .mapToLong(Finding::episodes)
+                                .sum(),
                 listed,
                 fixed,
                 fixes.unplayed(),

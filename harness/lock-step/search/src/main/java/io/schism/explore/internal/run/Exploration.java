@@ -406,7 +406,9 @@ public final class Exploration {
         Evidence evidence = new Evidence(
                 failure.anomaly(),
                 failure.message(),
-                "With --expect-same, both builds must send the same messages and responses, and reach the same state."
+                (ResponseGate.isAboutResponse(hit.occurrence())
+                                ? "Both builds must give a client the same responses, unless the baseline accepts the difference."
+                                : "With --expect-same, both builds must send the same messages and responses, and reach the same state.")
                         + " A replay shows the difference only with --against.",
                 List.of(),
                 Map.of(),
@@ -416,7 +418,7 @@ public final class Exploration {
                 Optional.of(hit.episode()),
                 CheckResult.compose("explore", List.of(search, difference)),
                 notes,
-                Failure::comparison);
+                unused -> failure.comparison());
     }
 
     private CheckResult resultOfAllEpisodes(

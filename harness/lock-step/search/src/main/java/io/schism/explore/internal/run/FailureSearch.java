@@ -134,7 +134,7 @@ final class FailureSearch {
                 episode -> episode.result().verdict() == Verdict.INVALID ? rejectedIn(episode) : List.of());
         comparison.onShrink(this::announce);
         comparison.scaleOrdinals(options.reference().ordinalStep());
-        prepare(search, reference, catalog, source);
+        prepare(search, reference, catalog, source, comparison);
 
         SearchTimer timer = startTimer();
         try {
@@ -142,7 +142,7 @@ final class FailureSearch {
                             search,
                             variants,
                             timer,
-                            (episode, origin) -> compare(episode, origin, comparison, reference, timer))
+                            (episode, origin) -> compare(episode, origin, comparison, reference, timer, budget))
                     .isEmpty()) {
                 progress.enter("comparing");
                 reportIfConfirmed(comparison.finish());
@@ -160,6 +160,7 @@ final class FailureSearch {
         List<FailureGroup> old = comparison.failures(Status.OLD);
         List<FailureGroup> undecided = comparison.failures(Status.UNDECIDED);
         if (change.isPresent() && !differs) {
+            change.get().decideOthers(budget, shrinkShare(3));
             change.get().findFixes(budget, shrinkShare(2));
             change.get().shrinkDifferences(budget, followUpLimit());
         }
@@ -175,7 +176,12 @@ final class FailureSearch {
     }
 
     /** Adds the checks, guides and replays to a search that only a reference makes possible. */
-    private void prepare(RandomSearch search, Reference reference, Catalog catalog, EpisodeSource source) {
+    private void prepare(
+            RandomSearch search,
+            Reference reference,
+            Catalog catalog,
+            EpisodeSource source,
+            BuildComparison comparison) {
         if (reference.isControl()) {
             search.onCompletion((episode, origin, searching) -> {
                 if (episode.result().verdict() == Verdict.INVALID) {
@@ -189,8 +195,8 @@ final class FailureSearch {
             }
             if (sought.isEmpty()) {
                 Fixes fixes = new Fixes(reference, catalog, source);
-                change = Optional.of(
-                        new ChangeAnalysis(target, pool, reference, fixes, run, progress, options.reference()));
+                change = Optional.of(new ChangeAnalysis(
+                        target, pool, reference, fixes, run, progress, options.reference(), comparison::nextOrdinal));
                 change.get().attachTo(search);
                 scope.compareChange(search.openingLength());
             }
@@ -254,7 +260,8 @@ final class FailureSearch {
             RandomSearch.Origin origin,
             BuildComparison comparison,
             Reference reference,
-            SearchTimer timer)
+            SearchTimer timer,
+            Cutoff budget)
             throws IOException {
         List<Occurrence> violations = count(episode);
         Optional<Path> unclassified = Optional.empty();
@@ -267,7 +274,7 @@ final class FailureSearch {
         // Confirming a difference takes many replays, so it precedes the trials only if it can fail the run.
         boolean expectsSame = options.reference().expectsSame();
         if (change.isPresent() && expectsSame) {
-            change.get().add(episode, origin);
+            compareBehavior(episode, origin, timer, budget);
         }
         Optional<Hit> difference = change.flatMap(ChangeAnalysis::unexpectedDifference);
         if (difference.isPresent()) {
@@ -279,14 +286,22 @@ final class FailureSearch {
         reportIfConfirmed(comparison.add(episode, violations));
         timer.resume();
         if (change.isPresent() && !expectsSame && found.isEmpty()) {
-            change.get().add(episode, origin);
+            compareBehavior(episode, origin, timer, budget);
         }
         reference.release(episode);
         if (unclassified.isPresent()) {
             run.deleteSchedule(unclassified.get());
             progress.enter("searching");
         }
-        return found.map(Suspect::example);
+        return found.map(Suspect::example).or(() -> change.flatMap(ChangeAnalysis::unexpectedDifference));
+    }
+
+    private void compareBehavior(Episode episode, RandomSearch.Origin origin, SearchTimer timer, Cutoff budget)
+            throws IOException {
+        var rejected = change.orElseThrow().add(episode, origin);
+        timer.pause();
+        change.get().decide(rejected, budget, shrinkShare(2));
+        timer.resume();
     }
 
     private void reportIfConfirmed(Optional<Suspect> failure) throws IOException {

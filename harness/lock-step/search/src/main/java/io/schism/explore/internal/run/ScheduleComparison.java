@@ -1,20 +1,27 @@
 package io.schism.explore.internal.run;
 
+import io.schism.checkers.Verdict;
+import io.schism.core.spi.verdict.Baseline;
 import io.schism.explore.internal.compare.EpisodeComparison;
 import io.schism.explore.internal.compare.Reference;
+import io.schism.explore.internal.compare.ResponseFindings;
+import io.schism.explore.internal.compare.ResponseFindings.Finding;
 import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Stepper;
 import io.schism.lockstep.spi.schedule.ClusterShape;
+import io.schism.lockstep.spi.schedule.Occurrence;
 import io.schism.lockstep.spi.schedule.ScheduleFile;
 import io.schism.results.spi.comparison.SideBySide;
 import io.schism.results.spi.comparison.SideBySide.StepRow;
+import io.schism.results.spi.verdict.Assessment;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Plays one schedule on two builds, for {@code replay --against}. Immutable. */
 public final class ScheduleComparison {
@@ -67,6 +74,56 @@ public final class ScheduleComparison {
             unusual.entrySet().removeAll(pool.settingSpace().usual().entrySet());
             return Optional.of(EpisodeComparison.of(episode, other)
                     .sideBySide(episode.lines().size(), unusual));
+        }
+    }
+
+    /** Returns whether a schedule was saved for a difference in a response. */
+    public static boolean showsDifference(ScheduleFile schedule) {
+        return schedule.shows().filter(ResponseGate::isAboutResponse).isPresent();
+    }
+
+    /** Returns the verdict that a search would reach on the responses in these steps, which it does not shrink. */
+    public Assessment.Result compareResponses(Optional<String> build, Optional<String> reference, Baseline baseline) {
+        try (EpisodePool pool = new EpisodePool(system, build, 1);
+                Reference other = new Reference(system, reference, shape.settings(), Map.of())) {
+            open(pool);
+            open(other.pool());
+            other.compareWith(pool);
+            Episode episode = pool.runFresh(shape, Stepper.Script.of(schedule.steps()));
+            EpisodeComparison builds = EpisodeComparison.of(episode, other);
+            ResponseGate gate = ResponseGate.of(baseline, pool.describe(shape.settings()), other, true, false);
+            ResponseFindings responses = new ResponseFindings(pool, other, new AtomicInteger()::incrementAndGet);
+            for (Finding finding : responses.add(episode, builds, () -> true)) {
+                responses.decide(finding, () -> false, () -> true);
+                if (finding.confirmed() && gate.rejects(finding)) {
+                    return new Assessment.Result(
+                            Verdict.INVALID,
+                            ResponseGate.hitOf(finding).failure().message());
+                }
+            }
+            List<Occurrence> onReference = other.violationsIn(episode);
+            List<String> listed = responses.findings(Finding::confirmed).stream()
+                    .map(Finding::kind)
+                    .toList();
+            boolean complete = episode.lines().size() >= schedule.lines().size()
+                    && builds.responses().isComplete();
+            Optional<String> doubt = responses.findings(found -> !found.confirmed() && gate.rejects(found)).stream()
+                    .findFirst()
+                    .map(ResponseGate::doubtAbout)
+                    .or(() -> episode.violations().stream()
+                            .filter(violation -> !onReference.contains(violation))
+                            .findFirst()
+                            .map(violation -> "only the tested build has " + violation.anomaly()
+                                    + "; replay it without --against"))
+                    .or(() -> Optional.of("the builds could not be compared in every step; search again")
+                            .filter(unused -> !complete && listed.isEmpty()));
+            String reason = listed.isEmpty()
+                    ? "the builds respond alike"
+                    : (gate.closed() ? "the baseline accepts that " : "between these releases, ")
+                            + String.join(", and ", listed);
+            return new Assessment.Result(doubt.isPresent() ? Verdict.UNKNOWN : Verdict.VALID, doubt.orElse(reason));
+        } catch (IOException e) {
+            return new Assessment.Result(Verdict.UNKNOWN, "the builds cannot be compared: " + e.getMessage());
         }
     }
 

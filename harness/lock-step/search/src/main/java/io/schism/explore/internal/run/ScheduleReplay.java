@@ -209,6 +209,9 @@ public final class ScheduleReplay {
                 .or(() -> schedule.essentialSubstitution()
                         .map(step -> "the recording depends on a step that Schism lacks: " + describe(step)
                                 + "; replace that step in the file if the rest is enough"))
+                .or(() -> Optional.of(
+                                "the schedule shows a response that differs between two builds; name the reference with --against")
+                        .filter(unused -> ScheduleComparison.showsDifference(schedule)))
                 .map(reason -> CheckResult.unknown("recording", reason))
                 .orElseGet(() -> CheckResult.valid(
                         "recording", Formats.count(schedule.lines().size(), "step") + applied + substituted));

@@ -140,7 +140,8 @@ public record TargetChange(
                         search.locate(found.reproducer()),
                         found.steps(),
                         found.continuations(),
-                        found.builds());
+                        found.builds(),
+                        found.response());
                 byKind.merge(found.kind(), located, TargetChange::mergeDifference);
             }
         }
@@ -157,7 +158,8 @@ public record TargetChange(
                 shorter.reproducer(),
                 shorter.steps(),
                 one.continuations() + other.continuations(),
-                shorter.builds());
+                shorter.builds(),
+                shorter.response());
     }
 
     private static List<Fix> fixes(List<Search> searches, List<CampaignRun> runs) {

@@ -72,8 +72,8 @@ class TargetChangeTest {
 
         assertThat(merged().differences())
                 .containsExactly(
-                        new Difference("common", 4, "runs/2/a.schedule", 5, 2, BUILDS),
-                        new Difference("rare", 2, "runs/1/a.schedule", 4, 1, BUILDS));
+                        new Difference("common", 4, "runs/2/a.schedule", 5, 2, BUILDS, null),
+                        new Difference("rare", 2, "runs/1/a.schedule", 4, 1, BUILDS, null));
     }
 
     @Test
@@ -143,7 +143,7 @@ class TargetChangeTest {
     }
 
     private static Difference difference(String kind, int steps) {
-        return new Difference(kind, 2, "a.schedule", steps, 1, BUILDS);
+        return new Difference(kind, 2, "a.schedule", steps, 1, BUILDS, null);
     }
 
     private static Fix fix(Failure failure) {
