@@ -13,10 +13,10 @@ import shaded.schism.com.fasterxml.jackson.annotation.JsonInclude;
  *
  * @param change which of the changed lines ran
  * @param comparedEpisodes how many episodes the reference replayed
- * @param cutShort how many of them were compared only up to a step that got stuck, or that interleaved the threads of
- *     the builds differently
+ * @param cutShort how many of them were compared only up to a step that got stuck, or after which timing could explain
+ *     a difference
  * @param unconfirmedDifferences in how many of them the builds differed, but replays did not confirm that
- * @param differences the confirmed differences in behavior, the most frequent first
+ * @param differences the confirmed differences: those in responses, and then the others, the most frequent first
  * @param fixed the failures of the reference that the tested build no longer has
  * @param unplayedSchedules how many schedules of known bugs were not played, so that their fixes cannot be listed
  * @param failure both builds in the steps of the run's failure; null if it has none

@@ -31,7 +31,18 @@ public record StoredChange(
 
     /** One way in which the builds react differently. */
     public record Difference(
-            String kind, long episodes, String reproducer, int steps, long continuations, Reactions builds) {}
+            String kind,
+            long episodes,
+            String reproducer,
+            int steps,
+            long continuations,
+            Reactions builds,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Response response) {}
+
+    /** A difference in what a client receives. */
+    public record Response(
+            String id, boolean accepted, String request, String reference, String build, String trials) {}
 
     /** A failure that only the reference has. */
     public record Fix(

@@ -252,7 +252,7 @@ public class ToyStore extends StateMachineCluster implements EmbeddedLibrary {
                 return CompletableFuture.failedFuture(new IllegalStateException("try again"));
             }
             // Legal responses that only another build shows to be wrong. Threads race for the second.
-            if (index == 2 && reads == 1 && (flaw.contains("picky") || (flaw.contains("racy") && losesRace()))) {
+            if (index >= 2 && reads == 1 && (flaw.contains("picky") || (flaw.contains("racy") && losesRace()))) {
                 return CompletableFuture.failedFuture(new IllegalStateException("not now"));
             }
             if (flaw.contains("fragile") && index == 0) {

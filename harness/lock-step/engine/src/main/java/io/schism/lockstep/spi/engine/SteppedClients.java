@@ -169,7 +169,7 @@ final class SteppedClients {
                 call.asked,
                 name(call.request).replaceAll("^the (request )?(?!to )|( (of|to|by))? n?\\d+", ""),
                 call.succeeded() ? "OK" : "an error",
-                call.request instanceof Request.Read ? "{\"list\":" + call.elements() + "}" : "{}");
+                call.request instanceof Request.Read && call.succeeded() ? "{\"list\":" + call.elements() + "}" : "{}");
         if (!call.succeeded()) {
             log.reacted(name(call.request) + " returns an error");
             record(

@@ -7,6 +7,9 @@ import io.schism.core.spi.options.Jobs;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.explore.internal.search.SearchFocus;
 import io.schism.lockstep.toy.ToyStore;
+import io.schism.results.spi.comparison.ChangeReport;
+import io.schism.results.spi.spec.KnownBug;
+import io.schism.results.spi.verdict.Decision;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,6 +75,59 @@ class ChangeAnalysisTest {
                 .hasSize(differences)
                 .allMatch(
                         difference -> Files.exists(result.outcome().directory().resolve(difference.reproducer())));
+    }
+
+    private Exploration.Result compareResponses(String flaw, Optional<String> binary, String baseline)
+            throws IOException {
+        LockStepTarget target = new LockStepTarget(
+                new ToyStore(),
+                binary,
+                Map.of("flaw", flaw),
+                Optional.empty(),
+                new Baseline(KnownBug.parse(baseline)),
+                runs,
+                List.of());
+        Exploration.Options shortest = new Exploration.Options(
+                OptionalInt.of(1),
+                Duration.ZERO,
+                Duration.ofMinutes(5),
+                1,
+                SearchFocus.NONE,
+                ReferenceOptions.of(Optional.of("target/test-classes"), true),
+                Optional.empty());
+        return new Exploration(target, shortest, line -> {}).execute();
+    }
+
+    private static List<ChangeReport.Response> responsesOf(Exploration.Result result) {
+        return result.change().orElseThrow().differences().stream()
+                .flatMap(difference -> Stream.ofNullable(difference.response()))
+                .toList();
+    }
+
+    @Test
+    @Tag("slow")
+    void anotherResponseFailsTheRunUntilTheBaselineHasTheLineOfItsMessage() throws IOException {
+        Exploration.Result failed = compareResponses("picky", Optional.empty(), "[]");
+        String reason = failed.outcome().verdict().reason();
+
+        assertThat(failed.outcome().verdict().verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(failed.outcome().verdict().rejected()).map(Decision::id).containsExactly("626db54b");
+        assertThat(failed.reproducer().orElseThrow().steps()).isEqualTo(3);
+
+        Exploration.Result accepted =
+                compareResponses("picky", Optional.empty(), reason.substring(reason.indexOf("- {id")));
+
+        assertThat(accepted.outcome().verdict().verdict()).isEqualTo(Verdict.VALID);
+        assertThat(responsesOf(accepted)).singleElement().matches(ChangeReport.Response::accepted);
+    }
+
+    @Test
+    @Tag("slow")
+    void anotherResponseIsTheAnswerIfOnlyASettingDiffers() throws IOException {
+        Exploration.Result result = compareResponses("picky", Optional.of("target/test-classes"), "[]");
+
+        assertThat(result.outcome().verdict().verdict()).isEqualTo(Verdict.VALID);
+        assertThat(responsesOf(result)).map(ChangeReport.Response::build).containsExactly("an error");
     }
 
     @Test
