@@ -1,5 +1,6 @@
 package io.schism.explore.internal.run;
 
+import io.schism.lockstep.LockStep;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.SettingSpace;
 import io.schism.base.InputException;
@@ -273,7 +274,12 @@ public final class Exploration {
         EpisodePool reference = compared.filter(other -> !other.build().unchanged())
                 .map(Reference::pool)
                 .orElse(pool);
-        if (reference.servers(pool.settingSpace().usual()).api().isEmpty()) {
+        LockStep.Servers described = reference.servers(pool.settingSpace().usual());
+        if (described.api().isEmpty()) {
+            // A library has no API of its own to miss.
+            if (described.authentication().isPresent()) {
+                scope.skip(Kind.DATA, "API programs", Cause.TARGET, "the reference has no schema; name a binary, not a script");
+            }
             return;
         } else if (options.extraSteps().isPresent() || !options.focus().equals(SearchFocus.NONE)) {
             scope.skip(Kind.DATA, "API programs", Cause.NOT_REACHED, "not played with --workload or --extra-steps");

@@ -223,7 +223,7 @@ final class ApiProgram extends Policy {
 
     private void disrupt() throws IOException {
         SteppedNode follower = anyNode(1, node -> !node.leads());
-        switch (random.nextInt(cluster.running().size() < LockStepScenario.MIN_VOTERS ? 3 : 6)) {
+        switch (random.nextInt(cluster.running().size() < LockStepScenario.MIN_VOTERS ? 4 : 8)) {
             case 0, 1 -> {
                 // A timer that is set again after it fires needs several jumps.
                 do {
@@ -231,12 +231,13 @@ final class ApiProgram extends Policy {
                     take(ScheduleStep.of(StepKind.QUIESCE));
                 } while (chance(0.5));
             }
-            case 2 -> {
+            case 2, 4 -> {
                 for (SteppedNode node : chance(0.2) ? cluster.running() : List.of(anyOf(cluster.runningOrAll()))) {
                     take(ScheduleStep.of(chance(0.5) ? StepKind.CRASH : StepKind.RESTART, node.name()));
                 }
             }
-            case 3 -> {
+            case 3 -> grow();
+            case 5 -> {
                 for (SteppedNode node : cluster.running()) {
                     if (!node.leads()) {
                         take(ScheduleStep.of(node.equals(follower) ? StepKind.TIMEOUT : StepKind.WAIT, node.name()));
@@ -248,6 +249,25 @@ final class ApiProgram extends Policy {
         }
         take(ScheduleStep.of(StepKind.SETTLE));
         readBack();
+    }
+
+    /** Adds a learner, which gets some calls and is then promoted. */
+    private void grow() throws IOException {
+        if (cluster.nodeCount() > cluster.shape().size()) {
+            return;
+        }
+        Node learner = ClusterShape.node(cluster.nodeCount() + 1);
+        take(ScheduleStep.of(StepKind.ADD_LEARNER, anyOf(cluster.runningOrAll()).name(), learner));
+        take(ScheduleStep.of(StepKind.QUIESCE));
+        take(ScheduleStep.of(StepKind.SETTLE));
+        for (int i = 0; i < 6; i++) {
+            call();
+        }
+        take(ScheduleStep.of(
+                StepKind.PROMOTE,
+                anyNode(1, node -> !node.name().equals(learner)).name(),
+                learner));
+        take(ScheduleStep.of(StepKind.QUIESCE));
     }
 
     /** Lets a member miss some calls, after which it needs a snapshot if those are frequent. */

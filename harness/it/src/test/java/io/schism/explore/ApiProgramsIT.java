@@ -1,0 +1,113 @@
+package io.schism.explore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.etcd.internal.EtcdProvider;
+import io.schism.etcd.internal.NeedsEtcd;
+import io.schism.explore.internal.search.ProgramGuide;
+import io.schism.explore.internal.search.ProgramTotals;
+import io.schism.explore.internal.search.RandomSearch;
+import io.schism.explore.internal.search.SearchGuide.Proposal;
+import io.schism.lockstep.LockStep;
+import io.schism.lockstep.spi.engine.Episode;
+import io.schism.lockstep.spi.engine.EpisodePool;
+import io.schism.lockstep.spi.engine.Stepper;
+import io.schism.lockstep.spi.schedule.ClusterShape;
+import io.schism.lockstep.spi.schedule.StepKind;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.SplittableRandom;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Draws API programs for etcd 3.7. */
+@Timeout(600)
+class ApiProgramsIT {
+    private static final ClusterShape PLAIN = new ClusterShape(1, 0, false, Map.of());
+
+    private final LockStep etcd = LockStep.require(new EtcdProvider());
+    private final ProgramTotals totals = new ProgramTotals();
+
+    @BeforeEach
+    void requireEtcd() {
+        NeedsEtcd.version("3.7");
+    }
+
+    private EpisodePool open(Map<String, String> settings) throws IOException {
+        EpisodePool pool = new EpisodePool(etcd, Optional.of("3.7"), settings, 1);
+        pool.open(Optional.empty());
+        return pool;
+    }
+
+    private List<Map<String, String>> drawnSettings(EpisodePool pool) {
+        ProgramGuide guide = new ProgramGuide(pool, pool, OptionalInt.of(1), 0, totals);
+        SplittableRandom random = new SplittableRandom(1);
+        return Stream.generate(() -> guide.propose(PLAIN, () -> PLAIN, random))
+                .flatMap(Optional::stream)
+                .limit(5)
+                .map(Proposal::shape)
+                .map(ClusterShape::settings)
+                .toList();
+    }
+
+    @Test
+    void drawsDocumentedSettingsThatTheUserHasLeftOpen() throws IOException {
+        Map<String, String> own = Map.of("etcd.max-txn-ops", "64", "flag", "--max-wals=9", "corrupt-check", "9s");
+        try (EpisodePool pool = open(own)) {
+            assertThat(pool.servers(Map.of()).documentedSettings())
+                    .containsKeys("etcd.LeaseCheckpoint", "etcd.auto-compaction-mode")
+                    .doesNotContainKeys("etcd.max-txn-ops", "etcd.max-wals", "etcd.corrupt-check-time")
+                    .doesNotContainKeys("etcd.unsafe-no-fsync", "etcd.force-new-cluster", "etcd.enable-pprof");
+            assertThat(drawnSettings(pool)).anyMatch(settings -> !settings.isEmpty());
+
+            pool.keepSettings();
+
+            assertThat(drawnSettings(pool)).containsOnly(Map.of());
+        }
+    }
+
+    @Test
+    void aRejectedSettingIsNoStuckEpisode() throws IOException {
+        try (EpisodePool pool = open(Map.of())) {
+            List<Episode> stuck = new CopyOnWriteArrayList<>();
+            pool.onStuck(stuck::add);
+
+            assertThat(pool.forms(PLAIN)).isTrue();
+            assertThat(pool.forms(PLAIN.withSettings(Map.of("etcd.max-wals", "many"))))
+                    .isFalse();
+            assertThat(stuck).isEmpty();
+        }
+    }
+
+    @Test
+    void aProgramPassesAndAllItsStepsApplyAgain() throws IOException {
+        try (EpisodePool pool = open(Map.of());
+                EpisodePool reference = open(Map.of())) {
+            RandomSearch search = new RandomSearch(pool, 1);
+            search.mixIn(new ProgramGuide(pool, reference, OptionalInt.of(1), 0, totals));
+            List<Episode> programs = new CopyOnWriteArrayList<>();
+            RandomSearch.Examiner recorder = (episode, origin) -> {
+                Stream.of(episode).filter(ProgramGuide::isProgram).forEach(programs::add);
+                return Optional.empty();
+            };
+
+            search.explore(OptionalInt.of(1), pool.settingSpace(), recorder, programs::isEmpty);
+
+            Episode program = programs.get(0);
+            assertThat(program.failures()).isEmpty();
+            assertThat(program.stuck()).isEmpty();
+            assertThat(program.steps()).anyMatch(step -> step.kind() == StepKind.CALL);
+            assertThat(totals.describe()).startsWith("1 program used ");
+            assertThat(reference
+                            .runFresh(program.shape(), Stepper.Script.of(program.steps()))
+                            .steps())
+                    .isEqualTo(program.steps());
+        }
+    }
+}
