@@ -1,6 +1,5 @@
 package io.schism.explore.internal.run;
 
-import io.schism.lockstep.LockStep;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.SettingSpace;
 import io.schism.base.InputException;
@@ -23,6 +22,7 @@ import io.schism.explore.internal.search.ScenarioGuide;
 import io.schism.explore.internal.search.SearchFocus;
 import io.schism.explore.internal.search.SearchTotals;
 import io.schism.linux.spi.disk.NodeDisks;
+import io.schism.lockstep.LockStep;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Tolerance;
@@ -278,7 +278,11 @@ public final class Exploration {
         if (described.api().isEmpty()) {
             // A library has no API of its own to miss.
             if (described.authentication().isPresent()) {
-                scope.skip(Kind.DATA, "API programs", Cause.TARGET, "the reference has no schema; name a binary, not a script");
+                scope.skip(
+                        Kind.DATA,
+                        "API programs",
+                        Cause.TARGET,
+                        "the reference has no schema; name a binary, not a script");
             }
             return;
         } else if (options.extraSteps().isPresent() || !options.focus().equals(SearchFocus.NONE)) {

@@ -107,14 +107,17 @@ final class ApiProgram extends Policy {
         }
     }
 
-    /** The first service is the main one, and gives the others something to work on. */
+    /** Every program puts keys, which gives the other methods something to work on. */
     private void chooseServices() {
         List<String> all =
                 methods.callable().stream().map(ApiMethods::service).distinct().toList();
         List<String> chosen = new ArrayList<>(calledServices.isEmpty() ? List.of() : calledServices);
-        methods.callable().stream()
-                .filter(method -> method.name().endsWith("/Put"))
-                .forEach(method -> chosen.add(ApiMethods.service(method)));
+        for (Method method : methods.callable()) {
+            if (method.name().endsWith("/Put")) {
+                chosen.add(ApiMethods.service(method));
+                focus.add(List.of(method));
+            }
+        }
         for (int i = calledServices.isEmpty() ? 2 + random.nextInt(2) : 1; i > 0; i--) {
             // Large services get more programs.
             chosen.add(chance(0.6) ? anyOf(all) : ApiMethods.service(anyOf(methods.callable())));
@@ -138,11 +141,10 @@ final class ApiProgram extends Policy {
     }
 
     private Method drawMethod() {
-        List<Method> service = anyOf(focus);
-        Method method = anyOf(service);
+        Method method = requests.firstNeededFor(anyOf(anyOf(focus)));
         // Programs build more than they remove, and reads follow each disruption anyway.
         boolean minor = failing.contains(method) || ApiMethods.removes(method) || ApiMethods.reads(method);
-        return minor && chance(failing.contains(method) ? 0.8 : 0.4) ? drawMethod() : requests.firstNeededFor(method);
+        return minor && chance(failing.contains(method) ? 0.8 : 0.4) ? drawMethod() : method;
     }
 
     private void call() throws IOException {
@@ -164,7 +166,8 @@ final class ApiProgram extends Policy {
                 .orElse("");
         drawnCalls++;
         Optional<Boolean> outcome =
-                take(new ApiCall(method.name(), user, requests.draw(method, cluster.length())).at(node));
+                take(new ApiCall(method.name(), user, requests.draw(method, cluster.length(), failing.contains(method)))
+                        .at(node));
         outcome.ifPresent(totals::addCall);
         if (!reversals.isEmpty() && chance(outcome.orElse(true) ? 0.05 : 0.5)) {
             take(reversals.remove().at(node));

@@ -42,7 +42,9 @@ final class RandomRequests {
     private final String version;
 
     /** The share of the optional fields that are set. */
-    private final double density;
+    private final double usualDensity;
+
+    private double density;
 
     /** @param version the release of the servers, such as {@code 3.7.5} */
     RandomRequests(ApiMethods methods, ApiMemory memory, RandomGenerator random, int nodes, String version) {
@@ -51,7 +53,7 @@ final class RandomRequests {
         this.random = random;
         this.nodes = nodes;
         this.version = version;
-        density = anyOf(List.of(0.15, 0.3, 0.45));
+        usualDensity = anyOf(List.of(0.15, 0.3, 0.45));
     }
 
     /** Returns the method that must succeed before this one can, or else this one. */
@@ -69,8 +71,14 @@ final class RandomRequests {
                         .orElse(method));
     }
 
-    /** Draws a request. {@code serial} makes the names of new things unique. */
-    ObjectNode draw(Method method, int serial) {
+    /**
+     * Draws a request.
+     *
+     * @param serial makes the names of new things unique
+     * @param plain whether to set fewer options than usual, because the last ones did not go together
+     */
+    ObjectNode draw(Method method, int serial, boolean plain) {
+        density = plain ? usualDensity / 5 : usualDensity;
         Optional<Method> counterpart = methods.counterpart(method);
         List<Fact> related = memory.facts().stream()
                 .filter(fact -> counterpart
@@ -137,7 +145,7 @@ final class RandomRequests {
                         || topic.endsWith("learner")
                         || (field.equals(fields.get(0)) && field.type() != ApiSchema.Type.BOOLEAN)
                         || (field.type() == ApiSchema.Type.BOOLEAN
-                                ? chance(topic.startsWith("ignore") ? density / 2 : density)
+                                ? chance(topic.startsWith("ignore") ? density / 3 : density)
                                 : (fields.size() <= 3 && !topic.equals("rangeend")) || chance(density));
             } else {
                 // The first alternative tends to be the one that the others build on.

@@ -50,7 +50,9 @@ class RandomRequestsTest {
     }
 
     private List<ObjectNode> draws(Method method) {
-        return IntStream.range(0, 200).mapToObj(i -> requests.draw(method, i)).toList();
+        return IntStream.range(0, 200)
+                .mapToObj(i -> requests.draw(method, i, false))
+                .toList();
     }
 
     @Test

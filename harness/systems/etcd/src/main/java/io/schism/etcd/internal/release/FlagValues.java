@@ -41,7 +41,7 @@ final class FlagValues {
         } else if (usual.matches("\\d+(ms|s|m|h)") || (usual.matches("0?") && name.matches(".*-(time|interval)"))) {
             return List.of("10ms", "1s", "5s");
         } else if (name.endsWith("-bytes")) {
-            return List.of("2048", "40960", "65536");
+            return List.of("2048", "40960", "65536", "131072");
         } else if (usual.matches("\\d+") || (usual.isEmpty() && name.matches(".*(bytes|entries)"))) {
             // Small limits are reached within an episode. Some numbers may have a unit.
             return description.contains("retention") ? List.of("1", "5", "5s") : List.of("1", "2", "5", "10");
