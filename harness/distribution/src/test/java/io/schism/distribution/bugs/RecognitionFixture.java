@@ -129,7 +129,7 @@ abstract class RecognitionFixture {
         return at -> Map.of("at", at, "lease", leaseId(name), "seconds", ttlSeconds, "leader", term);
     }
 
-    private static long leaseId(String name) {
+    static long leaseId(String name) {
         return 1_000_000 + Integer.toUnsignedLong(name.hashCode());
     }
 
@@ -362,6 +362,12 @@ abstract class RecognitionFixture {
 
     void logged(String node, NodeEvent.Kind kind, double second) {
         events.add(new NodeEvent(node, kind, nanos(second), 16, "output.log:1"));
+    }
+
+    /** Adds a call through n1 whose outcome is unknown. */
+    void timeOut(double from, double to, String f, Object request) {
+        operations.add(new Operation(0, nanos(from), 0, Type.INVOKE, f, null, request, null));
+        operations.add(new Operation(0, nanos(to), 0, Type.INFO, f, null, null, "timeout"));
     }
 
     /** Adds a call that succeeds, with exact times. */

@@ -1,5 +1,6 @@
 package io.schism.etcd.internal.bugs;
 
+import io.schism.base.spi.input.Durations;
 import io.schism.api.spi.bugs.Violation;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.FaultPeriod;
@@ -50,9 +51,7 @@ final class LeaseMatchers {
                         Stream.of(revoke),
                         RecordedCall.of(run.history()).stream()
                                 .filter(call -> call.start() > revoke.end() && call.end() < renewal.start()))
-                .anyMatch(call -> call.outcome() == Operation.Type.OK
-                        && APPLIED_LOCALLY.contains(call.invocation().f())
-                        && leader.equals(run.info().nodeOf(call.invocation())));
+                .anyMatch(call -> appliedAt(run, leader, call));
         // In lock-step, the leader can lag for any number of steps.
         boolean mayLag = run.info().inLockStep() || renewal.start() <= appliedBy(run, leader, revoke.end());
         return !leader.isEmpty() && !applied && mayLag;
@@ -83,16 +82,64 @@ final class LeaseMatchers {
         }
         List<LeaseRenewal> renewals =
                 LeaseRenewal.of(violation.evidence(), violation.run().history());
+        RunRecord run = violation.run();
         return IntStream.range(1, renewals.size()).anyMatch(i -> {
-            LeaseRenewal previous = renewals.get(i - 1);
             LeaseRenewal renewal = renewals.get(i);
-            return renewal.sent() < previous.acknowledged() + previous.ttl()
-                    && renewal.acknowledged() > previous.earliestExpiry()
-                    && violation.time().stream().anyMatch(expired -> renewal.earliestExpiry() > expired)
-                    && (waitedForDisk(violation.run(), renewal)
-                            || (renewal.sent() < previous.earliestExpiry()
-                                    && waitedWithAWrite(violation.run(), renewal)));
+            return violation.time().stream().anyMatch(expired -> renewal.earliestExpiry() > expired)
+                    && dueTimes(violation, renewals.get(i - 1), renewal)
+                            .filter(due -> renewal.sent() < due.latest && renewal.acknowledged() > due.earliest)
+                            .anyMatch(due -> waitedForDisk(run, renewal)
+                                    || (renewal.sent() < due.withoutFault && waitedWithAWrite(run, renewal)));
         });
+    }
+
+    /**
+     * When a lease may have been due, in nanoseconds.
+     *
+     * @param withoutFault the time before which a keep-alive must have been sent if no fault slowed the leader down
+     */
+    private record Due(long earliest, long latest, long withoutFault) {}
+
+    /**
+     * Returns when a lease was due if a keep-alive had not come. Its TTL last restarted with the previous acknowledged
+     * keep-alive, with one whose outcome is unknown, or with a new leader, which adds an election timeout.
+     */
+    private static Stream<Due> dueTimes(Violation violation, LeaseRenewal previous, LeaseRenewal renewal) {
+        RunRecord run = violation.run();
+        long ttl = previous.ttl();
+        Optional<RoleChange> elected = election(run, renewal.sent());
+        Stream<RecordedCall> unknown = RecordedCall.of(run.history()).stream()
+                .filter(call -> call.outcome() == Operation.Type.INFO && LeaseRenewal.renews(call.invocation()))
+                .filter(call -> call.end() > previous.sent() && call.start() < renewal.sent())
+                .filter(call -> call.invocation().value() instanceof Map<?, ?> value
+                        && violation.evidence().subject().lease().equals(Optional.ofNullable(value.get("lease"))));
+        Stream<Due> byKeepAlive = Stream.concat(
+                        Stream.of(new Due(previous.earliestExpiry(), previous.acknowledged() + ttl, previous.earliestExpiry())),
+                        unknown.map(call -> new Due(call.start() + ttl, call.end() + ttl, call.end() + ttl)))
+                .filter(due -> elected.stream().allMatch(change -> change.since() < due.latest - ttl));
+        long extended = ttl + Durations.parse(run.info().versions().getOrDefault(EtcdSettings.ELECTION_TIMEOUT.name(), "")).orElse(Duration.ofSeconds(1)).toNanos();
+        Stream<Due> byElection = elected.stream()
+                .filter(change -> promotedBy(run, change) > previous.sent())
+                .map(change -> {
+                    long latest = promotedBy(run, change) + extended;
+                    return new Due(change.since() + extended, latest, latest);
+                });
+        return Stream.concat(byKeepAlive, byElection);
+    }
+
+    /** Returns by when a new leader had restarted all TTLs, which it does as it applies the first entry of its term. */
+    private static long promotedBy(RunRecord run, RoleChange elected) {
+        return RecordedCall.of(run.history()).stream()
+                .filter(call -> call.start() > elected.time() && appliedAt(run, elected.node(), call))
+                .mapToLong(RecordedCall::end)
+                .reduce(appliedBy(run, elected.node(), elected.time()), Math::min);
+    }
+
+    /** Returns whether a call shows that a node has applied every entry that was committed before it. */
+    private static boolean appliedAt(RunRecord run, String node, RecordedCall call) {
+        return call.outcome() == Operation.Type.OK
+                && APPLIED_LOCALLY.contains(call.invocation().f())
+                && node.equals(run.info().nodeOf(call.invocation()));
     }
 
     private static boolean waitedForDisk(RunRecord run, LeaseRenewal renewal) {
@@ -110,10 +157,7 @@ final class LeaseMatchers {
         String leader = leader(run, renewal.acknowledged()).orElse("");
         return !run.info().inLockStep()
                 && RecordedCall.of(run.history()).stream()
-                        .filter(call -> call.outcome() == Operation.Type.OK
-                                && APPLIED_LOCALLY.contains(call.invocation().f()))
-                        .filter(call -> leader.equals(
-                                run.info().nodeOf(call.invocation().process())))
+.filter(call -> appliedAt(run, leader, call))
                         .mapToLong(call ->
                                 Math.min(call.end(), renewal.acknowledged()) - Math.max(call.start(), renewal.sent()))
                         .anyMatch(overlap -> overlap >= SLOW_REQUEST);
@@ -121,10 +165,13 @@ final class LeaseMatchers {
 
     /** Returns the node that was last elected before a time. */
     private static Optional<String> leader(RunRecord run, long time) {
+        return election(run, time).map(RoleChange::node);
+    }
+
+    private static Optional<RoleChange> election(RunRecord run, long time) {
         return run.roles().stream()
                 .filter(change -> change.role() == RoleChange.Role.LEADER && change.time() < time)
-                .max(Comparator.comparingLong(RoleChange::time))
-                .map(RoleChange::node);
+                .max(Comparator.comparingLong(RoleChange::time));
     }
 
     /**
