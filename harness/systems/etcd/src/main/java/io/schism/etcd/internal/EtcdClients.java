@@ -1,5 +1,6 @@
 package io.schism.etcd.internal;
 
+import io.schism.etcd.internal.security.SimpleTokens;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.admin.OperatorClient;
@@ -143,10 +144,11 @@ final class EtcdClients {
         return user.flatMap(UserAccess::prefix).isPresent();
     }
 
-    /** Adds the counts of retried administrative requests and early watch events to the verdict of a run. */
+    /** Adds the counts of retried administrative requests, early watch events and expired tokens to the verdict of a run. */
     void attach(RunExtension.Run run) {
         operator(run.environment()).countAttempts(run.events());
         EarlyWatchEvents.countIn(run.events());
+        auth.ifPresent(users -> users.countIn(run.events()));
         events = Optional.of(run.events());
     }
 
@@ -178,7 +180,7 @@ final class EtcdClients {
         }
         PinnedChannel channel = channel(address, deadline);
         boolean serializable = settings.get(EtcdSettings.READ) == Read.SERIALIZABLE;
-        EtcdLeases leases = new EtcdLeases(channel);
+        EtcdLeases leases = new EtcdLeases(channel, auth.filter(EtcdAuth::expires).map(any -> SimpleTokens.STREAM_AGE));
         EarlyWatchEvents.Listener earlyEvents = events.map(stream -> EarlyWatchEvents.listener(stream, context.node()))
                 .orElse(EarlyWatchEvents.Listener.NONE);
         EtcdStore store = new EtcdStore(channel, leases, serializable, checkedIssues, direct, earlyEvents);
@@ -342,6 +344,6 @@ final class EtcdClients {
                 deadline,
                 EtcdErrors::kindOf,
                 certificates.map(EtcdCertificates::clientContext),
-                Stream.concat(auth.stream(), Stream.of(outer)).toArray(ClientInterceptor[]::new));
+                Stream.concat(auth.map(users -> users.at(address)).stream(), Stream.of(outer)).toArray(ClientInterceptor[]::new));
     }
 }

@@ -166,7 +166,7 @@ public final class EtcdProvider
 
     /**
      * Enables etcd's corruption checks in every run, and authentication in three runs of four, so that most runs also
-     * test the permission checks. Varies the flags that etcd documents as tuning.
+     * test the permission checks, with either kind of token. Varies the flags that etcd documents as tuning.
      */
     @Override
     public SettingSpace realTimeSettings(Map<String, String> explicit) {
@@ -180,7 +180,7 @@ public final class EtcdProvider
                 .sometimes("etcd.FastLeaseKeepAlive", "false")
                 .sometimes("etcd.LeaseCheckpoint", "true");
         return EtcdSettings.allowsAuth(explicit)
-                ? space.always(EtcdSettings.AUTH.name(), "on", "on", "on", "off")
+                ? space.always(EtcdSettings.AUTH.name(), "on", "on", "on", "off").always(EtcdSettings.TOKENS.name(), "simple", "simple", "jwt")
                 : space;
     }
 

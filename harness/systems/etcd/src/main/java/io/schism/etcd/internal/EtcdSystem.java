@@ -168,7 +168,7 @@ public final class EtcdSystem
         this.release = release;
         this.settings = settings;
         this.certificates = EtcdCertificates.of(settings);
-        this.auth = settings.get(EtcdSettings.AUTH) ? Optional.of(new EtcdAuth()) : Optional.empty();
+        this.auth = settings.get(EtcdSettings.AUTH) ? Optional.of(new EtcdAuth(settings)) : Optional.empty();
 
         this.roster = new EtcdRoster(release);
 
@@ -219,6 +219,7 @@ public final class EtcdSystem
                     .filter(name -> !EtcdSettings.OF_CLIENTS.contains(name))
                     .forEach(description::remove);
             description.put(EtcdSettings.ELECTION_TIMEOUT.name(), Durations.format(electionTimeout()));
+            clients.user().flatMap(UserAccess::identity).ifPresent(kind -> description.put("identity", kind));
         }
         return description;
     }

@@ -46,6 +46,7 @@ final class SteppedEtcd implements LockStep.Servers {
                     EtcdSettings.CATCH_UP_ENTRIES,
                     EtcdSettings.WAL_SEGMENT_BYTES,
                     EtcdSettings.AUTH,
+                    EtcdSettings.TOKENS,
                     EtcdSettings.VERIFY,
                     EtcdSettings.CORRUPT_CHECK,
                     EtcdSettings.PRE_VOTE,

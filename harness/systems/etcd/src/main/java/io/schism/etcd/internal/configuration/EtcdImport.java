@@ -200,6 +200,9 @@ public final class EtcdImport {
         note(replaced, EQUIVALENT, flag.source().name());
         if (enablesUsers(flag)) {
             settings.put(setting, "on");
+            if (name.equals("auth-token")) {
+                settings.put(EtcdSettings.TOKENS.name(), "jwt");
+            }
         } else if (name.contains("-allowed-")) {
             settings.put("etcd." + name, name.endsWith("-cn") ? "member" : "localhost");
         }

@@ -1,5 +1,10 @@
 package io.schism.etcd.internal.security;
 
+import io.schism.api.spi.system.Settings;
+import shaded.schism.io.etcd.jetcd.api.WatchGrpc;
+import io.schism.etcd.internal.security.ExpiredTokens.TokenExpired;
+import io.schism.etcd.spi.settings.EtcdSettings;
+import io.schism.api.spi.event.EventStream;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.admin.OperatorClient;
@@ -46,9 +51,9 @@ import shaded.schism.io.grpc.stub.MetadataUtils;
  * Enables authentication on a cluster that Schism has started, and adds a token to every later call.
  *
  * <p>Workloads act as a user without the root role, so that each member checks permissions as it applies an entry.
- * Administrative calls act as root. The tokens are JWTs, which stay valid when a member restarts. Thread-safe.
+ * Administrative calls act as root. The tokens are JWTs that outlast the run, or {@link SimpleTokens}. Thread-safe.
  */
-public final class EtcdAuth implements ClientInterceptor {
+public final class EtcdAuth {
     private static final String ROOT = "root";
     public static final String CLIENT = "client";
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
@@ -57,7 +62,27 @@ public final class EtcdAuth implements ClientInterceptor {
 
     private final String password = UUID.randomUUID().toString();
     private final Map<String, String> tokens = new ConcurrentHashMap<>();
+    private final Map<InetSocketAddress, SimpleTokens> members = new ConcurrentHashMap<>();
+    private final boolean simple;
     private volatile @Nullable Path signingKey;
+    private volatile Optional<EventStream> events = Optional.empty();
+
+    public EtcdAuth(Settings settings) {
+        this.simple = settings.get(EtcdSettings.TOKENS) == EtcdSettings.Tokens.SIMPLE;
+    }
+
+    /** Returns whether tokens expire during a run. */
+    public boolean expires() {
+        return simple;
+    }
+
+    /** Adds the count of the tokens that expired under streams to the verdict of a run. */
+    public void countIn(EventStream run) {
+        if (simple) {
+            run.addChecker(TokenExpired.class, new ExpiredTokens());
+            events = Optional.of(run);
+        }
+    }
 
     /** Writes the key that members sign tokens with, readable only by its owner. */
     public void writeTo(Path directory) {
@@ -72,15 +97,21 @@ public final class EtcdAuth implements ClientInterceptor {
 
     /** Returns the login of the user who may read and write all keys. */
     public AuthenticateRequest clientLogin() {
+        return login(CLIENT);
+    }
+
+    private AuthenticateRequest login(String name) {
         return AuthenticateRequest.newBuilder()
-                .setName(CLIENT)
+                .setName(name)
                 .setPassword(password)
                 .build();
     }
 
     /** Returns the flags of every member. */
     public List<String> flags() {
-        return List.of("--auth-token=jwt,sign-method=HS256,ttl=8760h,priv-key=" + signingKey(), "--bcrypt-cost=4");
+        return simple
+                ? List.of("--auth-token=simple", "--auth-token-ttl=" + SimpleTokens.TTL.toSeconds(), "--bcrypt-cost=4")
+                : List.of("--auth-token=jwt,sign-method=HS256,ttl=8760h,priv-key=" + signingKey(), "--bcrypt-cost=4");
     }
 
     /**
@@ -159,11 +190,7 @@ public final class EtcdAuth implements ClientInterceptor {
 
     private void logIn(Function<AuthenticateRequest, AuthenticateResponse> authenticate) {
         for (String name : List.of(ROOT, CLIENT)) {
-            AuthenticateRequest login = AuthenticateRequest.newBuilder()
-                    .setName(name)
-                    .setPassword(password)
-                    .build();
-            tokens.put(name, authenticate.apply(login).getToken());
+            tokens.put(name, authenticate.apply(login(name)).getToken());
         }
     }
 
@@ -189,8 +216,22 @@ public final class EtcdAuth implements ClientInterceptor {
         }
     }
 
-    @Override
-    public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+    /** Returns what adds the tokens to the calls to a member. */
+    public ClientInterceptor at(InetSocketAddress member) {
+        if (!simple) {
+            return this::withJwt;
+        }
+        return members.computeIfAbsent(
+                member,
+                any -> new SimpleTokens(method -> login(needsRoot(method) ? ROOT : CLIENT), tokens, this::expiredUnder));
+    }
+
+    private void expiredUnder(MethodDescriptor<?, ?> stream) {
+        boolean watch = WatchGrpc.SERVICE_NAME.equals(stream.getServiceName());
+        events.ifPresent(run -> run.publish(new TokenExpired(run.nanos(), watch)));
+    }
+
+    private <Q, A> ClientCall<Q, A> withJwt(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
         String token = tokens.get(needsRoot(method) ? ROOT : CLIENT);
         if (token == null) {
             return next.newCall(method, options);

@@ -1,5 +1,6 @@
 package io.schism.etcd.internal.security;
 
+import java.util.function.Consumer;
 import io.schism.base.spi.thread.Deadline;
 import io.schism.checkers.UsageException;
 import io.schism.grpc.spi.PinnedChannel;
@@ -100,16 +101,30 @@ public final class EtcdLogin implements ClientInterceptor {
         if (sent.isEmpty()) {
             return next.newCall(method, options);
         }
-        return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+        return withToken(next.newCall(method, options), sent, () -> {}, status -> {
+            if (rejectsToken(status) && sent.equals(token)) {
+                rejected = true;
+            }
+        });
+    }
+
+    /** Adds a token to a call, and reports its responses and its status before its listener gets them. */
+    static <Q, A> ClientCall<Q, A> withToken(
+            ClientCall<Q, A> call, String token, Runnable responded, Consumer<Status> closed) {
+        return new SimpleForwardingClientCall<>(call) {
             @Override
             public void start(Listener<A> listener, Metadata headers) {
-                headers.put(TOKEN, sent);
+                headers.put(TOKEN, token);
                 Listener<A> observing = new SimpleForwardingClientCallListener<>(listener) {
                     @Override
+                    public void onMessage(A message) {
+                        responded.run();
+                        super.onMessage(message);
+                    }
+
+                    @Override
                     public void onClose(Status status, Metadata trailers) {
-                        if (rejectsToken(status) && sent.equals(token)) {
-                            rejected = true;
-                        }
+                        closed.accept(status);
                         super.onClose(forgotToken(status) ? unavailable(status) : status, trailers);
                     }
                 };
@@ -120,15 +135,19 @@ public final class EtcdLogin implements ClientInterceptor {
 
     private static boolean rejectsToken(Status status) {
         return status.getCode() == Status.Code.UNAUTHENTICATED
+ || forgotToken(status)
                 || String.valueOf(status.getDescription()).endsWith("revision of auth store is old");
     }
 
-    private static boolean forgotToken(Status status) {
-        return status.getCode() == Status.Code.UNAUTHENTICATED
-                && String.valueOf(status.getDescription()).endsWith("invalid auth token");
+    /** The Lock and Election services pass this error on without its status code. */
+    static boolean forgotToken(Status status) {
+        return String.valueOf(status.getDescription()).endsWith("invalid auth token");
     }
 
-    /** The member has issued the token, so the user is not refused, and the error is expected after a restart. */
+    /**
+     * The member has issued the token, so the user is not refused. The outcome is indeterminate, because a lock request
+     * can be rejected after it has written its key.
+     */
     private static Status unavailable(Status rejection) {
         return Status.UNAVAILABLE.withDescription(rejection.getDescription());
     }

@@ -1,5 +1,9 @@
 package io.schism.etcd.spi.client;
 
+import io.schism.base.spi.thread.Deadline;
+import org.jspecify.annotations.Nullable;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.Optional;
 import io.schism.checkers.store.StoreRequest.Put;
 import io.schism.checkers.store.StoreResponse.LeaseList;
 import io.schism.grpc.spi.PinnedChannel;
@@ -40,8 +44,23 @@ public final class EtcdLeases implements Leases {
 
     private final PinnedChannel channel;
 
+    private final Optional<Duration> idleTime;
+
+    /** The stream of an earlier keep-alive, which is used again after the idle time. */
+    private final AtomicReference<@Nullable KeepAliveStream> idle = new AtomicReference<>();
+
     public EtcdLeases(PinnedChannel channel) {
+        this(channel, Optional.empty());
+    }
+
+    /**
+     * Creates a client that also sends some keep-alives on old streams.
+     *
+     * @param idleTime for how long such a stream is not used, so that its token expires
+     */
+    public EtcdLeases(PinnedChannel channel, Optional<Duration> idleTime) {
         this.channel = channel;
+        this.idleTime = idleTime;
     }
 
     @Override
@@ -57,19 +76,54 @@ public final class EtcdLeases implements Leases {
         return Duration.ofSeconds(keepAliveOnce(lease).getTTL());
     }
 
-    /**
-     * Sends one keep-alive. etcd only offers a stream, so this opens one for a single request and response, with the
-     * usual timeout.
-     */
+    /** Sends one keep-alive, with the usual timeout. etcd only offers a stream, so this usually opens one for it. */
     LeaseKeepAliveResponse keepAliveOnce(long lease) {
-        CompletableFuture<LeaseKeepAliveResponse> future = new CompletableFuture<>();
-        ClientCallStreamObserver<LeaseKeepAliveRequest> stream =
-                channel.stream(LeaseGrpc.getLeaseKeepAliveMethod(), future::complete, future::completeExceptionally);
+        KeepAliveStream old = idle.get();
+        if (old != null && old.rested.passed() && idle.compareAndSet(old, null)) {
+            try (old) {
+                if (!old.ended) {
+                    return requireAlive(old.send(lease));
+                }
+            } catch (StoreException e) {
+                if (!String.valueOf(e.getMessage()).endsWith("invalid auth token")) {
+                    throw e;
+                }
+            }
+        }
+        KeepAliveStream stream = new KeepAliveStream();
+        boolean kept = false;
         try {
-            stream.onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
-            return requireAlive(awaitResponse(future, channel.timeout().toNanos()));
+            LeaseKeepAliveResponse response = stream.send(lease);
+            kept = idleTime.isPresent() && idle.compareAndSet(null, stream);
+            return requireAlive(response);
         } finally {
-            stream.cancel("keep-alive finished", null);
+            if (!kept) {
+                stream.close();
+            }
+        }
+    }
+
+    /** A stream with one keep-alive in flight at a time. */
+    private final class KeepAliveStream implements AutoCloseable {
+        private final Deadline rested = Deadline.after(idleTime.orElse(Duration.ZERO));
+        private volatile CompletableFuture<LeaseKeepAliveResponse> response = new CompletableFuture<>();
+        private volatile boolean ended;
+        private final ClientCallStreamObserver<LeaseKeepAliveRequest> requests =
+                channel.stream(LeaseGrpc.getLeaseKeepAliveMethod(), message -> response.complete(message), error -> {
+                    ended = true;
+                    response.completeExceptionally(error);
+                });
+
+        LeaseKeepAliveResponse send(long lease) {
+            requests.onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
+            LeaseKeepAliveResponse received = awaitResponse(response, channel.timeout().toNanos());
+            response = new CompletableFuture<>();
+            return received;
+        }
+
+        @Override
+        public void close() {
+            requests.cancel("keep-alive finished", null);
         }
     }
 

@@ -69,7 +69,12 @@ public final class EtcdSettings {
     public static final Parameter<Boolean> AUTH = Parameter.onOff(
             "auth",
             false,
-            "Enable authentication with JWTs. Clients act as a user without the root role. Three in four local targeted runs and sweeps turn it on, by their seed.");
+            "Enable authentication. Clients act as a user without the root role. Three in four local targeted runs and sweeps turn it on, by their seed.");
+    public static final Parameter<Tokens> TOKENS = Parameter.choice(
+            "tokens",
+            Tokens.JWT,
+            "With `auth=on` in real time: JWTs that outlast the run, or etcd's default `simple` tokens with a TTL of 3 s, which expire under"
+                    + " open watches and keep-alive streams. Two in three local targeted runs and sweeps use `simple`, by their seed.");
     public static final Parameter<String> UPGRADE_TO = Parameter.text(
             "upgrade-to",
             NEWEST,
@@ -140,6 +145,7 @@ public final class EtcdSettings {
             TLS,
             PEER_TLS,
             AUTH,
+            TOKENS,
             UPGRADE_TO,
             CLIENT,
             KNOWN_BUGS,
@@ -193,6 +199,11 @@ public final class EtcdSettings {
         AS_RELEASED,
         ON,
         OFF
+    }
+
+    public enum Tokens {
+        JWT,
+        SIMPLE
     }
 
     public enum Proxy {

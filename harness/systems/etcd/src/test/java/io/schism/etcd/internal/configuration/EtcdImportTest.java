@@ -38,7 +38,7 @@ class EtcdImportTest {
             reuse-address=true                                      | etcd.socket-reuse-address=true
             peer-transport-security.auto-tls=true                   | peer-tls=auto
             --peer-cert-file=/a --peer-cert-allowed-cn=corp         | peer-tls=mutual etcd.peer-cert-allowed-cn=member
-            --auth-token=jwt,priv-key=/a,sign-method=RS256          | auth=on
+            --auth-token=jwt,priv-key=/a,sign-method=RS256          | auth=on tokens=jwt
             --cipher-suites=TLS_ECDHE_RSA_A,TLS_ECDHE_ECDSA_A       | etcd.cipher-suites=TLS_ECDHE_ECDSA_A
             """)
     void takesSettings(String keys, String expected) {

@@ -1,0 +1,210 @@
+package io.schism.etcd.internal.security;
+
+import shaded.schism.io.etcd.jetcd.api.AuthenticateResponse;
+import shaded.schism.io.grpc.stub.StreamObserver;
+import io.schism.etcd.spi.client.Bytes;
+import io.schism.base.spi.thread.Deadline;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import shaded.schism.io.etcd.jetcd.api.AuthGrpc;
+import shaded.schism.io.etcd.jetcd.api.AuthenticateRequest;
+import shaded.schism.io.etcd.jetcd.api.KVGrpc;
+import shaded.schism.io.etcd.jetcd.api.RangeRequest;
+import shaded.schism.io.grpc.CallOptions;
+import shaded.schism.io.grpc.Channel;
+import shaded.schism.io.grpc.ClientCall;
+import shaded.schism.io.grpc.ClientInterceptor;
+import shaded.schism.io.grpc.Context;
+import shaded.schism.io.grpc.MethodDescriptor;
+import shaded.schism.io.grpc.stub.ClientCalls;
+
+/**
+ * Adds etcd's simple tokens to the calls to one member. Every use restarts a token's TTL, so it expires only if calls
+ * move on to a new one. They do so every few seconds, while open streams keep theirs. Thread-safe.
+ */
+public final class SimpleTokens implements ClientInterceptor {
+    static final Duration TTL = Duration.ofSeconds(3);
+
+    /** For how long new calls use a token. */
+    private static final Duration TURN = Duration.ofSeconds(2);
+
+    /** When an unused token is gone: a member looks for expired ones every second. */
+    private static final Duration GONE = TTL.plusMillis(1_500);
+
+    /** The age at which an idle stream's token has expired. */
+    public static final Duration STREAM_AGE = TURN.plus(GONE);
+
+    /** For how long calls wait for a login. It needs a quorum, which they may not. */
+    private static final Duration LOGIN_WAIT = Duration.ofMillis(500);
+
+    private final Function<MethodDescriptor<?, ?>, AuthenticateRequest> users;
+    private final Map<String, String> newest;
+    private final Consumer<MethodDescriptor<?, ?>> expired;
+    private final Map<String, Login> logins = new ConcurrentHashMap<>();
+
+    private static final class Token {
+        final String text;
+        final Deadline turn = Deadline.after(TURN);
+
+        /** Until when the member is assumed to know the token. */
+        volatile Deadline trusted;
+
+        volatile Deadline gone = Deadline.after(GONE);
+        volatile boolean rejected;
+
+        Token(String text, Duration trust) {
+            this.text = text;
+            this.trusted = Deadline.after(trust);
+        }
+    }
+
+    /**
+     * Creates the interceptor of one member.
+     *
+     * @param newest maps each user to the last token that any member has issued; empty until authentication is enabled
+     * @param expired receives the method of each stream whose token the member has rejected while the stream was open
+     */
+    SimpleTokens(
+            Function<MethodDescriptor<?, ?>, AuthenticateRequest> users,
+            Map<String, String> newest,
+            Consumer<MethodDescriptor<?, ?>> expired) {
+        this.users = users;
+        this.newest = newest;
+        this.expired = expired;
+    }
+
+    @Override
+    public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+        AuthenticateRequest user = users.apply(method);
+        if (!newest.containsKey(user.getName())) {
+            return next.newCall(method, options);
+        }
+        Token token =
+                logins.computeIfAbsent(user.getName(), any -> new Login(user)).token(next);
+        token.gone = Deadline.after(GONE);
+        AtomicBoolean served = new AtomicBoolean();
+        AtomicBoolean settled = new AtomicBoolean(method.getType() != MethodDescriptor.MethodType.BIDI_STREAMING);
+        Runnable count = () -> {
+            if (served.get() && !settled.getAndSet(true)) {
+                expired.accept(method);
+            }
+        };
+        return EtcdLogin.withToken(
+                next.newCall(method, options),
+                token.text,
+                () -> {
+                    served.set(true);
+                    if (!settled.get() && token.gone.passed()) {
+                        probe(token, next, count);
+                    }
+                },
+                status -> {
+                    if (status.isOk()) {
+                        token.trusted = Deadline.after(TURN);
+                    } else if (EtcdLogin.forgotToken(status)) {
+                        count.run();
+                        distrust(token);
+                    }
+                    settled.set(true);
+                });
+    }
+
+    /** A member that rejects a current token may have restarted, and then knows none. */
+    private void distrust(Token rejected) {
+        if (logins.values().stream().anyMatch(login -> login.token == rejected)) {
+            logins.values().forEach(login -> login.token.rejected = true);
+        }
+    }
+
+    /** Asks the member whether a token has expired. If not, that restarts its TTL. */
+    private static void probe(Token token, Channel member, Runnable ifExpired) {
+        token.gone = Deadline.after(GONE);
+        RangeRequest read = RangeRequest.newBuilder()
+                .setKey(Bytes.of("idle"))
+                .setSerializable(true)
+                .build();
+        Context.ROOT.run(() -> {
+            ClientCall<RangeRequest, ?> call = EtcdLogin.withToken(
+                    member.newCall(KVGrpc.getRangeMethod(), options()), token.text, () -> {}, status -> {
+                        if (EtcdLogin.forgotToken(status)) {
+                            ifExpired.run();
+                        }
+                    });
+            var unused = ClientCalls.futureUnaryCall(call, read);
+        });
+    }
+
+    private static CallOptions options() {
+        return CallOptions.DEFAULT.withDeadlineAfter(2, TimeUnit.SECONDS);
+    }
+
+    /** The current token of one user. */
+    private final class Login {
+        private final AuthenticateRequest user;
+        private volatile Token token;
+
+        /** Completes when calls need no longer wait for the login in flight, if there is one. */
+        private @Nullable CompletableFuture<Boolean> pending;
+
+        Login(AuthenticateRequest user) {
+            this.user = user;
+            this.token = new Token(newest.getOrDefault(user.getName(), ""), Duration.ZERO);
+        }
+
+        /** Logs in again in the background, and waits for that only if the member may not know the current token. */
+        Token token(Channel member) {
+            Token current = token;
+            if (current.rejected || current.trusted.passed()) {
+                var unused = logIn(member).join();
+            } else if (current.turn.passed()) {
+                var unused = logIn(member);
+            }
+            return token;
+        }
+
+        private synchronized CompletableFuture<Boolean> logIn(Channel member) {
+            if (pending != null) {
+                return pending;
+            }
+            CompletableFuture<Boolean> done = new CompletableFuture<Boolean>()
+                    .completeOnTimeout(false, LOGIN_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+            pending = done;
+            Context.ROOT.run(() -> ClientCalls.asyncUnaryCall(
+                    member.newCall(AuthGrpc.getAuthenticateMethod(), options()), user, new StreamObserver<>() {
+                        @Override
+                        public void onNext(AuthenticateResponse response) {
+                            newest.put(user.getName(), response.getToken());
+                            token = new Token(response.getToken(), TURN);
+                        }
+
+                        /**
+                         * A learner issues no tokens, but knows those of other members. An isolated member does not,
+                         * so a token that it has not rejected is kept.
+                         */
+                        @Override
+                        public void onError(Throwable failure) {
+                            if (token.rejected) {
+                                token = new Token(newest.getOrDefault(user.getName(), ""), Duration.ZERO);
+                            }
+                            onCompleted();
+                        }
+
+                        @Override
+                        public void onCompleted() {
+                            synchronized (Login.this) {
+                                pending = null;
+                            }
+                            done.complete(true);
+                        }
+                    }));
+            return done;
+        }
+    }
+}
