@@ -16,6 +16,7 @@ import io.schism.checkers.spi.history.FaultTimeline;
 import io.schism.checkers.store.PendingViolation.Stage;
 import io.schism.checkers.store.StoreRequest.Changes;
 import io.schism.checkers.store.StoreRequest.KeepAlive;
+import io.schism.checkers.store.StoreResponse.LeaseResponse;
 import io.schism.checkers.store.StoreResponse.WatchResponse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,6 +63,7 @@ final class Pass {
     private final LeaseCheck leases;
     private final OverdueLeases overdueLeases;
     private final RevokedLeases revokedLeases;
+    private final AbandonedLocks abandonedLocks;
     private final ChangeSources sources;
     private final WatchCheck watches;
     private final StuckWatches stuckWatches;
@@ -132,6 +134,7 @@ final class Pass {
         this.leases = new LeaseCheck(log, faults, timing, leaseSlack, violations);
         this.revokedLeases = new RevokedLeases(leases, violations);
         this.overdueLeases = new OverdueLeases(log, leases, timing, violations);
+        this.abandonedLocks = new AbandonedLocks(log, faults, leaders, leaseSlack.dividedBy(10), violations);
         this.responses = new ResponseCheck(log, writes, leases, overdueLeases, violations);
         this.sources = new ChangeSources(log, writes, leases, violations, meter);
         this.compactions = new CompactionCheck(violations);
@@ -175,6 +178,7 @@ final class Pass {
         sources.decideExpiriesUntil(time);
         overdueLeases.decideUntil(time);
         revokedLeases.decideUntil(time);
+        abandonedLocks.decideUntil(time);
         watches.decideUntil(time);
     }
 
@@ -269,6 +273,7 @@ final class Pass {
             writes.completed(call, response);
             leases.completed(call, response);
             revokedLeases.completed(call, response);
+            abandonedLocks.completed(call, response);
             stuckWatches.completed(call, completion, response);
             responses.checkShape(call, completion);
             compactions.completed(call, completion);
@@ -288,6 +293,9 @@ final class Pass {
             await(ResponseCheck.lastRevisionNeeded(call, response), false, () -> {
                 checked++;
                 responses.check(call, response);
+                if (response instanceof LeaseResponse granted) {
+                    abandonedLocks.check(call, granted);
+                }
             });
             observe(response.revision(), call);
         }

@@ -34,8 +34,8 @@ import java.util.function.LongFunction;
  *   <li>Leases: keys live exactly as long as their lease ({@code lease-expired-early}, {@code lease-never-expired},
  *       {@code key-survived-revocation}, {@code revoked-lease-accepted}, {@code renewed-after-revocation},
  *       {@code lease-granted-twice}, {@code live-lease-not-found}).
- *   <li>Locks: a lock is not granted while an older waiter's key exists ({@code lock-held-twice}), and a release
- *       deletes the key ({@code lock-not-released}).
+ *   <li>Locks: a lock is not granted while an older waiter's key exists ({@code lock-held-twice}), a release
+ *       deletes the key ({@code lock-not-released}), and so does a timeout in the queue ({@code lock-key-left-behind}).
  * </ul>
  *
  * <p>Written values must be unique. After a gap in the log, responses are compared with each other ({@link GapCheck}),

@@ -91,7 +91,12 @@ public interface RevisionedStore {
          * Scripts that request progress before their watch is confirmed. Without this feature, only the final phase of
          * a run of more than 40 s has them.
          */
-        EARLY_PROGRESS
+        EARLY_PROGRESS,
+        /**
+         * Lock requests that time out in the queue. Without this feature but with {@link #LEADER_REQUESTS}, only the
+         * final phase of a run of more than 40 s has them.
+         */
+        TIMED_OUT_LOCKS
     }
 
     /** Executes any supported request except {@link StoreRequest.Changes}, without retries. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.system.DatabaseProvider;
+import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
 import io.schism.core.spi.verdict.BugLookup;
 import io.schism.core.spi.verdict.CheckedRun;
@@ -237,6 +238,62 @@ class LeaseRecognitionTest extends RecognitionFixture {
         grant("other", from, to, 9, 0);
 
         assertThat(outcome("etcd", ETCD)).isEqualTo(expected);
+    }
+
+    /**
+     * The last keep-alive is at second 15, and the TTL is 12 s. n1 is elected at second 19 and has applied a write by
+     * 19.3, so with an election timeout of 1 s the lease is due between seconds 32 and 32.3.
+     */
+    @ParameterizedTest
+    @CsvSource({
+        "31.9, 32.6, true,  1s, etcd-renewed-while-running-out",
+        "32.2, 32.9, true,  1s, etcd-renewed-while-running-out",
+        "31.9, 32.6, false, 1s, none",
+        "31.1, 31.8, true,  1s, none",
+        "32.4, 33.1, true,  1s, none",
+        "31.9, 32.6, true,  3s, none",
+        // The election has replaced the time at which the lease was due before.
+        "26.9, 27.6, true,  1s, none"
+    })
+    void confirmsARenewalOfALeaseThatWasDueByTheClockOfANewLeader(
+            double sent, double renewed, boolean slow, String electionTimeout, String expected) {
+        roles.add(role("n3", 18, Role.FOLLOWER, 3));
+        grant("a", 15, 15.1, 12, 0);
+        leasedKey("a", 15.2, 34);
+        grant("first of the term", 19.1, 19.3, 60, 0);
+        renew("a", sent, renewed, 12, 0);
+        grant("other", sent + 0.1, sent + (slow ? 0.5 : 0.11), 60, 0);
+
+        assertThat(outcome("etcd", Map.of("version", "3.7.5", "election-timeout", electionTimeout)))
+                .isEqualTo(expected);
+    }
+
+    /** A keep-alive that times out at second 35.1 may have made a lease due at second 44.1. */
+    @ParameterizedTest
+    @CsvSource({"a, etcd-renewed-while-running-out", "other, none"})
+    void confirmsARenewalOfALeaseThatWasDueAfterAnIndeterminateKeepAlive(String renewed, String expected) {
+        grant("a", 30, 30.1, 9, 0);
+        leasedKey("a", 30.2, 46);
+        timeOut(35, 35.1, "renew", Map.of("lease", leaseId(renewed)));
+        renew("a", 43.9, 44.6, 9, 0);
+        grant("other", 44, 44.5, 9, 0);
+
+        assertThat(outcome("etcd", ETCD)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "auth, on, etcd-timed-out-lock",
+        "identity, user, etcd-timed-out-lock",
+        "auth, off, none",
+        "read, linearizable, none"
+    })
+    void confirmsAKeyOfATimedOutLockOnlyWithAuthentication(String setting, String value, String expected) {
+        Evidence left = new Evidence(Anomaly.of("lock-key-left-behind"), "", "", List.of(), Map.of(), null);
+        renewRevokedLease();
+
+        assertThat(bugOf(record("etcd", Map.of("version", "3.7.5", setting, value)), left))
+                .isEqualTo(expected.equals("none") ? "" : expected);
     }
 
     /** Without its leadership check, a build revokes leases after any stall, such as one that overlaps a partition. */

@@ -140,7 +140,7 @@ public final class StoreWorkload implements SessionWorkload, RequestSource.Facto
     }
 
     /**
-     * Waits for abandoned leases to expire, runs the {@link WatchSituations}, and then collects the recent events and
+     * Waits for abandoned leases to expire, runs {@link TimedOutLocks} and the {@link WatchSituations}, and then collects the recent events and
      * the final state from every node.
      */
     @Override
@@ -163,7 +163,8 @@ public final class StoreWorkload implements SessionWorkload, RequestSource.Facto
 
             @Override
             public Generator generator() {
-                Generator earlier = Generators.phases(leases.generator(), situations.generator());
+                Generator earlier =
+                        Generators.phases(leases.generator(), TimedOutLocks.script(options), situations.generator());
                 return new FinalWatchGenerator.After(earlier, delivered, options.nodes(), store);
             }
 

@@ -1,6 +1,5 @@
 package io.schism.etcd.internal;
 
-import io.schism.etcd.internal.security.SimpleTokens;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.admin.OperatorClient;
@@ -22,6 +21,7 @@ import io.schism.etcd.internal.security.ContainerTls;
 import io.schism.etcd.internal.security.EtcdAuth;
 import io.schism.etcd.internal.security.EtcdCertificates;
 import io.schism.etcd.internal.security.EtcdLogin;
+import io.schism.etcd.internal.security.SimpleTokens;
 import io.schism.etcd.internal.security.UserAccess;
 import io.schism.etcd.spi.client.EarlyWatchEvents;
 import io.schism.etcd.spi.client.EtcdErrors;
@@ -180,7 +180,8 @@ final class EtcdClients {
         }
         PinnedChannel channel = channel(address, deadline);
         boolean serializable = settings.get(EtcdSettings.READ) == Read.SERIALIZABLE;
-        EtcdLeases leases = new EtcdLeases(channel, auth.filter(EtcdAuth::expires).map(any -> SimpleTokens.STREAM_AGE));
+        EtcdLeases leases =
+                new EtcdLeases(channel, auth.filter(EtcdAuth::expires).map(any -> SimpleTokens.STREAM_AGE));
         EarlyWatchEvents.Listener earlyEvents = events.map(stream -> EarlyWatchEvents.listener(stream, context.node()))
                 .orElse(EarlyWatchEvents.Listener.NONE);
         EtcdStore store = new EtcdStore(channel, leases, serializable, checkedIssues, direct, earlyEvents);
@@ -344,6 +345,7 @@ final class EtcdClients {
                 deadline,
                 EtcdErrors::kindOf,
                 certificates.map(EtcdCertificates::clientContext),
-                Stream.concat(auth.map(users -> users.at(address)).stream(), Stream.of(outer)).toArray(ClientInterceptor[]::new));
+                Stream.concat(auth.map(users -> users.at(address)).stream(), Stream.of(outer))
+                        .toArray(ClientInterceptor[]::new));
     }
 }

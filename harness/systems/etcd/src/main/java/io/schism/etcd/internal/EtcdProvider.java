@@ -180,7 +180,8 @@ public final class EtcdProvider
                 .sometimes("etcd.FastLeaseKeepAlive", "false")
                 .sometimes("etcd.LeaseCheckpoint", "true");
         return EtcdSettings.allowsAuth(explicit)
-                ? space.always(EtcdSettings.AUTH.name(), "on", "on", "on", "off").always(EtcdSettings.TOKENS.name(), "simple", "simple", "jwt")
+                ? space.always(EtcdSettings.AUTH.name(), "on", "on", "on", "off")
+                        .always(EtcdSettings.TOKENS.name(), "simple", "simple", "jwt")
                 : space;
     }
 

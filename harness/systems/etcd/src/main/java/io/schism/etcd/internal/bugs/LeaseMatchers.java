@@ -1,7 +1,7 @@
 package io.schism.etcd.internal.bugs;
 
-import io.schism.base.spi.input.Durations;
 import io.schism.api.spi.bugs.Violation;
+import io.schism.base.spi.input.Durations;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.FaultPeriod;
 import io.schism.checkers.spi.history.FaultPeriod.Family;
@@ -114,10 +114,14 @@ final class LeaseMatchers {
                 .filter(call -> call.invocation().value() instanceof Map<?, ?> value
                         && violation.evidence().subject().lease().equals(Optional.ofNullable(value.get("lease"))));
         Stream<Due> byKeepAlive = Stream.concat(
-                        Stream.of(new Due(previous.earliestExpiry(), previous.acknowledged() + ttl, previous.earliestExpiry())),
+                        Stream.of(new Due(
+                                previous.earliestExpiry(), previous.acknowledged() + ttl, previous.earliestExpiry())),
                         unknown.map(call -> new Due(call.start() + ttl, call.end() + ttl, call.end() + ttl)))
                 .filter(due -> elected.stream().allMatch(change -> change.since() < due.latest - ttl));
-        long extended = ttl + Durations.parse(run.info().versions().getOrDefault(EtcdSettings.ELECTION_TIMEOUT.name(), "")).orElse(Duration.ofSeconds(1)).toNanos();
+        long extended = ttl
+                + Durations.parse(run.info().versions().getOrDefault(EtcdSettings.ELECTION_TIMEOUT.name(), ""))
+                        .orElse(Duration.ofSeconds(1))
+                        .toNanos();
         Stream<Due> byElection = elected.stream()
                 .filter(change -> promotedBy(run, change) > previous.sent())
                 .map(change -> {
@@ -157,7 +161,7 @@ final class LeaseMatchers {
         String leader = leader(run, renewal.acknowledged()).orElse("");
         return !run.info().inLockStep()
                 && RecordedCall.of(run.history()).stream()
-.filter(call -> appliedAt(run, leader, call))
+                        .filter(call -> appliedAt(run, leader, call))
                         .mapToLong(call ->
                                 Math.min(call.end(), renewal.acknowledged()) - Math.max(call.start(), renewal.sent()))
                         .anyMatch(overlap -> overlap >= SLOW_REQUEST);

@@ -1,15 +1,14 @@
 package io.schism.etcd.internal.security;
 
-import io.schism.api.spi.system.Settings;
-import shaded.schism.io.etcd.jetcd.api.WatchGrpc;
-import io.schism.etcd.internal.security.ExpiredTokens.TokenExpired;
-import io.schism.etcd.spi.settings.EtcdSettings;
-import io.schism.api.spi.event.EventStream;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.admin.OperatorClient;
+import io.schism.api.spi.event.EventStream;
+import io.schism.api.spi.system.Settings;
 import io.schism.base.spi.thread.Deadline;
+import io.schism.etcd.internal.security.ExpiredTokens.TokenExpired;
 import io.schism.etcd.spi.client.EtcdMembers;
+import io.schism.etcd.spi.settings.EtcdSettings;
 import io.schism.grpc.spi.PinnedChannel;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Polling;
@@ -39,6 +38,7 @@ import shaded.schism.io.etcd.jetcd.api.ClusterGrpc;
 import shaded.schism.io.etcd.jetcd.api.KVGrpc;
 import shaded.schism.io.etcd.jetcd.api.MaintenanceGrpc;
 import shaded.schism.io.etcd.jetcd.api.Permission;
+import shaded.schism.io.etcd.jetcd.api.WatchGrpc;
 import shaded.schism.io.grpc.CallOptions;
 import shaded.schism.io.grpc.Channel;
 import shaded.schism.io.grpc.ClientCall;
@@ -223,7 +223,8 @@ public final class EtcdAuth {
         }
         return members.computeIfAbsent(
                 member,
-                any -> new SimpleTokens(method -> login(needsRoot(method) ? ROOT : CLIENT), tokens, this::expiredUnder));
+                any -> new SimpleTokens(
+                        method -> login(needsRoot(method) ? ROOT : CLIENT), tokens, this::expiredUnder));
     }
 
     private void expiredUnder(MethodDescriptor<?, ?> stream) {

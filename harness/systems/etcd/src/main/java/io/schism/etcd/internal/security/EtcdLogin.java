@@ -1,6 +1,5 @@
 package io.schism.etcd.internal.security;
 
-import java.util.function.Consumer;
 import io.schism.base.spi.thread.Deadline;
 import io.schism.checkers.UsageException;
 import io.schism.grpc.spi.PinnedChannel;
@@ -11,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import shaded.schism.io.etcd.jetcd.api.AuthGrpc;
 import shaded.schism.io.etcd.jetcd.api.AuthenticateRequest;
 import shaded.schism.io.grpc.CallOptions;
@@ -135,7 +135,7 @@ public final class EtcdLogin implements ClientInterceptor {
 
     private static boolean rejectsToken(Status status) {
         return status.getCode() == Status.Code.UNAUTHENTICATED
- || forgotToken(status)
+                || forgotToken(status)
                 || String.valueOf(status.getDescription()).endsWith("revision of auth store is old");
     }
 

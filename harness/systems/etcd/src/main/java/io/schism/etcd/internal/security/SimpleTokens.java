@@ -1,9 +1,7 @@
 package io.schism.etcd.internal.security;
 
-import shaded.schism.io.etcd.jetcd.api.AuthenticateResponse;
-import shaded.schism.io.grpc.stub.StreamObserver;
-import io.schism.etcd.spi.client.Bytes;
 import io.schism.base.spi.thread.Deadline;
+import io.schism.etcd.spi.client.Bytes;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +13,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import shaded.schism.io.etcd.jetcd.api.AuthGrpc;
 import shaded.schism.io.etcd.jetcd.api.AuthenticateRequest;
+import shaded.schism.io.etcd.jetcd.api.AuthenticateResponse;
 import shaded.schism.io.etcd.jetcd.api.KVGrpc;
 import shaded.schism.io.etcd.jetcd.api.RangeRequest;
 import shaded.schism.io.grpc.CallOptions;
@@ -24,6 +23,7 @@ import shaded.schism.io.grpc.ClientInterceptor;
 import shaded.schism.io.grpc.Context;
 import shaded.schism.io.grpc.MethodDescriptor;
 import shaded.schism.io.grpc.stub.ClientCalls;
+import shaded.schism.io.grpc.stub.StreamObserver;
 
 /**
  * Adds etcd's simple tokens to the calls to one member. Every use restarts a token's TTL, so it expires only if calls

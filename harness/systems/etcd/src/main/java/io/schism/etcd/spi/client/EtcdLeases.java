@@ -1,9 +1,6 @@
 package io.schism.etcd.spi.client;
 
 import io.schism.base.spi.thread.Deadline;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.Optional;
 import io.schism.checkers.store.StoreRequest.Put;
 import io.schism.checkers.store.StoreResponse.LeaseList;
 import io.schism.grpc.spi.PinnedChannel;
@@ -12,10 +9,13 @@ import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import shaded.schism.io.etcd.jetcd.api.ClusterGrpc;
 import shaded.schism.io.etcd.jetcd.api.KVGrpc;
 import shaded.schism.io.etcd.jetcd.api.LeaseGrantRequest;
@@ -116,7 +116,8 @@ public final class EtcdLeases implements Leases {
 
         LeaseKeepAliveResponse send(long lease) {
             requests.onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
-            LeaseKeepAliveResponse received = awaitResponse(response, channel.timeout().toNanos());
+            LeaseKeepAliveResponse received =
+                    awaitResponse(response, channel.timeout().toNanos());
             response = new CompletableFuture<>();
             return received;
         }

@@ -1,9 +1,9 @@
 package io.schism.etcd.internal.security;
 
-import io.schism.base.spi.thread.Deadline;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.base.spi.thread.Deadline;
 import io.schism.etcd.spi.client.EtcdErrors;
 import io.schism.etcd.spi.client.EtcdLeases;
 import io.schism.grpc.spi.PinnedChannel;
@@ -117,8 +117,7 @@ class SimpleTokensTest {
 
     /** On a slow machine, a call may go out before the login has completed. */
     private static void renewEventually(EtcdLeases leases) {
-        assertThat(Deadline.after(Duration.ofSeconds(30))
-                        .await(() -> renews(leases), Duration.ofMillis(1)))
+        assertThat(Deadline.after(Duration.ofSeconds(30)).await(() -> renews(leases), Duration.ofMillis(1)))
                 .isTrue();
     }
 
@@ -161,9 +160,11 @@ class SimpleTokensTest {
             @Override
             public void onMessage(LeaseKeepAliveRequest request) {
                 if (known.contains(String.valueOf(headers.get(EtcdLogin.TOKEN)))) {
-                    call.sendMessage(LeaseKeepAliveResponse.newBuilder().setTTL(9).build());
+                    call.sendMessage(
+                            LeaseKeepAliveResponse.newBuilder().setTTL(9).build());
                 } else {
-                    call.close(Status.UNAUTHENTICATED.withDescription("etcdserver: invalid auth token"), new Metadata());
+                    call.close(
+                            Status.UNAUTHENTICATED.withDescription("etcdserver: invalid auth token"), new Metadata());
                 }
             }
         };
