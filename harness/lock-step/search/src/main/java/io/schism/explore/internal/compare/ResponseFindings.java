@@ -200,7 +200,7 @@ public final class ResponseFindings {
                 (seed, soFar) -> Suspect.showsRise(soFar) || isRace(soFar)
                         ? Optional.empty()
                         : playRound(example, seed, proceed));
-        boolean rare = 2 * trials.build().failed() < MAX_ROUNDS && proceed.getAsBoolean();
+        boolean rare = 2 * trials.build().failed() < trials.build().played() && proceed.getAsBoolean();
         finding.example = example;
         finding.trials = trials;
         finding.open = !finding.confirmed() && !isRace(trials) && !rare;

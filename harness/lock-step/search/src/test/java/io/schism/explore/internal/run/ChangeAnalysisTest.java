@@ -92,7 +92,7 @@ class ChangeAnalysisTest {
                 Duration.ZERO,
                 Duration.ofMinutes(5),
                 1,
-                SearchFocus.NONE,
+                SearchFocus.of(Optional.of("append")),
                 ReferenceOptions.of(Optional.of("target/test-classes"), true),
                 Optional.empty());
         return new Exploration(target, shortest, line -> {}).execute();
