@@ -43,6 +43,7 @@ final class ApiProgram extends Policy {
     private final Optional<LockStep.Authentication> authentication;
     private final ProgramTotals totals;
     private final List<List<Method>> focus = new ArrayList<>();
+    private final List<ApiCall> drawnCalls = new ArrayList<>();
     private final Set<String> calledServices = new TreeSet<>();
 
     /** The methods whose latest call has failed. */
@@ -58,7 +59,6 @@ final class ApiProgram extends Policy {
     private final double disruptions = oneOf(0.02, 0.04, 0.07);
     private Optional<Node> isolated = Optional.empty();
     private int seenReplies;
-    private int drawnCalls;
 
     /** Creates a program for the API that {@code described} has, which is the reference if there is one. */
     ApiProgram(Stepper cluster, RandomGenerator random, LockStep.Servers described, ProgramTotals totals) {
@@ -99,7 +99,7 @@ final class ApiProgram extends Policy {
         if (!fresh) {
             settle();
         }
-        while (drawnCalls < (fresh ? CALLS : FURTHER_CALLS) && !cluster.ended()) {
+        while (drawnCalls.size() < (fresh ? CALLS : FURTHER_CALLS) && !cluster.ended()) {
             next();
         }
         if (!cluster.ended()) {
@@ -148,7 +148,10 @@ final class ApiProgram extends Policy {
     }
 
     private void call() throws IOException {
-        Method method = drawMethod();
+        // Clients repeat requests, also after the thing that they name has gone.
+        Optional<ApiCall> repeated =
+                !drawnCalls.isEmpty() && chance(0.06) ? Optional.of(anyOf(drawnCalls)) : Optional.empty();
+        Method method = repeated.map(ApiCall::method).flatMap(methods.schema()::method).orElseGet(this::drawMethod);
         // Calls on one stream meet only at one node.
         Node node = method.streamsRequests() && chance(0.7)
                 ? cluster.runningOrAll().get(cluster.runningOrAll().size() - 1).name()
@@ -164,10 +167,11 @@ final class ApiProgram extends Policy {
                 .filter(name -> memory.values("user").contains(JsonNodeFactory.instance.textNode(name)))
                 .filter(name -> chance(restricted.contains(ApiMethods.service(method)) ? asUser / 6 : asUser))
                 .orElse("");
-        drawnCalls++;
-        Optional<Boolean> outcome =
-                take(new ApiCall(method.name(), user, requests.draw(method, cluster.length(), failing.contains(method)))
-                        .at(node));
+        ObjectNode request = repeated.map(ApiCall::request)
+                .orElseGet(() -> requests.draw(method, cluster.length(), failing.contains(method)));
+        ApiCall call = new ApiCall(method.name(), user, request);
+        drawnCalls.add(call);
+        Optional<Boolean> outcome = take(call.at(node));
         outcome.ifPresent(totals::addCall);
         if (!reversals.isEmpty() && chance(outcome.orElse(true) ? 0.05 : 0.5)) {
             take(reversals.remove().at(node));

@@ -223,7 +223,7 @@ final class RandomRequests {
             return parts[0] + "." + (Integer.parseInt(parts[1]) - anyOf(List.of(0, 1, 1, 1, 1))) + ".0";
         }
         return switch (topic) {
-            case "key" -> anyOf(KEYS);
+            case "key" -> chance(0.02) ? "" : anyOf(KEYS);
             case "name" -> anyOf(List.of("a", "b"));
             case "password" -> anyOf(List.of("one", "two"));
             default -> chance(0.03) ? "v".repeat(2500) : anyOf(List.of("", "v1", "v2", "v3"));
