@@ -151,7 +151,8 @@ final class ApiProgram extends Policy {
         // Clients repeat requests, also after the thing that they name has gone.
         Optional<ApiCall> repeated =
                 !drawnCalls.isEmpty() && chance(0.06) ? Optional.of(anyOf(drawnCalls)) : Optional.empty();
-        Method method = repeated.map(ApiCall::method).flatMap(methods.schema()::method).orElseGet(this::drawMethod);
+        Method method =
+                repeated.map(ApiCall::method).flatMap(methods.schema()::method).orElseGet(this::drawMethod);
         // Calls on one stream meet only at one node.
         Node node = method.streamsRequests() && chance(0.7)
                 ? cluster.runningOrAll().get(cluster.runningOrAll().size() - 1).name()
