@@ -3,6 +3,7 @@ package io.schism.results.spi.report;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
+import io.schism.results.spi.verdict.Failure;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +26,10 @@ public final class CommandLine {
     /** The last digit of a number and the unit that follows it. */
     private static final String QUANTITY = "\\d (?:ns|µs|ms|s|min|h|%|[KMG]i?B|kB|bytes?)(?![\\w-])";
 
-    private static final Pattern PART = Pattern.compile("(?:" + EMBEDDED + "|" + QUANTITY + "|[^ ])++");
+    /** A line of a baseline, which users copy. */
+    private static final String ENTRY = "- \\{id: [^{}]*}";
+
+    private static final Pattern PART = Pattern.compile("(?:" + EMBEDDED + "|" + QUANTITY + "|" + ENTRY + "|[^ ])++");
 
     private static final Pattern PLAIN = Pattern.compile("\\d[\\d.]*(ns|us|ms|s|m|h|[kKMGT]B|%)?|on|off|true|false");
 
@@ -63,6 +67,14 @@ public final class CommandLine {
         return schism(withPlugin(plugin, arguments));
     }
 
+    /** Returns what the replay of a test's failures needs besides its own build: a leading space and options, or nothing. */
+    public static String referenceFor(TestSpec test, List<Failure> failures) {
+        return test.find(TestKey.AGAINST)
+                .filter(reference -> failures.stream().anyMatch(Failure::differsInResponse))
+                .map(reference -> " " + of(List.of("--against", reference)))
+                .orElse("");
+    }
+
     /**
      * Returns the name under which the user calls Schism, such as {@code ./schism} in a clone or {@code schism} if it
      * is on the {@code PATH}. The launcher script sets it. It is not quoted.
@@ -94,7 +106,7 @@ public final class CommandLine {
         return argument.matches("[A-Za-z0-9_@%+=:,./-]+") ? argument : "'" + argument.replace("'", "'\\''") + "'";
     }
 
-    /** Splits prose at spaces for wrapping, but never within a {@code schism} command or before a number's unit. */
+    /** Splits prose at spaces for wrapping, but never within a command or a baseline's line, or before a unit. */
     public static List<String> unbreakableParts(String text) {
         return PART.matcher(text).results().map(MatchResult::group).toList();
     }

@@ -27,6 +27,7 @@ import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunLines;
 import io.schism.results.spi.verdict.BugLabel;
+import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.RunVerdict;
 import io.schism.results.spi.viewer.ViewerRecording;
@@ -220,7 +221,14 @@ public final class Report {
                 Tables.Outage.of(availability));
         var repeatSection = new ReportModel.RepeatSection(
                 CommandLine.of(info.commandLine()),
-                presentation.reproducer().isPresent() ? CommandLine.replay(info, directory) : null,
+                presentation.reproducer().isPresent()
+                        ? replay(
+                                info,
+                                directory,
+                                verdict.decisions().stream()
+                                        .map(Decision::failure)
+                                        .toList())
+                        : null,
                 CommandLine.schism(List.of("check", directory)) + budgetOption(run.result()),
                 IssueText.of(run, verdict, heading, bug, cluster, logs, Path.of(directory)),
                 Tables.Setting.of(info.configuration()),
@@ -313,7 +321,11 @@ public final class Report {
                 consequences,
                 run.info().build(),
                 PathAliases.OF_THIS_PROCESS.apply(directory) + "/report.html",
-                replayable ? CommandLine.replay(run.info(), directory) : "");
+                replayable ? replay(run.info(), directory, failures) : "");
+    }
+
+    private static String replay(RunInfo info, String directory, List<Failure> failures) {
+        return CommandLine.replay(info, directory) + CommandLine.referenceFor(info.test(), failures);
     }
 
     /** Returns the violation as a standalone SVG; empty if the run has none. */

@@ -48,6 +48,9 @@ public record Failure(
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long timeNanos,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean unexamined,
         ReferenceEvidence comparison) {
+    /** Starts the anomaly of a response that differs from the reference's. Its id is the same on every target. */
+    public static final String RESPONSE_DIFFERS = "response-differs";
+
     public Failure {
         anomaly = Objects.requireNonNullElse(anomaly, Anomaly.UNSPECIFIED);
         nodes = List.copyOf(nodes);
@@ -57,6 +60,11 @@ public record Failure(
     /** Creates a failure whose cause, nodes and time are unknown. */
     public Failure(String checker, Anomaly anomaly, String bug, long count, String message) {
         this(checker, anomaly, null, bug, count, message, List.of(), null, false, new ReferenceEvidence.NoReference());
+    }
+
+    /** Returns whether it is a response that differs from the reference's, which only both builds can show. */
+    public boolean differsInResponse() {
+        return anomaly.id().startsWith(RESPONSE_DIFFERS);
     }
 
     /** The details of {@value Assessment#LIMITS}: a message for each exceeded limit. */

@@ -26,9 +26,6 @@ import java.util.TreeMap;
  * and the target. Users commit fingerprints to their baselines, so the computation must never change.
  */
 public final class Fingerprint {
-    /** Starts the anomaly of a response that differs from the reference's. Its id is the same on every target. */
-    public static final String RESPONSE_DIFFERS = "response-differs";
-
     private static final int DIGITS = 8;
 
     private Fingerprint() {}
@@ -130,7 +127,7 @@ public final class Fingerprint {
 
     /** Returns what a fingerprint covers, such as {@code durability on ratis 3.3, local}. */
     public static String describe(String target, Failure failure) {
-        if (failure.anomaly().id().startsWith(RESPONSE_DIFFERS)) {
+        if (failure.differsInResponse()) {
             return failure.anomaly().id();
         }
         return guarantee(failure) + cause(failure) + " on " + series(target).replaceFirst(", \\d+ nodes?$", "");

@@ -3,7 +3,6 @@ package io.schism.explore.internal.compare;
 import io.schism.api.spi.process.CrashReport;
 import io.schism.base.spi.text.Texts;
 import io.schism.checkers.Anomaly;
-import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.explore.internal.compare.Responses.Received;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.lockstep.spi.engine.Episode;
@@ -48,6 +47,13 @@ public record ResponseDifference(int step, Responses.Request request, String par
                 && (part.equals(Responses.STATUS) || !(parts.contains(Responses.ITEMS) || parts.contains(part)));
     }
 
+    /** Returns false if no difference of this kind can be in an episode, whatever the reference does in its steps. */
+    boolean mayRecurIn(Episode episode) {
+        return !part.equals(Responses.STATUS)
+                || build.status().isEmpty()
+                || new Responses(episode, number -> number).has(request.method(), build.status());
+    }
+
     /** Returns the response of one build, without the first items of a stream that both have received. */
     String show(Function<ResponseDifference, Received> side) {
         int same = 0;
@@ -73,7 +79,7 @@ public record ResponseDifference(int step, Responses.Request request, String par
                         episode.steps().get(request.step() - 1),
                         Texts.truncate(show(ResponseDifference::reference), MAX_SHOWN),
                         Texts.truncate(show(ResponseDifference::build), MAX_SHOWN));
-        Anomaly anomaly = Anomaly.of(Fingerprint.RESPONSE_DIFFERS + " (" + kind() + ")");
+        Anomaly anomaly = Anomaly.of(Failure.RESPONSE_DIFFERS + " (" + kind() + ")");
         return new Hit(episode, new Failure(Differences.CHECKER, anomaly, "", 1, message), step);
     }
 }

@@ -139,6 +139,7 @@ public final class ResponseFindings {
             if (!finding.open && !finding.confirmed() && finding.dismissals < MAX_DISMISSALS) {
                 screen(example, proceed).ifPresent(recurring -> {
                     finding.example = recurring;
+                    finding.trials = Sampled.PENDING;
                     finding.open = true;
                     opened.add(finding);
                 });
@@ -156,8 +157,10 @@ public final class ResponseFindings {
     }
 
     private Optional<Example> find(Episode episode, Example like) throws IOException {
-        return Optional.ofNullable(
-                examplesIn(episode, reference.compare(episode)).get(like.difference.kind()));
+        return like.difference.mayRecurIn(episode)
+                ? Optional.ofNullable(
+                        examplesIn(episode, reference.compare(episode)).get(like.difference.kind()))
+                : Optional.empty();
     }
 
     /** Replays the steps up to a difference, and returns the last replay if all of them show it. */

@@ -111,6 +111,13 @@ final class Responses {
                 .toList();
     }
 
+    /** Returns whether any request for a method has ended with a status. */
+    boolean has(String method, String status) {
+        return items.keySet().stream()
+                .anyMatch(request -> request.method.equals(method)
+                        && of(request, Integer.MAX_VALUE).status.startsWith(status));
+    }
+
     Received of(Request request, int lastStep) {
         List<Item> soFar = items.getOrDefault(request, List.of()).stream()
                 .filter(item -> item.step <= lastStep)

@@ -84,7 +84,6 @@ final class ChangeAnalysis {
                 target.baseline(),
                 pool.describe(usual),
                 reference,
-                options.against().isPresent(),
                 !options.unshared(target.settings()).isEmpty());
         if (!expectsSame) {
             differences.deferConfirmation();

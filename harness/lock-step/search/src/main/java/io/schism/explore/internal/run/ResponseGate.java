@@ -9,7 +9,9 @@ import io.schism.explore.internal.compare.ResponseFindings.Finding;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.lockstep.spi.schedule.Occurrence;
 import io.schism.results.spi.comparison.ChangeReport;
+import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.Status;
 import java.time.LocalDate;
 import java.time.ZoneId;
 import java.util.List;
@@ -26,19 +28,17 @@ record ResponseGate(Baseline baseline, boolean closed) {
      * asks what the differences are.
      *
      * @param tested the description of the tested build
-     * @param named whether the user has named the reference
      * @param ownSettings whether the tested build has settings that the reference lacks
      */
-    static ResponseGate of(
-            Baseline baseline, Map<String, String> tested, Reference reference, boolean named, boolean ownSettings) {
+    static ResponseGate of(Baseline baseline, Map<String, String> tested, Reference reference, boolean ownSettings) {
         String digest = reference.build().sha256();
         boolean onlySettings = ownSettings && !digest.isEmpty() && digest.equals(tested.get("sha256"));
         boolean releases = KnownBugs.RELEASE.equals(tested.get(KnownBugs.BUILD)) && reference.isRelease();
-        return new ResponseGate(baseline, named && !onlySettings && !releases);
+        return new ResponseGate(baseline, !onlySettings && !releases);
     }
 
     static boolean isAboutResponse(Occurrence shown) {
-        return shown.anomaly().id().startsWith(Fingerprint.RESPONSE_DIFFERS);
+        return shown.anomaly().id().startsWith(Failure.RESPONSE_DIFFERS);
     }
 
     /** Returns whether a finding fails the comparison once it is confirmed. */
@@ -46,11 +46,11 @@ record ResponseGate(Baseline baseline, boolean closed) {
         return closed && !accepts(finding);
     }
 
-    boolean accepts(Finding finding) {
-        List<Failure> failure = List.of(finding.failure());
-        return baseline.decide("", List.of(), failure, LocalDate.now(ZoneId.systemDefault()))
-                .get(0)
-                .passes();
+    /** Only the baseline does. That earlier trials of its kind met a race on the reference excuses nothing. */
+    private boolean accepts(Finding finding) {
+        List<Decision> decisions =
+                baseline.decide("", List.of(), List.of(finding.failure()), LocalDate.now(ZoneId.systemDefault()));
+        return decisions.get(0).status() == Status.ACCEPTED;
     }
 
     ChangeReport.Response describe(Finding finding) {

@@ -91,7 +91,7 @@ public final class ScheduleComparison {
             other.compareWith(pool);
             Episode episode = pool.runFresh(shape, Stepper.Script.of(schedule.steps()));
             EpisodeComparison builds = EpisodeComparison.of(episode, other);
-            ResponseGate gate = ResponseGate.of(baseline, pool.describe(shape.settings()), other, true, false);
+            ResponseGate gate = ResponseGate.of(baseline, pool.describe(shape.settings()), other, false);
             ResponseFindings responses = new ResponseFindings(pool, other, new AtomicInteger()::incrementAndGet);
             for (Finding finding : responses.add(episode, builds, () -> true)) {
                 responses.decide(finding, () -> false, () -> true);

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.explore.internal.compare.ResponseFindings.Finding;
 import io.schism.lockstep.spi.engine.Episode;
+import io.schism.results.spi.verdict.ReferenceEvidence.Sampled;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,6 +99,28 @@ class ResponseFindingsTest {
             assertThat(decided).isEqualTo(2);
             assertThat(findings.findings(found -> found.confirmed() || found.undecided()))
                     .isEmpty();
+        }
+    }
+
+    @Test
+    void aKindThatRecursAfterARaceStartsWithoutThatEvidence() throws IOException {
+        try (ToyBuilds builds = new ToyBuilds("toy-store", "racy_three", "racy_four")) {
+            ResponseFindings findings = findingsOf(builds);
+            Set<String> dismissed = new HashSet<>();
+            Finding again = null;
+            for (int i = 0; i < 400 && again == null; i++) {
+                for (Finding finding : add(findings, builds, "write write read")) {
+                    if (dismissed.add(finding.kind())) {
+                        findings.decide(finding, () -> false, () -> true);
+                    } else {
+                        again = finding;
+                    }
+                }
+            }
+
+            assertThat(again)
+                    .extracting(finding -> finding.failure().comparison())
+                    .isEqualTo(Sampled.PENDING);
         }
     }
 

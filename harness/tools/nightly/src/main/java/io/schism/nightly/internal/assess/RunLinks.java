@@ -24,9 +24,12 @@ public final class RunLinks {
         }
         Path path = directory.resolve(reproducer.orElse(Path.of(run.directory())));
         return CommandLine.replay(
-                Optional.of(run.request().plugin()).filter(plugin -> !plugin.isEmpty()),
-                run.request().test(),
-                fromWorkingDirectory(path));
+                        Optional.of(run.request().plugin()).filter(plugin -> !plugin.isEmpty()),
+                        run.request().test(),
+                        fromWorkingDirectory(path))
+                + (reproducer.isEmpty() || reproducer.equals(run.reproducer())
+                        ? CommandLine.referenceFor(run.request().test(), run.failures())
+                        : "");
     }
 
     /** Returns the link to the report of a run; empty if it has none, or if its shard has sent only its summary. */

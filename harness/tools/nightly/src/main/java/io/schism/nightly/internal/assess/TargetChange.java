@@ -65,7 +65,7 @@ public record TargetChange(
     }
 
     /** Returns the report of a run in a campaign's directory; empty unless it is a search with a readable one. */
-    static Optional<ChangeReport> storedBy(CampaignRun run, Path directory) {
+    public static Optional<ChangeReport> storedBy(CampaignRun run, Path directory) {
         if (run.directory().isEmpty()) {
             return Optional.empty();
         }

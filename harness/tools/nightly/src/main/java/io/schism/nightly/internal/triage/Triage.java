@@ -10,6 +10,7 @@ import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.nightly.internal.assess.Gate;
+import io.schism.nightly.internal.assess.TargetChange;
 import io.schism.nightly.internal.baseline.BaselineFile;
 import io.schism.nightly.internal.baseline.BugCatalog;
 import io.schism.nightly.internal.budget.DiskBudget;
@@ -213,13 +214,17 @@ public final class Triage {
     }
 
     /**
-     * Returns the factor for the ordinals of the next search. Only a search that has had trials uses up its part of the
-     * error bound, and the first part is left to real time.
+     * Returns the factor for the ordinals of the next search. Only a search that may have had trials, of a failure
+     * or of a difference, uses up its part of the error bound. The first part is left to real time.
      */
     public int nextSearchOrdinalStep() {
         long compared = campaignDirectory.runs().stream()
                 .filter(run -> Stream.concat(run.oldFindings().stream(), run.undecidedFindings().stream())
-                        .anyMatch(finding -> finding.comparison() instanceof ReferenceEvidence.Sampled))
+                                .anyMatch(finding -> finding.comparison() instanceof ReferenceEvidence.Sampled)
+                        || TargetChange.storedBy(run, campaignDirectory.path())
+                                .filter(change -> change.unconfirmedDifferences() > 0
+                                        || !change.differences().isEmpty())
+                                .isPresent())
                 .count();
         return Math.toIntExact(compared + 2) * searchOrdinalStep;
     }
