@@ -17,7 +17,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
@@ -177,19 +179,36 @@ public final class ResponseFindings {
     /** Shrinks an undecided finding, and plays its trials. It stays undecided only if they have not sufficed. */
     public void decide(Finding finding, BooleanSupplier shrinkTime, BooleanSupplier trialTime) throws IOException {
         Example original = finding.example;
-        List<Example> shrunk = new ArrayList<>(List.of(original));
-        ScheduleShrinker.Goal sameKind = trial -> {
-            Optional<Example> same = find(trial, original);
-            same.ifPresent(example -> shrunk.set(0, example));
-            return same.map(Example::hit);
-        };
-        var unused = ScheduleShrinker.shrink(tested, original.hit(), sameKind, shrinkTime);
-        playTrials(finding, shrunk.get(0), trialTime);
-        if (!finding.open && !finding.confirmed() && !shrunk.get(0).equals(original)) {
+        Example shrunk = shrink(original, shrinkTime);
+        playTrials(finding, shrunk, trialTime);
+        if (!finding.open && !finding.confirmed() && !shrunk.equals(original)) {
             // Shrinking can end at a race of the same kind.
             playTrials(finding, original, trialTime);
         }
         finding.dismissals += finding.open || finding.confirmed() ? 0 : 1;
+    }
+
+    /** Gives a confirmed finding a shorter schedule, if trials confirm that too. */
+    public void shorten(Finding finding, BooleanSupplier shrinkTime, BooleanSupplier trialTime) throws IOException {
+        Finding shorter = new Finding(shrink(finding.example, shrinkTime));
+        if (!shorter.example.equals(finding.example)) {
+            playTrials(shorter, shorter.example, trialTime);
+        }
+        if (shorter.confirmed()) {
+            finding.example = shorter.example;
+            finding.trials = shorter.trials;
+        }
+    }
+
+    private Example shrink(Example original, BooleanSupplier proceed) throws IOException {
+        AtomicReference<Example> best = new AtomicReference<>(original);
+        ScheduleShrinker.Goal sameKind = trial -> {
+            Optional<Example> same = find(trial, original);
+            same.ifPresent(best::set);
+            return same.map(Example::hit);
+        };
+        var unused = ScheduleShrinker.shrink(tested, original.hit(), sameKind, proceed);
+        return Objects.requireNonNull(best.get());
     }
 
     /**

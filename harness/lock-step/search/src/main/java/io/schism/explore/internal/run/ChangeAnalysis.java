@@ -168,12 +168,16 @@ final class ChangeAnalysis {
         }
     }
 
-    /** Decides the differences in responses that are only listed, as far as the time allows. */
+    /** Decides the differences in responses that are only listed. Shrinking gets the time that their trials leave. */
     void decideOthers(Cutoff deadline, Duration limit) throws IOException {
         List<Finding> open = responses.findings(finding -> finding.undecided() && !gate.rejects(finding));
         for (Finding finding : open) {
             progress.enter("comparing responses");
-            responses.decide(finding, deadline.within(limit.dividedBy(2L * open.size())), deadline);
+            responses.decide(finding, () -> false, deadline);
+        }
+        List<Finding> confirmed = responses.findings(Finding::confirmed);
+        for (Finding finding : confirmed) {
+            responses.shorten(finding, deadline.within(limit.dividedBy(2L * confirmed.size())), deadline);
         }
     }
 

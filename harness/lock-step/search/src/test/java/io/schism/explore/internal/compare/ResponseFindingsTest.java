@@ -125,6 +125,24 @@ class ResponseFindingsTest {
     }
 
     @Test
+    void aShorterScheduleReplacesAConfirmedOneOnlyAfterItsOwnTrials() throws IOException {
+        try (ToyBuilds builds = new ToyBuilds("toy-store", "picky", "none")) {
+            ResponseFindings findings = findingsOf(builds);
+            Finding finding =
+                    add(findings, builds, "tick write tick write read").get(0);
+            findings.decide(finding, () -> false, () -> true);
+
+            findings.shorten(finding, () -> true, () -> false);
+            assertThat(finding.confirmed()).isTrue();
+            assertThat(finding.example().episode().steps()).hasSize(5);
+
+            findings.shorten(finding, () -> true, () -> true);
+            assertThat(finding.confirmed()).isTrue();
+            assertThat(finding.example().episode().steps()).hasSize(3);
+        }
+    }
+
+    @Test
     void staysUndecidedWithoutTimeForTrials() throws IOException {
         try (ToyBuilds builds = new ToyBuilds("toy-store", "picky", "none")) {
             ResponseFindings findings = findingsOf(builds);
