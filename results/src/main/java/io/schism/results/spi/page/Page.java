@@ -21,7 +21,7 @@ import shaded.schism.com.samskivert.mustache.Template;
  * its own styles and scripts, by hash, so text from the system under test cannot load or run anything.
  */
 public final class Page {
-    private static final String D3 = "/shaded/schism/webjars/d3/7.9.0/dist/d3.min.js";
+    private static final String D3 = "/shaded/schism/webjars/d3/7.9.2/dist/d3.min.js";
 
     // A campaign renders many pages from the same resources. A template also remembers how to read its models.
     private static final Map<String, String> RESOURCES = new ConcurrentHashMap<>();
