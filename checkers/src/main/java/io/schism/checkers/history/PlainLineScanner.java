@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Parses the plain JSON lines that make up nearly all of a history, straight from their bytes. A line is plain if it is
  * a well-formed client operation with a numeric process, whose strings are ASCII without escapes and whose numbers are
  * integers of at most 18 digits. The scanner declines everything else, so Jackson and {@link OperationFields} alone
- * define the format and report its errors. For the time that it saves, see docs/measurements/checkers.md.
- * Not thread-safe.
+ * define the format and report its errors. With Jackson alone, checking a long history takes nearly half as much CPU
+ * time again. Not thread-safe.
  */
 final class PlainLineScanner {
     /** The number of bytes that the scanner may read past the byte that stops it. */

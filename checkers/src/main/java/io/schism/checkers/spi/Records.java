@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts records to and from the JSON values of histories and results. A component becomes the member of the same
  * name; an empty {@link Optional} is left out. Jackson databind could do this too, but its start-up slows down every
- * check (see docs/measurements/checkers.md). Thread-safe.
+ * check by about 0.1 s of CPU time. Thread-safe.
  */
 public final class Records {
     private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {

@@ -14,7 +14,7 @@ public final class Distribution {
 
     private static final double STRICT_TAIL = 0.005;
 
-    /** The fraction by which a simulated time may be off; see {@code docs/measurements/timeout-tuning.md}. */
+    /** The fraction by which a simulated time may be off; see {@code docs/reference/tuning.md#limitations}. */
     static final double MODEL_ERROR = 0.15;
 
     private final long[] sorted;
