@@ -22,7 +22,7 @@ logs=target/ci
 conda=${XDG_CACHE_HOME:-$HOME/.cache}/schism-ci
 export PATH=$PATH:/usr/sbin:/sbin
 
-# The supported JDKs that are installed, oldest first. Only step_environments uses the newest.
+# The supported JDKs that are installed, oldest first. Only step_environments uses the oldest.
 mapfile -t jdks < <(
   for jdk in "${JAVA_HOME:-}" "$(dirname "$(dirname "$(readlink -f "$(command -v javac)")")")" /usr/lib/jvm/*; do
     if [ -x "$jdk/bin/javac" ] && [ -f "$jdk/release" ]; then
@@ -30,7 +30,8 @@ mapfile -t jdks < <(
     fi
   done | sort -V | awk '$1 + 0 >= 17' | cut -d' ' -f2-
 )
-export JAVA_HOME=${jdks[0]:?no JDK 17 or newer is installed}
+: "${jdks[0]:?no JDK is installed; install JDK 25}"
+export JAVA_HOME=${jdks[-1]}
 PATH=$JAVA_HOME/bin:$PATH
 
 # Builds everything, and runs the static analysis and the unit tests. Later steps reuse the classes.
@@ -128,7 +129,11 @@ step_readme() {
 }
 
 step_environments() {
-  .ci/environments "${jdks[-1]}"
+  if ! grep -q '^JAVA_VERSION="17[."]' "${jdks[0]}/release"; then
+    echo "ci: FAILED: JDK 17, the oldest that the jars run on, is not installed; install it in /usr/lib/jvm"
+    return 1
+  fi
+  .ci/environments "${jdks[0]}"
 }
 
 step_outside() {

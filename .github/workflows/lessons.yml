@@ -18,7 +18,7 @@ jobs:
       - uses: actions/checkout@v5
         with: {persist-credentials: false}
       - uses: actions/setup-java@v5
-        with: {distribution: temurin, java-version: "17", cache: maven}
+        with: {distribution: temurin, java-version: "25", cache: maven}
       - run: ./schism learn --export "$RUNNER_TEMP/site"
       - uses: actions/upload-pages-artifact@v3
         with: {path: "${{ runner.temp }}/site"}

@@ -15,7 +15,7 @@ jobs:
       - uses: actions/checkout@v5
         with: {persist-credentials: false}
       - uses: actions/setup-java@v5
-        with: {distribution: temurin, java-version: "17"}
+        with: {distribution: temurin, java-version: "25"}
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/full
       - uses: actions/upload-artifact@v4
         if: failure()
@@ -28,13 +28,15 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        java: ["17", "25"]
+        include:
+          - {java: "25", profiles: "analysis,slow"}
+          - {java: "17", profiles: slow} # Error Prone does not run on JDK 17
     steps:
       - uses: actions/checkout@v5
         with: {persist-credentials: false}
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "${{ matrix.java }}", cache: maven}
-      - run: mvn -B --no-transfer-progress verify -Panalysis,slow -Dschism.trials=all
+      - run: mvn -B --no-transfer-progress verify -P${{ matrix.profiles }} -Dschism.trials=all
 
   deletable:
     name: Build without the plug-ins
@@ -44,5 +46,5 @@ jobs:
       - uses: actions/checkout@v5
         with: {persist-credentials: false}
       - uses: actions/setup-java@v5
-        with: {distribution: temurin, java-version: "17", cache: maven}
+        with: {distribution: temurin, java-version: "25", cache: maven}
       - run: scripts/check-deletable

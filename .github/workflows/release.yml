@@ -14,7 +14,7 @@ jobs:
       - uses: actions/checkout@v5
         with: {persist-credentials: false}
       - uses: actions/setup-java@v5
-        with: {distribution: temurin, java-version: "17"}
+        with: {distribution: temurin, java-version: "25"}
       - name: Run the unit tests
         run: mvn -B --no-transfer-progress verify
       - name: Build the release

@@ -16,7 +16,7 @@ jobs:
         with: {persist-credentials: false}
       - run: ./your-build-command # builds bin/etcd
       - uses: actions/setup-java@v5
-        with: {distribution: temurin, java-version: "17"}
+        with: {distribution: temurin, java-version: "25"}
       - uses: OWNER/schism@v0.1.0
         with:
           system: etcd

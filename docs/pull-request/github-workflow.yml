@@ -32,7 +32,7 @@ jobs:
           echo "Head $(git rev-parse HEAD), merge base $base." >>"$GITHUB_STEP_SUMMARY"
           git diff "$base" HEAD >../change.diff
       - uses: actions/setup-java@v5 # for Schism; set up the tools of your build here too
-        with: {distribution: temurin, java-version: "17"}
+        with: {distribution: temurin, java-version: "25"}
       - name: Build both
         run: |
           for commit in base head; do

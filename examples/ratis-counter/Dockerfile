@@ -1,4 +1,4 @@
-ARG JAVA_IMAGE=eclipse-temurin:17-jre
+ARG JAVA_IMAGE=eclipse-temurin:25-jre
 FROM ${JAVA_IMAGE}
 COPY target/dependency /app/lib
 COPY conf /app/conf

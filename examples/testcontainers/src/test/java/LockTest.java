@@ -13,7 +13,7 @@ import org.testcontainers.utility.MountableFile;
 
 /** Tests a Worker that loses its lock without knowing it. With -Dfenced=false, it sells a ticket twice. */
 class LockTest {
-    static final String IMAGE = System.getenv().getOrDefault("JAVA_IMAGE", "eclipse-temurin:17-jre");
+    static final String IMAGE = System.getenv().getOrDefault("JAVA_IMAGE", "eclipse-temurin:25-jre");
 
     @SharedCluster
     static final ContainerCluster ETCD =

@@ -20,7 +20,7 @@ class NoPluginsTest {
                 .doesNotContain("nightly", "maelstrom", "tune", "learn");
     }
 
-    /** CI runs this on JDK 17 without a locale, where the default charset is ASCII. */
+    /** {@code .ci/full} runs this on JDK 17 without a locale, where the default charset is ASCII. */
     @Test
     void printsUtf8InAnyLocale(@TempDir Path directory) throws IOException {
         Path history = Files.writeString(directory.resolve("history.jsonl"), """
