@@ -115,16 +115,13 @@ public final class HistoryReader {
             Processes processes = new Processes();
             OperationFields fields = new OperationFields(options.independentTuples(), processes);
             Format format = Format.of(name, plain);
-            OperationSource source =
-                    switch (format) {
-                        case JSON -> new JsonSource(name, plain, options, fields);
-                        case EDN -> new EdnSource(name, TextFiles.open(plain, name, CodingErrorAction.REPORT), fields);
-                        case TEXT ->
-                            new TextSource(name, TextFiles.open(plain, name, CodingErrorAction.REPLACE), fields);
-                        case ROWS -> new RowSource(name, plain, options, processes);
-                        case PLUME ->
-                            new PlumeSource(name, TextFiles.open(plain, name, CodingErrorAction.REPORT), processes);
-                    };
+            OperationSource source = switch (format) {
+                case JSON -> new JsonSource(name, plain, options, fields);
+                case EDN -> new EdnSource(name, TextFiles.open(plain, name, CodingErrorAction.REPORT), fields);
+                case TEXT -> new TextSource(name, TextFiles.open(plain, name, CodingErrorAction.REPLACE), fields);
+                case ROWS -> new RowSource(name, plain, options, processes);
+                case PLUME -> new PlumeSource(name, TextFiles.open(plain, name, CodingErrorAction.REPORT), processes);
+            };
             List<Operation> operations = new ArrayList<>();
             ValueSharing sharing = new ValueSharing();
             AbsentResults absent = new AbsentResults();
@@ -211,6 +208,7 @@ public final class HistoryReader {
             return deduplicate(operation, value, invoked.get(operation.process()));
         }
 
+        @SuppressWarnings("ReferenceEquality") // values are to share an instance
         private static Operation deduplicate(Operation completion, Object value, @Nullable Object invoked) {
             if (value == invoked) {
                 return completion;

@@ -150,6 +150,7 @@ final class RegisterEvidence {
     }
 
     /** Explains the dependencies between register transactions. */
+    @SuppressWarnings("ReferenceEquality") // NONE is a sentinel
     static final class Explanations implements Explainer {
         private static final int[] NONE = {};
 

@@ -130,7 +130,7 @@ enum VersionSource {
             return edges.edges();
         }
 
-        /** Returns the history index of an access's completion. Accesses are sorted by it, with pending ones last. */
+        // Returns the history index of an access's completion. Accesses are sorted by it, with pending ones last.
         private int completed(RegisterKey key, TransactionTable transactions, int access) {
             int completion = transactions.completion()[key.transaction[access]];
             return completion == History.NONE ? Integer.MAX_VALUE : completion;

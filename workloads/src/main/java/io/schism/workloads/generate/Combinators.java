@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Implements the basic generators and the combinators that compose them. {@link Generators} creates and documents them.
  */
+@SuppressWarnings("ReferenceEquality") // an unchanged generator is the same instance
 final class Combinators {
     private Combinators() {}
 

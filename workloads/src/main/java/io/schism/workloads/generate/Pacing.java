@@ -8,6 +8,7 @@ import java.util.function.Predicate;
  * Combinators that control when a generator starts, its rate, and when it stops. {@link Generators} creates and
  * documents them.
  */
+@SuppressWarnings("ReferenceEquality") // an unchanged generator is the same instance
 final class Pacing {
     private Pacing() {}
 

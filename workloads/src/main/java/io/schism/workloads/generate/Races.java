@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param serving the nodes that served their latest write; never modified
  * @param race the race that still takes rivals, or null
  */
+@SuppressWarnings("ReferenceEquality") // an unchanged generator is the same instance
 record Races(int nodes, BitSet serving, Pace pace, @Nullable Race race, Generator inner) implements Generator {
     /** A system that batches requests often starts on the first at once, so it takes two more to share a batch. */
     private static final int RIVALS = 2;

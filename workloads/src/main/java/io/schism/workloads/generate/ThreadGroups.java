@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * next one from a supplier. Polling starts at the group of a random free thread, so each group receives operations in
  * proportion to its size.
  */
+@SuppressWarnings("ReferenceEquality") // an unchanged generator is the same instance
 final class ThreadGroups implements Generator {
     /** After this many consecutive empty generators, the supplier is assumed to yield only empty ones. */
     private static final int EMPTY_LIMIT = 10_000;

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param previous the latest write or compare-and-set, or null before the first
  */
+@SuppressWarnings("ReferenceEquality") // an unchanged generator is the same instance
 record RivalWrites(Generator inner, @Nullable Operation previous) implements Generator {
     @Override
     public Next next(Context context) {

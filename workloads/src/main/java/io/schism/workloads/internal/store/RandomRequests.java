@@ -281,7 +281,7 @@ final class RandomRequests {
 
     private StoreRequest step(int key, int depth, List<Integer> unwrittenKeys) {
         int draw = random.nextInt(10);
-        if (draw < 6 && unwrittenKeys.remove((Integer) key)) {
+        if (draw < 6 && unwrittenKeys.remove(Integer.valueOf(key))) {
             if (key == KnownState.KEYS - 1 && has(Feature.COMBINED_OPTIONS) && random.nextInt(3) == 0) {
                 return new Put(KnownState.key(key), "", lease(), random.nextBoolean(), Keep.VALUE);
             }
@@ -302,7 +302,7 @@ final class RandomRequests {
     /** Returns a delete of the key and of up to three following ones that the transaction does not write. */
     private Delete deleteFrom(int key, List<Integer> unwrittenKeys) {
         int end = key + 1;
-        while (end < key + 4 && unwrittenKeys.remove((Integer) end)) {
+        while (end < key + 4 && unwrittenKeys.remove(Integer.valueOf(end))) {
             end++;
         }
         return new Delete(new KeyRange(KnownState.key(key), KnownState.key(end)), random.nextBoolean());

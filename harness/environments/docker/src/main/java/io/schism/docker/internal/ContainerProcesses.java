@@ -358,10 +358,8 @@ final class ContainerProcesses implements ProcessControl {
                 withNodeLock(node, () -> freezer.thaw(container(node)));
             }
 
-            /**
-             * Returns whether the node is frozen. Takes the node's lock, so that a brief freeze by a clock fault is not
-             * reported.
-             */
+            // Returns whether the node is frozen. Takes the node's lock, so that a brief freeze by a clock fault is not
+            // reported.
             @Override
             public boolean frozen(Node node) {
                 boolean[] frozen = {false};

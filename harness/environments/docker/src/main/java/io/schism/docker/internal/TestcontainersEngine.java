@@ -30,7 +30,8 @@ final class TestcontainersEngine {
         PROPERTIES.forEach(
                 (variable, property) -> variables.put(variable, configuration.getEnvVarOrUserProperty(property, "")));
         variables.computeIfPresent(EngineAddress.TLS_VERIFY, (name, value) -> value.matches("(?i)1|true") ? "1" : "");
-        String host = configuration.getUserProperties().getProperty(OWN_HOST, variables.get(EngineAddress.HOST));
+        String host =
+                configuration.getUserProperties().getProperty(OWN_HOST, variables.getOrDefault(EngineAddress.HOST, ""));
         if (host.isEmpty()) {
             return Optional.empty();
         }

@@ -87,6 +87,7 @@ final class StandaloneJraft<S extends StateMachine> implements StandaloneReplica
         applied = snapshots.recover();
     }
 
+    @SuppressWarnings("ReferenceEquality") // a proxy equals only itself
     private @Nullable Object emulateNode(Object proxy, Method method, Object[] arguments) {
         return switch (method.getName()) {
             case "getNodeId" -> new NodeId(JraftLibrary.GROUP, self);

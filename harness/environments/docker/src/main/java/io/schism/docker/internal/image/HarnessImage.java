@@ -32,6 +32,7 @@ final class HarnessImage {
             """;
 
     /** Has the JVM options that {@code ./schism} uses for runs. */
+    @SuppressWarnings("InlineFormatString") // a script is easier to read on its own
     private static final String LAUNCHER = """
             #!/bin/sh
             export LANG=C.UTF-8%s

@@ -48,6 +48,7 @@ final class QueuedInput extends InputStream {
         return current.length - readIndex;
     }
 
+    @SuppressWarnings("ReferenceEquality") // END is a sentinel
     private boolean awaitData() throws InterruptedIOException {
         while (!ended && readIndex == current.length) {
             try {

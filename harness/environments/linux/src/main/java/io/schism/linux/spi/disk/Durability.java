@@ -228,6 +228,7 @@ final class Durability {
     }
 
     /** Rolls the file back to its durable state and returns the number of unsynced bytes lost. */
+    @SuppressWarnings("ReferenceEquality") // HOLE is a sentinel
     synchronized long restore(Path path) throws IOException {
         if (unsynced == 0 && size == durableSize && durablePages.isEmpty()) {
             return 0;

@@ -76,7 +76,7 @@ public final class MemberTransitions {
         listener = newListener;
     }
 
-    /** See {@link Episode#firstRequests}. */
+    /** See {@link EpisodeCounts#firstRequests}. */
     Map<String, Long> firstRequests() {
         return firstRequests;
     }

@@ -87,6 +87,7 @@ public final class PrinterCalls {
         return writer(new File(name));
     }
 
+    @SuppressWarnings("PreferCharsetOverload") // an unknown name must throw what the JDK throws
     public static Writer writer(String name, String charset) throws IOException {
         return writer(new File(name), charset);
     }
@@ -99,6 +100,7 @@ public final class PrinterCalls {
         return writer(file, Charset.defaultCharset());
     }
 
+    @SuppressWarnings("JdkObsolete") // an unknown name must throw what the JDK throws
     public static Writer writer(File file, String charset) throws IOException {
         return new BufferedWriter(new OutputStreamWriter(stream(file), charset));
     }

@@ -184,10 +184,8 @@ public final class SimpleTokens implements ClientInterceptor {
                             token = new Token(response.getToken(), TURN);
                         }
 
-                        /**
-                         * A learner issues no tokens, but knows those of other members. An isolated member does not,
-                         * so a token that it has not rejected is kept.
-                         */
+                        // A learner issues no tokens, but knows those of other members. An isolated member does not,
+                        // so a token that it has not rejected is kept.
                         @Override
                         public void onError(Throwable failure) {
                             if (token.rejected) {

@@ -93,14 +93,14 @@ public final class RatisConfiguration {
     }
 
     /**
-     * Configures the Raft log. With {@link NodeOptions#unsafeFlush}, Ratis's metadata entries are disabled. The log
+     * Configures the Raft log. With {@link NodeOptions.WriteOptions#unsafeFlush}, Ratis's metadata entries are disabled. The log
      * then receives only client entries, so a power failure at any time hits an acknowledged but unsynced entry.
      *
      * <p>Segments are small because Ratis only purges whole segments. With large segments, no follower would ever need
      * a snapshot. Chunks shrink with them, so that a snapshot takes several messages.
      *
      * <p>Composed appends, in which a follower chains each append onto those still being written, are off unless
-     * {@link NodeOptions#composedAppend} is set. With them, Ratis 3.3.0 identifies the entries that a follower is still
+     * {@link NodeOptions.WriteOptions#composedAppend} is set. With them, Ratis 3.3.0 identifies the entries that a follower is still
      * writing by index alone ({@code ServerImplUtils.NavigableIndices.alreadyExists}). If a new leader sends a
      * different entry for such an index, the follower treats it as a duplicate and acknowledges it without writing it.
      * The follower lags until the next write; if the leader fails before then, the entry is lost.

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Names, extracts and sums the {@linkplain CampaignRun#metrics numbers} that a campaign keeps of each run. */
+/** Names, extracts and sums the numbers that a campaign keeps of each run. */
 public final class CampaignMetrics {
     /** The number of episodes of a search. */
     public static final String EPISODES = "episodes";
