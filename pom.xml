@@ -702,7 +702,8 @@
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
               <compilerArgs combine.children="append">
-                <arg>-Xlint:all,-processing,-try,-serial,-options</arg>
+                <!-- The shaded libraries lack the classes of their compile-time annotations, which "classfile" reports. -->
+                <arg>-Xlint:all,-processing,-try,-serial,-options,-classfile</arg>
               </compilerArgs>
             </configuration>
             <executions>
