@@ -115,13 +115,7 @@ public final class HistoryReader {
             Processes processes = new Processes();
             OperationFields fields = new OperationFields(options.independentTuples(), processes);
             Format format = Format.of(name, plain);
-            OperationSource source = switch (format) {
-                case JSON -> new JsonSource(name, plain, options, fields);
-                case EDN -> new EdnSource(name, TextFiles.open(plain, name, CodingErrorAction.REPORT), fields);
-                case TEXT -> new TextSource(name, TextFiles.open(plain, name, CodingErrorAction.REPLACE), fields);
-                case ROWS -> new RowSource(name, plain, options, processes);
-                case PLUME -> new PlumeSource(name, TextFiles.open(plain, name, CodingErrorAction.REPORT), processes);
-            };
+            OperationSource source = source(format, name, plain, options, fields, processes);
             List<Operation> operations = new ArrayList<>();
             ValueSharing sharing = new ValueSharing();
             AbsentResults absent = new AbsentResults();
@@ -138,6 +132,23 @@ public final class HistoryReader {
         } catch (InputException e) {
             throw new MalformedHistoryException(String.valueOf(e.getMessage()));
         }
+    }
+
+    private static OperationSource source(
+            Format format,
+            String name,
+            InputStream plain,
+            HistoryOptions options,
+            OperationFields fields,
+            Processes processes)
+            throws IOException {
+        return switch (format) {
+            case JSON -> new JsonSource(name, plain, options, fields);
+            case EDN -> new EdnSource(name, TextFiles.open(plain, name, CodingErrorAction.REPORT), fields);
+            case TEXT -> new TextSource(name, TextFiles.open(plain, name, CodingErrorAction.REPLACE), fields);
+            case ROWS -> new RowSource(name, plain, options, processes);
+            case PLUME -> new PlumeSource(name, TextFiles.open(plain, name, CodingErrorAction.REPORT), processes);
+        };
     }
 
     private static List<RecordedHistory> recorded(
