@@ -134,8 +134,10 @@ class DocumentedCommandsTest {
     /** Checks the system, workload and faults of a run, which the parser accepts as any text. */
     private static void checkNames(CommandSpec command) {
         if (command.name().equals("test")) {
-            // Reading a Compose file needs an engine, and a client program would be asked for its workloads.
-            TestSpec test = TestOptions.given(command).without(TestKey.COMPOSE, TestKey.COMPOSE_NODES, TestKey.CLIENT);
+            // Reading a Compose file needs an engine, a client program would be asked for its workloads, and the file
+            // of --from is on the reader's machine.
+            TestSpec test = TestOptions.given(command)
+                    .without(TestKey.COMPOSE, TestKey.COMPOSE_NODES, TestKey.CLIENT, TestKey.FROM);
             RunConfiguration run = new RunOptions().with(test).build();
             if (!List.of(Scenarios.ID, CrashPointSweep.ID).contains(run.faults())) {
                 Plugins.installed().faults().parse(run.faults());

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
-import picocli.CommandLine.Help.Ansi;
 
 /**
  * Checks that the generated documentation is up to date. With {@code -Dpages=write} (see
@@ -65,13 +64,9 @@ class ReferencePageTest {
         for (ReferencePage page : EnumSet.complementOf(EnumSet.of(ReferencePage.ELECTIONS))) {
             pages.put("reference/" + page.file(), page.text());
         }
-        StringBuilder commands = new StringBuilder(ReferencePage.HEADER
-                + "# Commands\n\nThe help of each command, and `--help-all` for `test`. Every command also takes `--help` and"
-                + " `--version`.\n");
+        pages.put("reference/commands.md", CommandsPage.text());
         CommandLine schism = Main.commandLine();
         TestHelp.showAll(schism.getSubcommands().get("test"));
-        describe(schism, commands);
-        pages.put("reference/commands.md", commands.toString());
         pages.put(
                 "reference/schemas/test.schema.json",
                 TestSchema.text(schism.getSubcommands().get("test").getCommandSpec()));
@@ -81,21 +76,5 @@ class ReferencePageTest {
         pages.put("found/README.md", FoundBugsPage.text());
         pages.put("learn/README.md", LessonsPage.text());
         return pages;
-    }
-
-    private static void describe(CommandLine command, StringBuilder page) {
-        command.getCommandSpec().usageMessage().abbreviateSynopsis(true);
-        page.append("\n## ")
-                .append(command.getCommandSpec().qualifiedName(" "))
-                .append("\n\n```\n")
-                .append(command.getUsageMessage(Ansi.OFF)
-                        .replace(System.lineSeparator(), "\n")
-                        .replaceAll("(?m)^ +(-h, --help|-V, --version) .*\n", "")
-                        .stripTrailing())
-                .append("\n```\n");
-        command.getSubcommands().values().stream()
-                .filter(subcommand ->
-                        !subcommand.getCommandSpec().usageMessage().hidden())
-                .forEach(subcommand -> describe(subcommand, page));
     }
 }

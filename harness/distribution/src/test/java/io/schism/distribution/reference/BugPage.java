@@ -5,6 +5,8 @@ import io.schism.nightly.internal.baseline.BugCatalog;
 import io.schism.results.spi.spec.KnownBug;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -12,17 +14,22 @@ import java.util.stream.Stream;
 final class BugPage {
     private static final BugCatalog BUGS = BugCatalog.of(Plugins.installed());
 
+    /** Matches the sentence with which a description names a report whose file name is not the bug's id. */
+    private static final Pattern SEE_REPORT = Pattern.compile("See \\[the report]\\((\\S+)\\)\\.");
+
     private BugPage() {}
 
     static String text() {
         StringBuilder page = new StringBuilder("""
                 # Known bugs
 
-                `./schism replay builtin:NAME` reproduces a known bug in released software. If the bug has a control run, that follows: it lacks only the cause of the
-                bug, and must pass. `./schism replay --list` lists the bugs, and with `builtin:NAME` shows the commands of one. As for any replay, the exit code is 1 if the bug was reproduced.
+                Each entry links to its report, if it has one, and ends with what Schism can do:
 
-                The reproduction rates were measured on two busy cores; `--repeat 10` measures them on your machine.
-                Each system lists its bugs in the [format of a baseline](baseline.md). An unfixed bug is [presumed in later versions](baseline.md#affected-versions) too. A bug that crashes or hangs a server has no reproducer. [Further reports](../found/README.md) describe those that only `explore` meets.
+                - **Recognized**: a run that fails with this bug names it.
+                - **Reproducer**: `./schism replay builtin:NAME` plays it, and exits with 1 if the bug recurs. The rates were measured on two busy cores; `--repeat 10` measures yours. A bug that crashes or hangs a server has none.
+                - **Control**: a second run follows, which lacks only the cause of the bug and must pass.
+
+                `./schism replay --list` lists the bugs, and with `builtin:NAME` shows the commands of one. Each system describes them in the [format of a baseline](baseline.md). An unfixed bug is [presumed in later versions](baseline.md#affected-versions) too. [Further reports](../found/README.md) describe those that only `explore` meets.
                 [Some known etcd bugs](../measurements/bug-detection.md#etcd-bugs-without-an-entry) are not listed, because they need rare conditions.
                 A plug-in can describe further bugs, as those for [SOFAJRaft](../../harness/systems/sofajraft/README.md) and [jgroups-raft](../../examples/jgroups-raft/README.md) do. `./schism --plugin PATH replay --list` shows them.
                 """);
@@ -33,7 +40,7 @@ final class BugPage {
                 ## Documented behavior
 
                 The following are not bugs: a setting or a way of using the system gives up a guarantee that Schism checks.
-                `./schism replay builtin:NAME` reproduces them too. `builtin:known-bugs` does not accept them, but [your baseline can](../how-to/gate-ci-on-a-campaign.md#accept-a-setting-with-a-weaker-guarantee).
+                `builtin:known-bugs` does not accept them, but [your baseline can](../how-to/gate-ci-on-a-campaign.md#accept-a-setting-with-a-weaker-guarantee).
                 """);
         BUGS.all().stream().filter(KnownBug::documented).forEach(entry -> page.append(section("###", entry)));
 
@@ -41,27 +48,35 @@ final class BugPage {
     }
 
     private static String section(String level, KnownBug bug) {
-        String report = "../found/" + bug.id() + ".md";
-        boolean reproducible = hasReproducer(bug);
-        String summary = sentences(
-                bug.reason() + " (" + bug.software() + ").",
-                bug.description(),
-                Files.exists(Path.of("../../docs/reference", report)) ? "See [the report](" + report + ")." : "",
+        Matcher named = SEE_REPORT.matcher(bug.description());
+        String report = named.find() ? named.group(1) : "../found/" + bug.id() + ".md";
+        boolean reported = Files.exists(Path.of("../../docs/reference", report));
+        String summary = join(
+                " ",
+                (reported ? "[" + bug.reason() + "](" + report + ")" : bug.reason()) + " (" + bug.software() + ").",
+                named.replaceAll("").strip(),
                 bug.issue().isEmpty() ? "" : "Upstream: <" + bug.issue() + ">.",
                 bug.workaround().isEmpty() ? "" : "To avoid it, " + bug.workaround() + ".",
-                bug.matches().isEmpty() ? "A failed run does not name it." : "",
                 bug.corrupts() ? "A run with it is at best *unknown*." : "",
-                reproducible ? "" : "It has no reproducer.",
-                reproducible && bug.control().isEmpty() ? "It has no control run." : "",
-                bug.reproduced().isEmpty() ? "" : "Reproduced in " + bug.reproduced() + " runs.");
+                support(bug));
         return "\n" + level + " " + bug.id() + "\n\n" + summary + "\n";
+    }
+
+    private static String support(KnownBug bug) {
+        String rate = bug.reproduced().isEmpty() ? "" : " (" + bug.reproduced() + " runs)";
+        String support = join(
+                ", ",
+                bug.matches().isEmpty() ? "" : "Recognized",
+                hasReproducer(bug) ? "Reproducer" + rate : "",
+                hasReproducer(bug) && !bug.control().isEmpty() ? "Control" : "");
+        return support.isEmpty() ? "" : "*" + support + ".*";
     }
 
     static boolean hasReproducer(KnownBug bug) {
         return bug.reproducer().isPresent() || bug.reproducerFile().isPresent();
     }
 
-    private static String sentences(String... all) {
-        return Stream.of(all).filter(sentence -> !sentence.isEmpty()).collect(Collectors.joining(" "));
+    private static String join(String separator, String... parts) {
+        return Stream.of(parts).filter(part -> !part.isEmpty()).collect(Collectors.joining(separator));
     }
 }

@@ -29,7 +29,7 @@ final class FaultPage {
     private static final String INTRODUCTION = """
             # Faults
 
-            Schism verifies that each injected fault took effect. If it cannot, the run is *unknown* at best.
+            [Faults and verification](../concepts/faults.md) explains how faults are scheduled, and when they count.
             `./schism doctor --all` shows which faults work on this machine, and why the others do not.
 
             ## Choosing faults
@@ -38,8 +38,7 @@ final class FaultPage {
             variant and target. Without a variant, Schism chooses among the variants that the intensity allows. `all,-corrupt-file` selects all faults except `corrupt-file`.
             Naming a variant that is unavailable on this machine is an error. `all` skips unavailable variants and reports them.
 
-            `--faults targeted` chooses each fault during the run, to create [the conditions under which systems tend to fail](../concepts/faults.md#targeted-faults).
-            It is the default for the workload `store`, unless one of the following options is given.
+            [`--faults targeted`](../concepts/faults.md#targeted-faults) chooses each fault during the run. It is the default for the workload `store`, unless one of the following options is given.
 
             `--intensity`, `--fault-interval`, `--targets` and `--keep-quorum` [adjust](commands.md#schism-test) a random schedule. `--plan` replaces it, and cannot be combined with them.
             """;
@@ -56,12 +55,11 @@ final class FaultPage {
               - {at: 4s, fault: packet:delay, hold: 6s, parameters: {target: leader, delay: 800ms, links: peers-in}}
             ```
 
-            - `id` is unique, and by default the position in the list.
-            - `at` is the time since the start of the run, `hold` is how long the fault lasts. Write `500ms`, `4s` or
-              `5m`.
+            - `fault` and `hold`, which is how long it lasts, are required. Write `500ms`, `4s` or `5m`, and `0s` for an instantaneous fault.
+            - `at` is the time since the start of the run, by default `0s`.
             - `optional: true` lets another fault of the same family stand in for this one. In a `faults.jsonl`, the lines that a run has recorded are all optional, unlike a line without `time` that you add.
             - `on` and `until` are optional [triggers](#triggers).
-            - `seed` determines random choices, such as the affected node.
+            - `id` is its unique number in reports, by default its position. `seed` determines random choices, such as the affected node, and defaults to the id.
             - `parameters` are optional. Each family below lists its own. Every fault also takes KEEP_QUORUM.
             - A fault that takes `nodes` also takes `leader`, the node that led when `nodes` were chosen. If another node leads when the fault is injected,
               the two swap names for the rest of the plan. [`play`](../how-to/play.md) writes such plans.
@@ -79,12 +77,10 @@ final class FaultPage {
 
             - `packet:duplicate`, `reorder` and `corrupt` need `--env docker`, and a kernel with netem or a packet queue.
             - `packet:loss` with `--env local` needs Linux 5.12 or later, root and `nft` (`apt-get install nftables`).
-            - `freeze` and `memory` need `--env docker`.
+            - `freeze` and `memory` need `--env docker`, and `clock` needs Linux.
             - `cpu-throttle` sets a CPU quota in containers and on SSH hosts. With `--env local` it stops and resumes the process many times a second.
             - `disk`, `corrupt-file` and `power` need FUSE: `/dev/fuse`, and root or `fusermount3` (`apt-get install fuse3`). Each node then gets its own file system, which is mounted in the temporary directory, where Ubuntu's AppArmor profile of `fusermount3` allows it. Containers need `/dev/fuse` only on the engine's machine.
-              `power` discards writes from the last five seconds that were not fsynced. It also [undoes the latest renames and removals](../how-to/sweep-crash-points.md#power-failures), but never tears a page.
-              With `disk:full`, every write fails, even to preallocated space.
-            - `clock` needs Linux.
+              See [what a power failure loses](../how-to/sweep-crash-points.md#power-failures). With `disk:full`, every write fails, even to preallocated space.
             - `maintenance:compact`, `maintenance:defragment` and `upgrade` exist for etcd only. `upgrade` uses the newest installed release of the next
               minor version, or `--set upgrade-to=VERSION|PATH|IMAGE`.
 
@@ -95,7 +91,7 @@ final class FaultPage {
             ## Families
 
             Many variants take the parameters `target`, which is one of the [targets](#targets) (default: `one`), and `nodes`, which names the nodes instead, as in `n2,n3`.
-            The variant `@TARGET` stands for any target, and has that target's minimum intensity. Other variants show theirs in parentheses.
+            The variant `@TARGET` stands for any target, and has that target's minimum intensity. Other variants show theirs in parentheses, or run only if you name them. A family without a list has only `@TARGET`.
             """;
 
     private FaultPage() {}
@@ -108,7 +104,7 @@ final class FaultPage {
         page.append(PLANS.replace("EVENTS", events())
                 .replace("KEEP_QUORUM", code(keepQuorum.name()) + ": `true` to " + keepQuorum.description()));
         Plugins.installed().faults().families().forEach(family -> family(page, family));
-        return page.toString();
+        return page.toString().replace("\n\n\n", "\n\n");
     }
 
     private static String events() {
@@ -165,9 +161,8 @@ final class FaultPage {
                 .append(family.summary())
                 .append("\n\n");
         List<FaultVariant> byTarget = byTarget(family);
-        if (byTarget.size() == Target.values().length && byTarget.equals(family.variants())) {
-            page.append("Its only variant is `@TARGET`.\n");
-        } else if (!byTarget.isEmpty()) {
+        boolean onlyByTarget = byTarget.size() == Target.values().length && byTarget.equals(family.variants());
+        if (!onlyByTarget && !byTarget.isEmpty()) {
             FaultVariant any = byTarget.get(0);
             boolean sameIntensity =
                     byTarget.stream().map(FaultVariant::intensity).distinct().count() == 1;
@@ -179,8 +174,8 @@ final class FaultPage {
         }
         for (FaultVariant variant : family.variants()) {
             if (variant.target().isEmpty()) {
-                page.append("- %s (%s): %s\n"
-                        .formatted(code(suffix(variant)), minimumIntensity(variant), variant.summary()));
+                page.append(
+                        "- %s%s: %s\n".formatted(code(suffix(variant)), minimumIntensity(variant), variant.summary()));
             }
         }
         evidence(page, family);
@@ -193,11 +188,19 @@ final class FaultPage {
         if (!needs.isEmpty()) {
             page.append("\nRequires ").append(needs).append(".\n");
         }
-        family.variants().stream()
-                .flatMap(variant -> variant.onlyOnDemand().stream())
-                .distinct()
-                .forEach(reason ->
-                        page.append("\nExcluded from `all`: ").append(reason).append(".\n"));
+        exclusions(page, family);
+    }
+
+    /** Says why variants run only if they are named, and names them unless that holds for the whole family. */
+    private static void exclusions(StringBuilder page, FaultFamily family) {
+        Map<String, List<FaultVariant>> byReason = new LinkedHashMap<>();
+        for (FaultVariant variant : family.variants()) {
+            variant.onlyOnDemand()
+                    .ifPresent(reason -> byReason.computeIfAbsent(reason, all -> new ArrayList<>())
+                            .add(variant));
+        }
+        byReason.forEach((reason, variants) -> page.append("\nExcluded from `all`%s: %s.\n"
+                .formatted(variants.equals(family.variants()) ? "" : " (" + names(family, variants) + ")", reason)));
     }
 
     private static List<FaultVariant> byTarget(FaultFamily family) {
@@ -233,8 +236,8 @@ final class FaultPage {
 
     private static String minimumIntensity(FaultVariant variant) {
         return variant.onlyOnDemand().isPresent()
-                ? "only if named"
-                : variant.intensity().id();
+                ? ""
+                : " (" + variant.intensity().id() + ")";
     }
 
     /** Lists the parameters. Variants with an identical parameter share an item. */

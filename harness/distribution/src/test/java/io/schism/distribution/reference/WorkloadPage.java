@@ -34,11 +34,9 @@ final class WorkloadPage {
                 .forEach((systems, links) -> page.append("- **%s**: %s\n".formatted(systems, links)));
         page.append("""
 
-            At the end of a run, all faults are healed and every workload performs final reads, for at most 30 seconds.
-            `register`, `versioned-register`, `append` and `wr` read every key from every node that has clients; a
-            failed read is attempted up to five times. If that would take more than %s operations, each key is read from fewer nodes. Final reads detect
-            writes that were lost late in the run, or on keys that are no longer used. `final-reads` in the verdict counts the reads
-            and names the keys that were not read.
+            At the end of a run, all faults are healed, and *final reads* detect writes that were lost late or on keys that are no longer used. They take at most 30 seconds.
+            `register`, `versioned-register`, `append` and `wr` read every key from every node that has clients, or from fewer nodes if that would take more than %s operations.
+            `final-reads` in the verdict counts the reads and names the keys that were not read.
             """.formatted(String.format(Locale.ROOT, "%,d", FinalReads.MAX_READS)));
         Map<Description, String> headings = new HashMap<>();
         builtIn(false).forEach(workload -> page.append(section(workload.name(), workload, headings)));

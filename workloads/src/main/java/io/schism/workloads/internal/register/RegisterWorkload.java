@@ -43,7 +43,7 @@ public final class RegisterWorkload implements SessionWorkload {
                 "read, write and compare-and-set many registers",
                 "each register is linearizable",
                 "Each key is read and written through every node. When a node recovers from an outage, clients reread the"
-                        + " keys that it served before. The final phase reads every key from every node",
+                        + " keys that it served before",
                 "stale reads, lost writes, split brain, a compare-and-set with several winners, and failed writes that take effect",
                 "anomalies that involve several keys; use a transactional workload for those",
                 "deletes, multi-key reads, historical reads, leases, watches");

@@ -68,9 +68,8 @@ public final class MixWorkload implements SessionWorkload {
                                 + " objects in guarded transactions, compact, and list objects in pages at one revision"
                                 + " or, with etcd 3.7 and later, as a stream. Some objects share leases that are never"
                                 + " kept alive. Each node has the watch that feeds a watch cache: it requires a leader"
-                                + " and requests progress. etcd before 3.4.25 and 3.5.8 reports progress too early"
-                                + " (etcd-io/etcd#15220), so it gets no such requests unless you pass"
-                                + " `--set known-bugs=15220`",
+                                + " and requests progress. It leaves those requests out on versions with"
+                                + " [a known bug](../how-to/find-bugs-with-store.md#include-known-bugs)",
                         "stale lists, missed or duplicate events, premature progress notifications, lost updates, and objects created twice",
                         "objects that outlive their lease by a few seconds",
                         "lease keep-alives, single-object reads"));
@@ -84,12 +83,10 @@ public final class MixWorkload implements SessionWorkload {
                 new Description(
                         "attach keys to leases, keep the leases alive for a while, then revoke them or let them expire",
                         "a key exists exactly as long as its lease",
-                        "This is a narrower mix of `store`, with the same checker. Up to 300 leases with a TTL of 2 to"
-                                + " 10 s are kept alive through every node for up to a minute. A revoked lease gets one"
-                                + " more keep-alive through each node, which must fail. A key may outlive its lease by"
-                                + " one TTL plus 4 s, and longer after a fault or an election; the run ends by waiting"
-                                + " for such keys. It may disappear early if a clock fault overlaps its TTL. Keep-alives"
-                                + " acknowledged by a stale leader are ignored",
+                        "This is a narrower mix of `store`, with the same checker. Leases with a TTL of 2 to"
+                                + " 10 s are kept alive through every node. A revoked lease gets one more keep-alive"
+                                + " through each node, which must fail. The run ends by waiting for keys to expire."
+                                + " [Tolerances](../tolerances.md) says when a key may disappear early or late",
                         "leases that expire early, keep-alives that succeed after an acknowledged revocation, keys that never expire, and stale reads of keys",
                         "whether the leases with a longer TTL than 2 s expire after the run",
                         "transactions, historical reads"));
@@ -176,12 +173,11 @@ public final class MixWorkload implements SessionWorkload {
     @Override
     public FinalPhase finalPhase(WorkloadOptions options) {
         Task list = Task.of(KubernetesRequests.LIST.f(), KubernetesRequests.LIST.json());
-        FinalPhase first =
-                switch (mix) {
-                    case KUBERNETES -> FinalPhase.of(FinalReads.onEveryNode(List.of(list), options.nodes()));
-                    case LEASE, SERVICE_DISCOVERY -> AbandonedLeases.under(mix.prefix);
-                    case EVERYTHING, WATCH -> FinalPhase.of(Generators.nothing());
-                };
+        FinalPhase first = switch (mix) {
+            case KUBERNETES -> FinalPhase.of(FinalReads.onEveryNode(List.of(list), options.nodes()));
+            case LEASE, SERVICE_DISCOVERY -> AbandonedLeases.under(mix.prefix);
+            case EVERYTHING, WATCH -> FinalPhase.of(Generators.nothing());
+        };
         return new FinalPhase() {
             private DeliveredEvents delivered = DeliveredEvents.NONE;
 

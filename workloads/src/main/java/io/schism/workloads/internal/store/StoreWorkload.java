@@ -35,18 +35,11 @@ public final class StoreWorkload implements SessionWorkload, RequestSource.Facto
         return new Description(
                 "send every kind of request, as fast as possible",
                 "every response matches the state of the store at the response's revision",
-                "Clients send puts, deletes, key and range reads (also at past revisions) and nested transactions, and use"
-                        + " leases, locks and elections if the system supports them. With etcd they also use range comparisons,"
-                        + " single-key watches, compactions, watches from future revisions and progress requests, except where these"
-                        + " trigger a [known bug](../how-to/find-bugs-with-store.md#include-known-bugs) in the version under test. They also keep keys untouched"
-                        + " across faults, consume watches slowly, write values of up to 1 MB, and pause to compact at the latest revision."
-                        + " Every 3 s, the seed leaves out some kinds of writes. A few hot keys receive most requests, and a"
-                        + " key written on one node is read on the others. With `--env local`, each node in turn receives peer"
-                        + " traffic 30 to 250 ms late, to expose stale reads. A client that has waited for 1 s continues on a spare"
-                        + " process, so late responses are checked too; three processes in four are spares. Watches on every node"
-                        + " record all events. The checker replays them and compares every response with the state at its revision."
-                        + " At the end, while nobody else writes, watch progress must reach the newest revision after bursts of writes, and a"
-                        + " watch starts thousands of revisions behind, beside a current one."
+                "Clients send puts, deletes, key and range reads and nested transactions, and use leases, locks and"
+                        + " elections; on etcd, they cover [most of its API](etcd-api.md). Watches on every node record all"
+                        + " events, and the checker replays them. A client that has waited for long continues on a spare"
+                        + " process, so late responses are checked too. [The guide](../how-to/find-bugs-with-store.md)"
+                        + " explains how the load exposes bugs."
                         + " Only single-key requests are required: the workload leaves out what a system lacks, and the verdict"
                         + " lists it as not tested. Without watches, responses are compared with each other, and the verdict is"
                         + " *invalid* or *unknown*",

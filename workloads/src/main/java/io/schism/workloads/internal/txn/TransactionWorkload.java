@@ -27,7 +27,6 @@ import java.util.random.RandomGenerator;
 public final class TransactionWorkload implements SessionWorkload {
 
     private static final FinalReads FINAL_READS = new FinalReads(MicroOperation::keys, MicroOperation::isReadOnly);
-    private static final String FINAL_PHASE_DETAILS = "The final phase reads every key from every node";
     private static final String UNSENT = "deletes, historical reads, leases, watches";
 
     private final boolean appends;
@@ -57,8 +56,7 @@ public final class TransactionWorkload implements SessionWorkload {
                 ? new Description(
                         "append to and read several lists in one transaction",
                         "strict serializability",
-                        "A read returns all earlier appends, from which the checker infers the order of writes. "
-                                + FINAL_PHASE_DETAILS,
+                        "A read returns all earlier appends, from which the checker infers the order of writes",
                         "nearly every isolation anomaly: lost appends and updates, dirty and aborted reads, write"
                                 + " skew, stale reads and cycles of any kind, each reported with the transactions involved",
                         "phantoms, because there are no predicate reads",
@@ -66,7 +64,7 @@ public final class TransactionWorkload implements SessionWorkload {
                 : new Description(
                         "write and read several registers in one transaction",
                         "strict serializability",
-                        "Writes are blind: plain puts without a read. " + FINAL_PHASE_DETAILS,
+                        "Writes are blind: plain puts without a read",
                         "lost writes, dirty, aborted and stale reads, and cycles among transactions",
                         "anomalies that depend on the order of two writes with no read between them; `append` finds more",
                         UNSENT);

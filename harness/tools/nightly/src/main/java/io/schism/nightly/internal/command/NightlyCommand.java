@@ -183,7 +183,7 @@ public final class NightlyCommand extends Subcommand {
         TestOptions.add(
                 command,
                 TestKey.IMAGE,
-                "Container image for the nodes. With --on kubernetes, the image with Schism, as schism doctor --images harness builds it.");
+                "Container image for the nodes. With --on kubernetes, the image with Schism, from doctor --images harness.");
         TestOptions.add(command, TestKey.SET, "System setting, as for schism test; repeatable.");
         TestOptions.addCluster(command, MatrixOptions.TEST_KEYS::contains);
     }

@@ -1,0 +1,73 @@
+package io.schism.distribution.commands;
+
+import io.schism.cli.Main;
+import io.schism.cli.TestHelp;
+import io.schism.distribution.reference.ReferencePage;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine;
+import picocli.CommandLine.Help.Ansi;
+
+/** Generates {@code commands.md} from the help. An option that several commands share is described only once. */
+final class CommandsPage {
+    /** Matches an option with its description, whose further lines are indented more deeply than any option. */
+    private static final Pattern OPTION = Pattern.compile("(?m)^ {2,6}(?:-\\w, )?(--[\\w\\[\\]-]+).*\n(?: {8,}.*\n)*");
+
+    private static final String INTRODUCTION = """
+            # Commands
+
+            The help of each command, and `--help-all` for `test`. Options that several commands share are described once. Every command also takes `--help` and `--version`. One that gives a verdict has the exit codes of `schism`, unless it lists its own.
+            """;
+
+    private final StringBuilder page = new StringBuilder(ReferencePage.HEADER + INTRODUCTION);
+
+    /** The first command with each option, by the option's help without white space, which depends on the layout. */
+    private final Map<String, String> describedAt = new HashMap<>();
+
+    private CommandsPage() {}
+
+    static String text() {
+        CommandLine schism = Main.commandLine();
+        TestHelp.showAll(schism.getSubcommands().get("test"));
+        CommandsPage commands = new CommandsPage();
+        commands.describe(schism);
+        return commands.page.toString();
+    }
+
+    private void describe(CommandLine command) {
+        String name = command.getCommandSpec().qualifiedName(" ");
+        Map<String, List<String>> shared = new LinkedHashMap<>();
+        String help = OPTION.matcher(help(command)).replaceAll(option -> {
+            String first = describedAt.putIfAbsent(option.group().replaceAll("\\s", ""), name);
+            if (first == null) {
+                return Matcher.quoteReplacement(option.group());
+            }
+            shared.computeIfAbsent(first, unused -> new ArrayList<>()).add("`" + option.group(1) + "`");
+            return "";
+        });
+        page.append("\n## %s\n\n```\n%s\n```\n".formatted(name, help.stripTrailing()));
+        shared.forEach((first, options) -> page.append("\nAs for [`%s`](#%s): %s.\n"
+                .formatted(first.replace("schism ", ""), first.replace(' ', '-'), String.join(", ", options))));
+        command.getSubcommands().values().stream()
+                .filter(subcommand ->
+                        !subcommand.getCommandSpec().usageMessage().hidden())
+                .forEach(this::describe);
+    }
+
+    /** Returns the help of a command, without what the introduction says about all of them. */
+    private static String help(CommandLine command) {
+        command.getCommandSpec().usageMessage().abbreviateSynopsis(true);
+        String help = command.getUsageMessage(Ansi.OFF)
+                .replace(System.lineSeparator(), "\n")
+                .replaceAll("(?m)^ +(-h, --help|-V, --version) .*\n", "");
+        String[] exitCodes = command.getCommandSpec().root().usageMessage().footer();
+        return command.getParent() == null
+                ? help
+                : help.replace(String.join("\n", exitCodes).formatted().strip(), "");
+    }
+}
