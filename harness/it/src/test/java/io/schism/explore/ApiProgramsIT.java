@@ -9,10 +9,12 @@ import io.schism.explore.internal.search.ProgramTotals;
 import io.schism.explore.internal.search.RandomSearch;
 import io.schism.explore.internal.search.SearchGuide.Proposal;
 import io.schism.lockstep.LockStep;
+import io.schism.lockstep.spi.api.ApiServers;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Stepper;
 import io.schism.lockstep.spi.schedule.ClusterShape;
+import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.spi.schedule.StepKind;
 import java.io.IOException;
 import java.util.List;
@@ -60,7 +62,7 @@ class ApiProgramsIT {
     void drawsDocumentedSettingsThatTheUserHasLeftOpen() throws IOException {
         Map<String, String> own = Map.of("etcd.max-txn-ops", "64", "flag", "--max-wals=9", "corrupt-check", "9s");
         try (EpisodePool pool = open(own)) {
-            assertThat(pool.servers(Map.of()).documentedSettings())
+            assertThat(((ApiServers) pool.servers(Map.of())).documentedSettings())
                     .containsKeys("etcd.LeaseCheckpoint", "etcd.auto-compaction-mode")
                     .doesNotContainKeys("etcd.max-txn-ops", "etcd.max-wals", "etcd.corrupt-check-time")
                     .doesNotContainKeys("etcd.unsafe-no-fsync", "etcd.force-new-cluster", "etcd.enable-pprof");
@@ -103,6 +105,8 @@ class ApiProgramsIT {
             assertThat(program.failures()).isEmpty();
             assertThat(program.stuck()).isEmpty();
             assertThat(program.steps()).anyMatch(step -> step.kind() == StepKind.CALL);
+            assertThat(program.steps())
+                    .allMatch(step -> ScheduleStep.parse(step.toString()).equals(step));
             assertThat(totals.describe()).startsWith("1 program used ");
             assertThat(reference
                             .runFresh(program.shape(), Stepper.Script.of(program.steps()))

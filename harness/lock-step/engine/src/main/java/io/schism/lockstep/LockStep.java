@@ -131,23 +131,6 @@ public interface LockStep {
             return Optional.empty();
         }
 
-        /** Returns the methods that {@link Driver#api} can call. Empty, the default, if the servers do not say. */
-        default Optional<ApiSchema> api() {
-            return Optional.empty();
-        }
-
-        /**
-         * Checks the request of a {@code call} step, which is a JSON object, against {@link #api}.
-         *
-         * @throws UsageException if it cannot be sent; the message is one line
-         */
-        default void checkCall(String method, String request) {}
-
-        /** Returns these servers with a client that knows only the API of another build, and ignores newer fields. */
-        default Servers withApiOf(Servers reference) {
-            return this;
-        }
-
         /** Returns the operations of {@link Request.Maintain}, in lowercase letters and dashes. None by default. */
         default List<String> maintenance() {
             return List.of();
@@ -187,31 +170,9 @@ public interface LockStep {
             return Map.of();
         }
 
-        /**
-         * Returns values to try for the settings that the build itself documents, by the names of {@code --set}. It
-         * leaves out the settings that these servers already have. Only API programs draw them, so a value may restrict
-         * clients, and the servers may reject it. None may lead to a file or a host. None by default.
-         */
-        default Map<String, List<String>> documentedSettings() {
-            return Map.of();
-        }
-
-        /** Returns how an API program enables authentication; empty, the default, if it cannot. */
-        default Optional<Authentication> authentication() {
-            return Optional.empty();
-        }
-
         /** Returns the driver of a new cluster. */
         Driver drive(List<Node> voters, Host host) throws IOException;
     }
-
-    /**
-     * The documented way to enable authentication.
-     *
-     * @param user an ordinary user with a role
-     * @param calls the arguments of the steps that create both users and enable authentication
-     */
-    record Authentication(String administrator, String user, List<String> calls) {}
 
     /** A property that not every system has. */
     enum Guarantee {
@@ -338,11 +299,6 @@ public interface LockStep {
 
         /** Returns the client of the {@code store} workload, which is present if {@link Servers#storeSupport} is. */
         default Optional<SteppedStore> store() {
-            return Optional.empty();
-        }
-
-        /** Returns the client for {@code call} steps, which is present if {@link Servers#api} is. */
-        default Optional<SteppedApi> api() {
             return Optional.empty();
         }
 

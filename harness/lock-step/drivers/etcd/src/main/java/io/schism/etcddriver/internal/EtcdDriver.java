@@ -11,8 +11,8 @@ import io.schism.lockstep.LockStep;
 import io.schism.lockstep.LockStep.Message;
 import io.schism.lockstep.LockStep.Request;
 import io.schism.lockstep.LockStep.Response;
-import io.schism.lockstep.SteppedApi;
 import io.schism.lockstep.SteppedStore;
+import io.schism.lockstep.spi.api.SteppedApi;
 import io.schism.nemesis.control.Link;
 import io.schism.nemesis.control.Node;
 import io.schism.wire.spi.etcd.EtcdDecoder;
@@ -48,7 +48,7 @@ import shaded.schism.io.netty.handler.codec.http.HttpResponseStatus;
  * <p>As between real members, messages use a stream if there is one, and a request of their own otherwise. Not
  * thread-safe.
  */
-public final class EtcdDriver implements LockStep.Driver {
+public final class EtcdDriver implements LockStep.Driver, SteppedApi {
 
     private static final byte[] NO_BODY = new byte[0];
 
@@ -380,8 +380,8 @@ public final class EtcdDriver implements LockStep.Driver {
     }
 
     @Override
-    public Optional<SteppedApi> api() {
-        return Optional.of(api);
+    public Call open(Node node, String method, String user, Listener listener) throws IOException {
+        return api.open(node, method, user, listener);
     }
 
     @Override

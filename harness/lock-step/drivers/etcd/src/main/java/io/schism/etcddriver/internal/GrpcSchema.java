@@ -1,7 +1,7 @@
 package io.schism.etcddriver.internal;
 
 import io.schism.base.spi.process.SearchPath;
-import io.schism.lockstep.ApiSchema;
+import io.schism.lockstep.spi.api.ApiSchema;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import shaded.schism.com.google.protobuf.Descriptors.Descriptor;
@@ -60,8 +59,8 @@ final class GrpcSchema {
         });
     }
 
-    Optional<ApiSchema> description() {
-        return methods.isEmpty() ? Optional.empty() : Optional.of(description);
+    ApiSchema description() {
+        return description;
     }
 
     /** Returns a method of the {@link #description}. */
@@ -87,15 +86,14 @@ final class GrpcSchema {
     }
 
     private static ApiSchema.Field describe(FieldDescriptor field, Map<String, List<ApiSchema.Field>> messages) {
-        ApiSchema.Type type =
-                switch (field.getJavaType()) {
-                    case BOOLEAN -> ApiSchema.Type.BOOLEAN;
-                    case INT, LONG, FLOAT, DOUBLE -> ApiSchema.Type.NUMBER;
-                    case STRING -> ApiSchema.Type.TEXT;
-                    case BYTE_STRING -> ApiSchema.Type.BYTES;
-                    case ENUM -> ApiSchema.Type.ENUM;
-                    case MESSAGE -> ApiSchema.Type.MESSAGE;
-                };
+        ApiSchema.Type type = switch (field.getJavaType()) {
+            case BOOLEAN -> ApiSchema.Type.BOOLEAN;
+            case INT, LONG, FLOAT, DOUBLE -> ApiSchema.Type.NUMBER;
+            case STRING -> ApiSchema.Type.TEXT;
+            case BYTE_STRING -> ApiSchema.Type.BYTES;
+            case ENUM -> ApiSchema.Type.ENUM;
+            case MESSAGE -> ApiSchema.Type.MESSAGE;
+        };
         return new ApiSchema.Field(
                 field.getName(),
                 type,

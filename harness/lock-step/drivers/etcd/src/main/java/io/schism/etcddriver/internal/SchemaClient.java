@@ -2,7 +2,7 @@ package io.schism.etcddriver.internal;
 
 import io.schism.etcddriver.internal.SteppedEtcdStore.Receiver;
 import io.schism.etcddriver.internal.SteppedEtcdStore.Sender;
-import io.schism.lockstep.SteppedApi;
+import io.schism.lockstep.spi.api.SteppedApi;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 import java.util.function.Supplier;

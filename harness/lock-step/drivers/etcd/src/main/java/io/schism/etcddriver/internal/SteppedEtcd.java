@@ -12,9 +12,10 @@ import io.schism.etcd.spi.server.EtcdBuilds;
 import io.schism.etcd.spi.settings.EtcdFlags;
 import io.schism.etcd.spi.settings.EtcdIssue;
 import io.schism.etcd.spi.settings.EtcdSettings;
-import io.schism.lockstep.ApiSchema;
 import io.schism.lockstep.LockStep;
 import io.schism.lockstep.SteppedStore;
+import io.schism.lockstep.spi.api.ApiSchema;
+import io.schism.lockstep.spi.api.ApiServers;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.wire.spi.etcd.EtcdDecoder;
@@ -36,7 +37,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** An etcd build and its settings, for lock-step. Thread-safe. */
-final class SteppedEtcd implements LockStep.Servers {
+final class SteppedEtcd implements ApiServers {
     /** The settings that change only how a member runs. The others select clients, encryption or faults. */
     private static final Set<String> SUPPORTED = Stream.of(
                     EtcdSettings.READ,
@@ -71,10 +72,11 @@ final class SteppedEtcd implements LockStep.Servers {
             Map.of(EtcdSettings.VERIFY.name(), "on"),
             Map.of(EtcdSettings.CORRUPT_CHECK.name(), "3s"));
 
-    private static final int MAX_TICKS_WITH_TOKENS = 32;
+    /** With more, only one bit of each of the 16 letters of a token is free, and equal tokens make etcd panic. */
+    private static final int MAX_TICKS_WITH_TOKENS = 16;
 
-    private static final LockStep.Authentication AUTHENTICATION =
-            new LockStep.Authentication("root", "u1", """
+    private static final Authentication AUTHENTICATION =
+            new Authentication("root", "u1", """
             Auth/UserAdd {"name":"root","password":"one"}
             Auth/RoleAdd {"name":"root"}
             Auth/UserGrantRole {"user":"root","role":"root"}
@@ -192,7 +194,7 @@ final class SteppedEtcd implements LockStep.Servers {
     }
 
     @Override
-    public Optional<ApiSchema> api() {
+    public ApiSchema api() {
         return schema().description();
     }
 
@@ -210,7 +212,7 @@ final class SteppedEtcd implements LockStep.Servers {
     }
 
     @Override
-    public LockStep.Servers withApiOf(LockStep.Servers reference) {
+    public ApiServers withApiOf(ApiServers reference) {
         return reference instanceof SteppedEtcd other
                 ? new SteppedEtcd(builds, build, settings, other.apiSource)
                 : this;
@@ -252,7 +254,7 @@ final class SteppedEtcd implements LockStep.Servers {
     }
 
     @Override
-    public Optional<LockStep.Authentication> authentication() {
+    public Optional<Authentication> authentication() {
         return settings.get(EtcdSettings.AUTH) ? Optional.empty() : Optional.of(AUTHENTICATION);
     }
 

@@ -2,9 +2,9 @@ package io.schism.etcddriver.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.lockstep.ApiSchema;
-import io.schism.lockstep.ApiSchema.Field;
-import io.schism.lockstep.ApiSchema.Type;
+import io.schism.lockstep.spi.api.ApiSchema;
+import io.schism.lockstep.spi.api.ApiSchema.Field;
+import io.schism.lockstep.spi.api.ApiSchema.Type;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,7 +15,7 @@ class GrpcSchemaTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void findsOnlyTheServersOwnMethodsInAProgram(boolean gzipped) throws IOException {
-        ApiSchema api = SmallApi.read(gzipped).description().orElseThrow();
+        ApiSchema api = SmallApi.read(gzipped).description();
 
         String note = "etcdserverpb.Note";
         assertThat(api.methods()).containsExactly(new ApiSchema.Method("Notes/Follow", note, note, false, true));
@@ -28,7 +28,9 @@ class GrpcSchemaTest {
 
     @Test
     void describesNothingForAProgramWithoutDescriptors() {
-        assertThat(new GrpcSchema(EmbeddedDescriptors.in(new byte[100])).description())
+        assertThat(new GrpcSchema(EmbeddedDescriptors.in(new byte[100]))
+                        .description()
+                        .methods())
                 .isEmpty();
     }
 }

@@ -1,8 +1,8 @@
 package io.schism.lockstep.spi.engine;
 
 import io.schism.base.spi.json.Json;
-import io.schism.lockstep.ApiSchema;
-import io.schism.lockstep.SteppedApi;
+import io.schism.lockstep.spi.api.ApiSchema;
+import io.schism.lockstep.spi.api.SteppedApi;
 import io.schism.lockstep.spi.schedule.ApiCall;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;

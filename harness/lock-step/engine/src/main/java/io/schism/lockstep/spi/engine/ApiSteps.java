@@ -1,7 +1,9 @@
 package io.schism.lockstep.spi.engine;
 
-import io.schism.lockstep.ApiSchema;
 import io.schism.lockstep.LockStep.Request;
+import io.schism.lockstep.spi.api.ApiSchema;
+import io.schism.lockstep.spi.api.ApiServers;
+import io.schism.lockstep.spi.api.SteppedApi;
 import io.schism.lockstep.spi.schedule.ApiCall;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import io.schism.lockstep.spi.schedule.StepKind;
@@ -36,9 +38,8 @@ final class ApiSteps {
         } else {
             ApiCall call = ApiCall.of(step);
             ApiSchema.Method method =
-                    cluster.servers.api().orElseThrow().method(call.method()).orElseThrow();
-            cluster.prompt(
-                    node, () -> cluster.calls.send(cluster.driver.api().orElseThrow(), node.name(), method, call));
+                    ((ApiServers) cluster.servers).api().method(call.method()).orElseThrow();
+            cluster.prompt(node, () -> cluster.calls.send((SteppedApi) cluster.driver, node.name(), method, call));
         }
         stepper.drain();
         return true;

@@ -11,6 +11,7 @@ import io.schism.core.spi.jvm.Heap;
 import io.schism.lockstep.EmbeddedServers;
 import io.schism.lockstep.LockStep;
 import io.schism.lockstep.NodeIsolation;
+import io.schism.lockstep.spi.api.ApiServers;
 import io.schism.lockstep.spi.change.CodeChange;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ExtraSteps;
@@ -58,7 +59,7 @@ public final class EpisodePool implements AutoCloseable {
 
     private Optional<String> disksUnsupportedReason = Optional.empty();
     private volatile ClassLoading loading = ClassLoading.WARM;
-    private volatile Optional<LockStep.Servers> apiSource = Optional.empty();
+    private volatile Optional<ApiServers> apiSource = Optional.empty();
     private volatile boolean keepsSettings;
     private volatile boolean closed;
     private volatile Consumer<Episode> stuckListener = episode -> {};
@@ -116,8 +117,8 @@ public final class EpisodePool implements AutoCloseable {
         keepsSettings = true;
     }
 
-    /** Makes later episodes call this build {@linkplain LockStep.Servers#withApiOf with the API of another}. */
-    public void useApiOf(LockStep.Servers reference) {
+    /** Makes later episodes call this build {@linkplain ApiServers#withApiOf with the API of another}. */
+    public void useApiOf(ApiServers reference) {
         apiSource = Optional.of(reference);
         servers.clear();
     }
@@ -147,7 +148,9 @@ public final class EpisodePool implements AutoCloseable {
             if (unsupported.isPresent() && !(selected instanceof EmbeddedServers)) {
                 throw new UsageException(unsupported.get() + "; choose a Java system, or run this one in real time");
             }
-            return apiSource.map(selected::withApiOf).orElse(selected);
+            return selected instanceof ApiServers own
+                    ? apiSource.map(own::withApiOf).orElse(own)
+                    : selected;
         });
     }
 

@@ -15,6 +15,7 @@ import io.schism.checkers.store.WatchOptions;
 import io.schism.lockstep.EmbeddedServers;
 import io.schism.lockstep.LockStep;
 import io.schism.lockstep.SteppedStore.Support;
+import io.schism.lockstep.spi.api.ApiServers;
 import io.schism.lockstep.spi.schedule.ApiCall;
 import io.schism.lockstep.spi.schedule.EpisodeKind;
 import io.schism.lockstep.spi.schedule.EpisodeWorkload;
@@ -148,11 +149,13 @@ public final class StoreLimits {
     private static Optional<String> problemOfCall(LockStep.Servers servers, EpisodeKind kind, ApiCall call) {
         if (kind.store()) {
             return Optional.of("the append workload; remove workload=store from the cluster line");
-        } else if (servers.api().flatMap(api -> api.method(call.method())).isEmpty()) {
+        }
+        if (!(servers instanceof ApiServers described)
+                || described.api().method(call.method()).isEmpty()) {
             return Optional.of("the method " + call.method() + ", which this build does not describe; remove it");
         }
         try {
-            servers.checkCall(call.method(), call.request().toString());
+            described.checkCall(call.method(), call.request().toString());
             return Optional.empty();
         } catch (UsageException e) {
             return Optional.of("another request: " + e.getMessage());

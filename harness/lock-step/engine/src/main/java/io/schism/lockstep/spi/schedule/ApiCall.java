@@ -12,7 +12,7 @@ import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
 /**
  * What a {@code call} step sends, such as <code>KV/Put as=u1 {"key":"a"}</code>. See {@link
- * io.schism.lockstep.SteppedApi} for the form of messages.
+ * io.schism.lockstep.spi.api.SteppedApi} for the form of messages.
  *
  * @param user empty for the administrator
  */

@@ -46,8 +46,8 @@ public enum StepKind {
     CALL(1, ApiCall.FORM, "KV/Put {\"key\":\"a\"}"),
     /** Cancels the open calls of a method at A, and delivers all messages. */
     HANG_UP(1, ApiCall.METHOD, "Watch/Watch"),
-    /** Advances all clocks by 1 to 1,000 seconds at once, and delivers all messages. */
-    JUMP(0, "[1-9]\\d{0,2}|1000", "300"),
+    /** Advances all clocks by 1 to 9,999 seconds at once, and delivers all messages. */
+    JUMP(0, "[1-9]\\d{0,3}", "300"),
     /** Gives every node two ticks, and delivers all messages. It ends no fault, and checks nothing. */
     QUIESCE(0),
     /** Kills and restarts A. */

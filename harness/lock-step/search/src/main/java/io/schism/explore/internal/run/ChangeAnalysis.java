@@ -12,6 +12,7 @@ import io.schism.explore.internal.search.ChangeGuide;
 import io.schism.explore.internal.search.RandomSearch;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.SearchGuide;
+import io.schism.lockstep.spi.api.ApiServers;
 import io.schism.lockstep.spi.change.CodeChange;
 import io.schism.lockstep.spi.engine.Cutoff;
 import io.schism.lockstep.spi.engine.Episode;
@@ -74,7 +75,9 @@ final class ChangeAnalysis {
         this.progress = progress;
         expectsSame = options.expectsSame();
         Map<String, String> usual = pool.settingSpace().usual();
-        pool.useApiOf(reference.pool().servers(usual));
+        if (reference.pool().servers(usual) instanceof ApiServers described) {
+            pool.useApiOf(described);
+        }
         code = CodeChange.between(reference.pool().servers(usual), pool.servers(usual), options.diff());
         guide = new ChangeGuide(code.size());
         running = new Cutoff(() -> !progress.stopped());

@@ -22,7 +22,7 @@ import io.schism.explore.internal.search.ScenarioGuide;
 import io.schism.explore.internal.search.SearchFocus;
 import io.schism.explore.internal.search.SearchTotals;
 import io.schism.linux.spi.disk.NodeDisks;
-import io.schism.lockstep.LockStep;
+import io.schism.lockstep.spi.api.ApiServers;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Tolerance;
@@ -274,16 +274,14 @@ public final class Exploration {
         EpisodePool reference = compared.filter(other -> !other.build().unchanged())
                 .map(Reference::pool)
                 .orElse(pool);
-        LockStep.Servers described = reference.servers(pool.settingSpace().usual());
-        if (described.api().isEmpty()) {
-            // A library has no API of its own to miss.
-            if (described.authentication().isPresent()) {
-                scope.skip(
-                        Kind.DATA,
-                        "API programs",
-                        Cause.TARGET,
-                        "the reference has no schema; name a binary, not a script");
-            }
+        if (!(reference.servers(pool.settingSpace().usual()) instanceof ApiServers described)) {
+            return;
+        } else if (described.api().methods().isEmpty()) {
+            scope.skip(
+                    Kind.DATA,
+                    "API programs",
+                    Cause.TARGET,
+                    "the reference has no schema; name a binary, not a script");
             return;
         } else if (options.extraSteps().isPresent() || !options.focus().equals(SearchFocus.NONE)) {
             scope.skip(Kind.DATA, "API programs", Cause.NOT_REACHED, "not played with --workload or --extra-steps");

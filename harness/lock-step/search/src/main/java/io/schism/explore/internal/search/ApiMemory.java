@@ -1,8 +1,8 @@
 package io.schism.explore.internal.search;
 
-import io.schism.lockstep.ApiSchema;
-import io.schism.lockstep.ApiSchema.Field;
-import io.schism.lockstep.ApiSchema.Method;
+import io.schism.lockstep.spi.api.ApiSchema;
+import io.schism.lockstep.spi.api.ApiSchema.Field;
+import io.schism.lockstep.spi.api.ApiSchema.Method;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

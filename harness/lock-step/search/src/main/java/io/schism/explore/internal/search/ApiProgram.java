@@ -1,8 +1,8 @@
 package io.schism.explore.internal.search;
 
-import io.schism.lockstep.ApiSchema.Field;
-import io.schism.lockstep.ApiSchema.Method;
-import io.schism.lockstep.LockStep;
+import io.schism.lockstep.spi.api.ApiSchema.Field;
+import io.schism.lockstep.spi.api.ApiSchema.Method;
+import io.schism.lockstep.spi.api.ApiServers;
 import io.schism.lockstep.spi.engine.ApiCalls.Reply;
 import io.schism.lockstep.spi.engine.SteppedNode;
 import io.schism.lockstep.spi.engine.Stepper;
@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import shaded.schism.com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
@@ -35,12 +36,16 @@ final class ApiProgram extends Policy {
 
     private static final int CALLS = 90;
     private static final int FURTHER_CALLS = 40;
-    private static final List<Integer> JUMP_SECONDS = List.of(3, 10, 70, 400, 400, 4000);
+
+    /** They outlast timers of seconds, minutes and an hour. */
+    static final List<ScheduleStep> JUMPS = Stream.of("3", "10", "70", "400", "400", "4000")
+            .map(ScheduleStep.of(StepKind.JUMP)::with)
+            .toList();
 
     private final ApiMethods methods;
     private final ApiMemory memory;
     private final RandomRequests requests;
-    private final Optional<LockStep.Authentication> authentication;
+    private final Optional<ApiServers.Authentication> authentication;
     private final ProgramTotals totals;
     private final List<List<Method>> focus = new ArrayList<>();
     private final List<ApiCall> drawnCalls = new ArrayList<>();
@@ -61,14 +66,14 @@ final class ApiProgram extends Policy {
     private int seenReplies;
 
     /** Creates a program for the API that {@code described} has, which is the reference if there is one. */
-    ApiProgram(Stepper cluster, RandomGenerator random, LockStep.Servers described, ProgramTotals totals) {
+    ApiProgram(Stepper cluster, RandomGenerator random, ApiServers described, ProgramTotals totals) {
         super(cluster, random, Set.of());
         this.totals = totals;
-        methods = new ApiMethods(described.api().orElseThrow());
+        methods = new ApiMethods(described.api());
         authentication = described.authentication();
         memory = new ApiMemory(
                 methods,
-                authentication.map(LockStep.Authentication::administrator).orElse(""));
+                authentication.map(ApiServers.Authentication::administrator).orElse(""));
         requests = new RandomRequests(
                 methods,
                 memory,
@@ -164,7 +169,7 @@ final class ApiProgram extends Policy {
             take(ScheduleStep.of(StepKind.HANG_UP, node).with(method.name()));
         }
         String user = authentication
-                .map(LockStep.Authentication::user)
+                .map(ApiServers.Authentication::user)
                 .filter(name -> memory.values("user").contains(JsonNodeFactory.instance.textNode(name)))
                 .filter(name -> chance(restricted.contains(ApiMethods.service(method)) ? asUser / 6 : asUser))
                 .orElse("");
@@ -235,7 +240,7 @@ final class ApiProgram extends Policy {
             case 0, 1 -> {
                 // A timer that is set again after it fires needs several jumps.
                 do {
-                    take(ScheduleStep.of(StepKind.JUMP).with(anyOf(JUMP_SECONDS).toString()));
+                    take(anyOf(JUMPS));
                     take(ScheduleStep.of(StepKind.QUIESCE));
                 } while (chance(0.5));
             }

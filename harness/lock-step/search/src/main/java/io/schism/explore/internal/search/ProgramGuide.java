@@ -1,6 +1,6 @@
 package io.schism.explore.internal.search;
 
-import io.schism.lockstep.LockStep;
+import io.schism.lockstep.spi.api.ApiServers;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Stepper;
@@ -30,7 +30,7 @@ public final class ProgramGuide implements SearchGuide {
     private static final int MAX_DRAWS = 3;
 
     private final EpisodePool reference;
-    private final LockStep.Servers described;
+    private final ApiServers described;
     private final OptionalInt chosenVoters;
     private final ProgramTotals totals;
     private final int interval;
@@ -45,7 +45,7 @@ public final class ProgramGuide implements SearchGuide {
     /**
      * Creates a guide. Both pools must be open before its first proposal.
      *
-     * @param reference the pool of a reference that {@linkplain LockStep.Servers#api describes its API}; the tested one
+     * @param reference the pool of a reference that {@linkplain ApiServers describes its API}; the tested one
      *     if there is no other build
      * @param scenarios the number of opening scenarios, between which it plays programs
      */
@@ -57,15 +57,17 @@ public final class ProgramGuide implements SearchGuide {
         interval = tested.equals(reference) ? LONE_INTERVAL : COMPARED_INTERVAL;
         opening = scenarios / (interval - 1);
         Map<String, String> usual = tested.settingSpace().usual();
-        described = reference.servers(usual);
+        described = (ApiServers) reference.servers(usual);
         if (!tested.keepsSettings()) {
             documented.putAll(described.documentedSettings());
             // The tested build leaves out what it no longer has, and what the user has set.
             documented
                     .keySet()
-                    .retainAll(tested.servers(usual).documentedSettings().keySet());
+                    .retainAll(((ApiServers) tested.servers(usual))
+                            .documentedSettings()
+                            .keySet());
         }
-        totals.offer(new ApiMethods(described.api().orElseThrow()).callable().size(), documented.keySet());
+        totals.offer(new ApiMethods(described.api()).callable().size(), documented.keySet());
     }
 
     /** Returns whether an episode is a program. */

@@ -1,9 +1,9 @@
 package io.schism.explore.internal.search;
 
 import io.schism.explore.internal.search.ApiMemory.Fact;
-import io.schism.lockstep.ApiSchema;
-import io.schism.lockstep.ApiSchema.Field;
-import io.schism.lockstep.ApiSchema.Method;
+import io.schism.lockstep.spi.api.ApiSchema;
+import io.schism.lockstep.spi.api.ApiSchema.Field;
+import io.schism.lockstep.spi.api.ApiSchema.Method;
 import io.schism.lockstep.spi.schedule.ClusterShape;
 import io.schism.lockstep.spi.schedule.ScheduleStep;
 import java.util.HashMap;

@@ -2,9 +2,9 @@ package io.schism.explore.internal.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.lockstep.ApiSchema;
-import io.schism.lockstep.ApiSchema.Field;
-import io.schism.lockstep.ApiSchema.Method;
+import io.schism.lockstep.spi.api.ApiSchema;
+import io.schism.lockstep.spi.api.ApiSchema.Field;
+import io.schism.lockstep.spi.api.ApiSchema.Method;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;

@@ -1,4 +1,4 @@
-package io.schism.lockstep;
+package io.schism.lockstep.spi.api;
 
 import java.util.List;
 import java.util.Map;

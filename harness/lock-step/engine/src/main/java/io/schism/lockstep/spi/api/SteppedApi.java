@@ -1,10 +1,11 @@
-package io.schism.lockstep;
+package io.schism.lockstep.spi.api;
 
+import io.schism.lockstep.LockStep;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
 
 /**
- * The client for the methods of an {@link ApiSchema}. Like the {@link LockStep.Driver} that provides it, it has no
+ * The client for the methods of an {@link ApiSchema}. Like the {@link LockStep.Driver} that implements it, it has no
  * threads or timers, never blocks, and is called on one thread.
  *
  * <p>Messages are JSON objects that mean the same in every run: a member's ID is the name of its node, and an ID that
