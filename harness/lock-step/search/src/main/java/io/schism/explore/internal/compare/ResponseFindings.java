@@ -5,6 +5,7 @@ import io.schism.core.spi.run.TrialSeries.Round;
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.explore.internal.search.RandomSearch.Hit;
 import io.schism.explore.internal.search.ScheduleShrinker;
+import io.schism.lockstep.EmbeddedServers;
 import io.schism.lockstep.spi.engine.Episode;
 import io.schism.lockstep.spi.engine.EpisodePool;
 import io.schism.lockstep.spi.engine.Stepper;
@@ -39,6 +40,9 @@ public final class ResponseFindings {
 
     /** One in this many episodes that leave doubt is played again as a sequential schedule. */
     private static final int RETRIED = 3;
+
+    /** Settling native servers takes as long as a hundred other steps, and a scenario has hundreds of operations. */
+    private static final int MAX_NATIVE_SEQUENTIAL_STEPS = 40;
 
     private final EpisodePool tested;
     private final Reference reference;
@@ -127,7 +131,10 @@ public final class ResponseFindings {
         cutShort += builds.responses().isComplete() ? 0 : 1;
         Map<String, Example> examples = examplesIn(episode, builds);
         if (builds.responses().leavesDoubt() && doubtful++ % RETRIED == 0) {
-            List<ScheduleStep> steps = builds.responses().sequential(findings.keySet());
+            boolean embedded = tested.servers(episode.shape().settings()) instanceof EmbeddedServers;
+            List<ScheduleStep> steps = builds.responses().sequential(findings.keySet()).stream()
+                    .limit(embedded ? Long.MAX_VALUE : MAX_NATIVE_SEQUENTIAL_STEPS)
+                    .toList();
             Optional<Episode> again =
                     steps.isEmpty() ? Optional.empty() : tested.run(episode.shape(), Stepper.Script.of(steps), proceed);
             if (again.isPresent()) {
