@@ -25,7 +25,7 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the keys that outlive a lock or election request that timed out or was canceled. A member deletes the key of a
+ * Finds the keys that outlive a lock or election request that timed out. A member deletes the key of a
  * request that it is keeping in the queue, and tries only once. So a key counts only if all of this holds:
  *
  * <ol>
@@ -37,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Times are in nanoseconds. Not thread-safe.
  */
 final class AbandonedLocks {
+    static final Anomaly LEFT_BEHIND = Anomaly.of("lock-key-left-behind");
+
     private static final ExemptionRule DISTURBED = new ExemptionRule(
             "lock-cleanup-lost", "a fault or an election may have kept the member from deleting the key");
 
@@ -187,8 +189,7 @@ final class AbandonedLocks {
                 + key + " was still in the queue "
                 + Formats.duration(grant.invocation().time() - end.time()) + " later, at revision " + grant.revision()
                 + "; no fault or leader change explains that";
-        violations.add(
-                PendingViolation.of(Anomaly.of("lock-key-left-behind"), waiter.call, message, key, grant.revision())
-                        .withCall(grant));
+        violations.add(PendingViolation.of(LEFT_BEHIND, waiter.call, message, key, grant.revision())
+                .withCall(grant));
     }
 }

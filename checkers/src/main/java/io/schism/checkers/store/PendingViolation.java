@@ -29,7 +29,7 @@ final class PendingViolation {
         CONTINUITY,
         FILTERED_WATCH,
         RESPONSE,
-        /** Released etcd versions have these lease bugs. They come last, so that they cannot hide another violation. */
+        /** Released etcd has these bugs of leases and locks. They come last, so that they hide no other violation. */
         LEASE
     }
 
@@ -65,9 +65,9 @@ final class PendingViolation {
      * @param key the key whose changes before and after the revision are shown, or null
      */
     static PendingViolation of(Anomaly anomaly, StoreCall call, String message, @Nullable String key, long revision) {
-        Stage stage = anomaly.equals(Anomaly.LEASE_EXPIRED_EARLY) || anomaly.equals(RevokedLeases.RENEWED)
-                ? Stage.LEASE
-                : Stage.RESPONSE;
+        boolean released = List.of(Anomaly.LEASE_EXPIRED_EARLY, RevokedLeases.RENEWED, AbandonedLocks.LEFT_BEHIND)
+                .contains(anomaly);
+        Stage stage = released ? Stage.LEASE : Stage.RESPONSE;
         PendingViolation violation =
                 new PendingViolation(stage, call.completion().index(), anomaly, message);
         violation.key = key;

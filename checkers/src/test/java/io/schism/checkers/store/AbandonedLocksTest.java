@@ -41,6 +41,12 @@ class AbandonedLocksTest {
     }
 
     @Test
+    void reportsALaterWrongResponseFirst() {
+        more = call(6_300, "get", "{'key':'l/0'}", "{'at':3,'count':0}");
+        assertThat(outcome()).startsWith("wrong-response");
+    }
+
+    @Test
     void acceptsAKeyThatTheMemberDeletes() {
         revision = 4;
         more = call(5_010, "changes", "{'from':4}", "{'at':4,'changes':[['l/7',4]]}");

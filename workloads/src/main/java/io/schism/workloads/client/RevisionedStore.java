@@ -92,10 +92,7 @@ public interface RevisionedStore {
          * a run of more than 40 s has them.
          */
         EARLY_PROGRESS,
-        /**
-         * Lock requests that time out in the queue. Without this feature but with {@link #LEADER_REQUESTS}, only the
-         * final phase of a run of more than 40 s has them.
-         */
+        /** Lock requests that time out in the queue, in the final phase of a run of more than 40 s. */
         TIMED_OUT_LOCKS
     }
 

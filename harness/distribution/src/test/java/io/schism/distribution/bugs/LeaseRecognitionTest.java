@@ -281,19 +281,25 @@ class LeaseRecognitionTest extends RecognitionFixture {
         assertThat(outcome("etcd", ETCD)).isEqualTo(expected);
     }
 
+    /** A build that forgets the delete, or loses it, leaves the same key at second 40 of n1, but refuses nothing. */
     @ParameterizedTest
     @CsvSource({
-        "auth, on, etcd-timed-out-lock",
-        "identity, user, etcd-timed-out-lock",
-        "auth, off, none",
-        "read, linearizable, none"
+        "n1, DELETE_REFUSED, 40.1, true",
+        "n2, DELETE_REFUSED, 40.1, false",
+        "n1, DELETE_REFUSED, 30, false",
+        "n1, REVOCATION_FAILED, 40.1, false"
     })
-    void confirmsAKeyOfATimedOutLockOnlyWithAuthentication(String setting, String value, String expected) {
-        Evidence left = new Evidence(Anomaly.of("lock-key-left-behind"), "", "", List.of(), Map.of(), null);
+    void confirmsAKeyOfATimedOutLockOnlyIfItsMemberRefusedTheDelete(
+            String node, NodeEvent.Kind kind, double second, boolean known) {
+        Evidence left = new Evidence(Anomaly.of("lock-key-left-behind"), "", "", List.of(), Map.of(), null)
+                .withNodes(List.of("n1"))
+                .withTime(nanos(40));
         renewRevokedLease();
+        logged(node, kind, second);
 
-        assertThat(bugOf(record("etcd", Map.of("version", "3.7.5", setting, value)), left))
-                .isEqualTo(expected.equals("none") ? "" : expected);
+        assertThat(bugOf(
+                        record("etcd", Map.of("version", "3.7.5", "auth", "on")).withEvents(events), left))
+                .isEqualTo(known ? "etcd-timed-out-lock" : "");
     }
 
     /** Without its leadership check, a build revokes leases after any stall, such as one that overlaps a partition. */

@@ -112,23 +112,15 @@
   standalone: findings/etcd-lease-ends-early-in-retune.sh
 
 - id: etcd-timed-out-lock
-  reason: With authentication, a lock request or a campaign that times out leaves its key in the queue
+  reason: A lock request or a campaign that does not succeed can leave its key in the queue
   workaround-by: client
   needs: []
-  description: See [the report](../found/etcd-timed-out-lock.md).
   issue: https://github.com/etcd-io/etcd/issues/13330
   versions: [3.4, 3.5, 3.6, 3.7.5]
   match:
     - anomaly: lock-key-left-behind
-      settings: {auth: "on"}
-    # Schism has not configured these members, and knows only that its clients have credentials.
-    - anomaly: lock-key-left-behind
-      settings: {identity: [user, certificate]}
+      logged: {event: delete-refused, within: 3s}
   workaround: revoke the lease of a lock request or a campaign that did not succeed
-  standalone: findings/etcd-timed-out-lock.sh
-  reproducer: {binary: 3.7, nodes: 3, workload: store, set: {auth: "on", known-bugs: 13330}, faults: none, time-limit: 8s}
-  control: {set: {auth: "off", known-bugs: 13330}}
-  reproduced: 2 of 2
 
 - id: etcd-stale-linearizable-reads
   reason: A retried ReadIndex request lets a stale leader confirm reads

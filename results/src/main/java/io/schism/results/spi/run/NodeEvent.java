@@ -19,7 +19,9 @@ public record NodeEvent(String node, Kind kind, long time, int count, String sou
         /** The node tried to revoke a lease that had expired by its clock, and the request failed or timed out. */
         REVOCATION_FAILED,
         /** The node did not revoke leases that had expired by its clock, because it was no longer the leader. */
-        REVOCATION_SKIPPED
+        REVOCATION_SKIPPED,
+        /** The node refused a delete that it had issued itself. */
+        DELETE_REFUSED
     }
 
     /** Returns a clause that follows the node's name, such as {@code installed a snapshot at 4.120 s (FILE:LINE)}. */
@@ -33,6 +35,7 @@ public record NodeEvent(String node, Kind kind, long time, int count, String sou
             case SNAPSHOT_INSTALLED -> "installed a snapshot";
             case REVOCATION_FAILED -> "logged " + Formats.count(count, "failed lease revocation");
             case REVOCATION_SKIPPED -> "declined to revoke expired leases";
+            case DELETE_REFUSED -> "refused a delete of its own";
         };
     }
 }

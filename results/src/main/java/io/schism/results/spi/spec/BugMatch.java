@@ -110,7 +110,9 @@ public record BugMatch(
         /** It replaced its state with a snapshot from the leader. */
         SNAPSHOT_INSTALLED,
         /** It left expired leases alone, because it no longer led. */
-        REVOCATION_SKIPPED
+        REVOCATION_SKIPPED,
+        /** It refused a delete that it had issued itself. */
+        DELETE_REFUSED
     }
 
     static <E extends Enum<E>> E constant(InputValue input, E[] constants) {

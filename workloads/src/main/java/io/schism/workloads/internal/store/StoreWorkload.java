@@ -133,8 +133,8 @@ public final class StoreWorkload implements SessionWorkload, RequestSource.Facto
     }
 
     /**
-     * Waits for abandoned leases to expire, runs {@link TimedOutLocks} and the {@link WatchSituations}, and then collects the recent events and
-     * the final state from every node.
+     * Waits for abandoned leases to expire, runs {@link TimedOutLocks} and the {@link WatchSituations}, and then
+     * collects the recent events and the final state from every node.
      */
     @Override
     public FinalPhase finalPhase(WorkloadOptions options) {

@@ -32,8 +32,7 @@ final class TimedOutLocks {
     /** Returns the script for the final phase. It takes a timeout and a second, so short runs leave it out. */
     static Generator script(WorkloadOptions options) {
         boolean wanted = options.extras().contains(Feature.TIMED_OUT_LOCKS)
-                || (options.extras().contains(Feature.LEADER_REQUESTS)
-                        && options.timeLimit().compareTo(FollowUp.KNOWN_BUGS_FROM) > 0);
+                && options.timeLimit().compareTo(FollowUp.KNOWN_BUGS_FROM) > 0;
         if (!wanted || !StoreCapabilities.of(options).locks() || options.concurrency() < 4 * options.nodes()) {
             return Generators.nothing();
         }

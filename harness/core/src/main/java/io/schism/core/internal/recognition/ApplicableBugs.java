@@ -199,6 +199,7 @@ public record ApplicableBugs(List<KnownBug> list, KnownBugs system, Map<String, 
                 switch (logged.event()) {
                     case SNAPSHOT_INSTALLED -> events.apply(NodeEvent.Kind.SNAPSHOT_INSTALLED);
                     case REVOCATION_SKIPPED -> events.apply(NodeEvent.Kind.REVOCATION_SKIPPED);
+                    case DELETE_REFUSED -> events.apply(NodeEvent.Kind.DELETE_REFUSED);
                     case FIRST_ELECTED ->
                         violation.run().roles().stream()
                                 .filter(change -> change.role() == RoleChange.Role.LEADER)

@@ -44,8 +44,7 @@ class EtcdVersionsIT {
     private static final int ATTEMPTS = 3;
 
     /** The bugs of every release that the workload provokes in a run of this length. */
-    private static final Set<String> PROVOKED_BUGS =
-            Set.of("etcd-early-progress", "etcd-stale-empty-txn", "etcd-timed-out-lock");
+    private static final Set<String> PROVOKED_BUGS = Set.of("etcd-early-progress", "etcd-stale-empty-txn");
 
     @TempDir
     Path directory;

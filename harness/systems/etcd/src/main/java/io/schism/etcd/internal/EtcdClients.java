@@ -144,7 +144,7 @@ final class EtcdClients {
         return user.flatMap(UserAccess::prefix).isPresent();
     }
 
-    /** Adds the counts of retried administrative requests, early watch events and expired tokens to the verdict of a run. */
+    /** Adds the counts of retried administrative requests, early watch events and expired tokens to the verdict. */
     void attach(RunExtension.Run run) {
         operator(run.environment()).countAttempts(run.events());
         EarlyWatchEvents.countIn(run.events());

@@ -56,6 +56,9 @@ final class EtcdLogs {
         if (line.contains("revoking request because current member isn't a leader")) {
             return Optional.of(NodeEvent.Kind.REVOCATION_SKIPPED);
         }
+        if (line.contains("user name is empty") && line.contains("delete_range")) {
+            return Optional.of(NodeEvent.Kind.DELETE_REFUSED);
+        }
         return line.contains(SNAPSHOT_INSTALLED) ? Optional.of(NodeEvent.Kind.SNAPSHOT_INSTALLED) : Optional.empty();
     }
 

@@ -219,7 +219,6 @@ public final class EtcdSystem
                     .filter(name -> !EtcdSettings.OF_CLIENTS.contains(name))
                     .forEach(description::remove);
             description.put(EtcdSettings.ELECTION_TIMEOUT.name(), Durations.format(electionTimeout()));
-            clients.user().flatMap(UserAccess::identity).ifPresent(kind -> description.put("identity", kind));
         }
         return description;
     }

@@ -54,6 +54,9 @@ class EtcdLogsTest {
                 {"ts":"1970-01-01T00:00:05.01Z","msg":"failed to revoke lease"}
                 {"ts":"1970-01-01T00:00:12Z","msg":"failed to revoke lease"}
                 {"ts":"1970-01-01T00:00:12Z","msg":"Ignore the lease revoking request because current member isn't a leader"}
+                {"ts":"1970-01-01T00:00:13Z","request":"put:{key:a}","error":"auth: user name is empty"}
+                {"ts":"1970-01-01T00:00:14Z","request":"delete_range:{key:a}","error":"auth: permission denied"}
+                {"ts":"1970-01-01T00:00:15Z","msg":"failed","request":"delete_range:{key:a}","error":"auth: user name is empty"}
                 """);
         Files.writeString(log.resolveSibling("output.log.times"), skewed.length() + " 2900000 3000000\n");
 
@@ -63,6 +66,7 @@ class EtcdLogsTest {
                         "n2 installed a snapshot at 2.000 s (nodes/n2/output.log:1)",
                         "n2 logged 2 failed lease revocations at 4.000 s (nodes/n2/output.log:3)",
                         "n2 logged 1 failed lease revocation at 11.000 s (nodes/n2/output.log:5)",
-                        "n2 declined to revoke expired leases at 11.000 s (nodes/n2/output.log:6)");
+                        "n2 declined to revoke expired leases at 11.000 s (nodes/n2/output.log:6)",
+                        "n2 refused a delete of its own at 14.000 s (nodes/n2/output.log:9)");
     }
 }

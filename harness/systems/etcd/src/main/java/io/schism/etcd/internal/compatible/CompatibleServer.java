@@ -122,7 +122,6 @@ final class CompatibleServer implements Database, NodeRequirements, StoreFeature
     public Set<Feature> storeFeatures() {
         Set<Feature> features = EnumSet.allOf(Feature.class);
         features.removeAll(EtcdStore.MEMBERS_ONLY);
-        features.remove(Feature.TIMED_OUT_LOCKS);
         if (missing.contains(OptionalApi.PROGRESS)) {
             features.remove(Feature.PROGRESS);
         }

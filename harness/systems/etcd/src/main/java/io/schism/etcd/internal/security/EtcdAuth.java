@@ -7,6 +7,7 @@ import io.schism.api.spi.event.EventStream;
 import io.schism.api.spi.system.Settings;
 import io.schism.base.spi.thread.Deadline;
 import io.schism.etcd.internal.security.ExpiredTokens.TokenExpired;
+import io.schism.etcd.internal.security.ExpiredTokens.Use;
 import io.schism.etcd.spi.client.EtcdMembers;
 import io.schism.etcd.spi.settings.EtcdSettings;
 import io.schism.grpc.spi.PinnedChannel;
@@ -38,7 +39,6 @@ import shaded.schism.io.etcd.jetcd.api.ClusterGrpc;
 import shaded.schism.io.etcd.jetcd.api.KVGrpc;
 import shaded.schism.io.etcd.jetcd.api.MaintenanceGrpc;
 import shaded.schism.io.etcd.jetcd.api.Permission;
-import shaded.schism.io.etcd.jetcd.api.WatchGrpc;
 import shaded.schism.io.grpc.CallOptions;
 import shaded.schism.io.grpc.Channel;
 import shaded.schism.io.grpc.ClientCall;
@@ -227,9 +227,8 @@ public final class EtcdAuth {
                         method -> login(needsRoot(method) ? ROOT : CLIENT), tokens, this::expiredUnder));
     }
 
-    private void expiredUnder(MethodDescriptor<?, ?> stream) {
-        boolean watch = WatchGrpc.SERVICE_NAME.equals(stream.getServiceName());
-        events.ifPresent(run -> run.publish(new TokenExpired(run.nanos(), watch)));
+    private void expiredUnder(Use use) {
+        events.ifPresent(run -> run.publish(new TokenExpired(run.nanos(), use)));
     }
 
     private <Q, A> ClientCall<Q, A> withJwt(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {

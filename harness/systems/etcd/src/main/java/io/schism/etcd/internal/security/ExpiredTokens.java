@@ -4,15 +4,24 @@ import io.schism.api.spi.event.EventChecker;
 import io.schism.api.spi.event.RunEvent;
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.GuaranteeTally;
-import java.util.List;
+import java.util.EnumMap;
+import java.util.Map;
 
-/** Counts the open streams whose token a member has confirmed to be expired. Not thread-safe. */
+/**
+ * Counts the tokens that members have rejected. It claims no guarantee, because the checker of the workload decides
+ * whether a stream went on correctly. Not thread-safe.
+ */
 final class ExpiredTokens implements EventChecker<ExpiredTokens.TokenExpired> {
-    private final GuaranteeTally watches = new GuaranteeTally("watch-with-expired-token");
-    private final GuaranteeTally keepAlives = new GuaranteeTally("keep-alive-with-expired-token");
+    private final Map<Use, Long> counts = new EnumMap<>(Use.class);
 
-    record TokenExpired(long time, boolean watch) implements RunEvent {}
+    /** What had the token: a stream that the member had already served, or a new call. */
+    enum Use {
+        WATCH,
+        KEEP_ALIVE,
+        CALL
+    }
+
+    record TokenExpired(long time, Use use) implements RunEvent {}
 
     @Override
     public String name() {
@@ -21,13 +30,19 @@ final class ExpiredTokens implements EventChecker<ExpiredTokens.TokenExpired> {
 
     @Override
     public void accept(TokenExpired event) {
-        (event.watch() ? watches : keepAlives).checked();
+        counts.merge(event.use(), 1L, Long::sum);
     }
 
     @Override
     public CheckResult finish() {
-        String reason = "tokens expired under " + Formats.count(watches.counts().checked(), "watch stream") + " and "
-                + Formats.count(keepAlives.counts().checked(), "keep-alive stream");
-        return CheckResult.valid(name(), reason).withGuarantees(List.of(watches.counts(), keepAlives.counts()));
+        return CheckResult.valid(
+                name(),
+                "tokens expired under " + count(Use.WATCH, "watch stream") + " and "
+                        + count(Use.KEEP_ALIVE, "keep-alive stream") + "; members rejected the token of "
+                        + count(Use.CALL, "new call"));
+    }
+
+    private String count(Use use, String noun) {
+        return Formats.count(counts.getOrDefault(use, 0L), noun);
     }
 }

@@ -1,6 +1,7 @@
 package io.schism.etcd.internal.security;
 
 import io.schism.base.spi.thread.Deadline;
+import io.schism.etcd.internal.security.ExpiredTokens.Use;
 import io.schism.etcd.spi.client.Bytes;
 import java.time.Duration;
 import java.util.Map;
@@ -16,6 +17,7 @@ import shaded.schism.io.etcd.jetcd.api.AuthenticateRequest;
 import shaded.schism.io.etcd.jetcd.api.AuthenticateResponse;
 import shaded.schism.io.etcd.jetcd.api.KVGrpc;
 import shaded.schism.io.etcd.jetcd.api.RangeRequest;
+import shaded.schism.io.etcd.jetcd.api.WatchGrpc;
 import shaded.schism.io.grpc.CallOptions;
 import shaded.schism.io.grpc.Channel;
 import shaded.schism.io.grpc.ClientCall;
@@ -46,7 +48,7 @@ public final class SimpleTokens implements ClientInterceptor {
 
     private final Function<MethodDescriptor<?, ?>, AuthenticateRequest> users;
     private final Map<String, String> newest;
-    private final Consumer<MethodDescriptor<?, ?>> expired;
+    private final Consumer<Use> expired;
     private final Map<String, Login> logins = new ConcurrentHashMap<>();
 
     private static final class Token {
@@ -69,12 +71,12 @@ public final class SimpleTokens implements ClientInterceptor {
      * Creates the interceptor of one member.
      *
      * @param newest maps each user to the last token that any member has issued; empty until authentication is enabled
-     * @param expired receives the method of each stream whose token the member has rejected while the stream was open
+     * @param expired is told once of each call or open stream whose token the member has rejected
      */
     SimpleTokens(
             Function<MethodDescriptor<?, ?>, AuthenticateRequest> users,
             Map<String, String> newest,
-            Consumer<MethodDescriptor<?, ?>> expired) {
+            Consumer<Use> expired) {
         this.users = users;
         this.newest = newest;
         this.expired = expired;
@@ -89,19 +91,20 @@ public final class SimpleTokens implements ClientInterceptor {
         Token token =
                 logins.computeIfAbsent(user.getName(), any -> new Login(user)).token(next);
         token.gone = Deadline.after(GONE);
+        Use stream = WatchGrpc.SERVICE_NAME.equals(method.getServiceName()) ? Use.WATCH : Use.KEEP_ALIVE;
         AtomicBoolean served = new AtomicBoolean();
-        AtomicBoolean settled = new AtomicBoolean(method.getType() != MethodDescriptor.MethodType.BIDI_STREAMING);
+        AtomicBoolean settled = new AtomicBoolean();
         Runnable count = () -> {
-            if (served.get() && !settled.getAndSet(true)) {
-                expired.accept(method);
+            if (!settled.getAndSet(true)) {
+                expired.accept(served.get() ? stream : Use.CALL);
             }
         };
         return EtcdLogin.withToken(
                 next.newCall(method, options),
                 token.text,
                 () -> {
-                    served.set(true);
-                    if (!settled.get() && token.gone.passed()) {
+                    served.set(method.getType() == MethodDescriptor.MethodType.BIDI_STREAMING);
+                    if (served.get() && !settled.get() && token.gone.passed()) {
                         probe(token, next, count);
                     }
                 },

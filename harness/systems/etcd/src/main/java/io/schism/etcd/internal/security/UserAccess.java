@@ -150,14 +150,6 @@ public final class UserAccess {
         return variables;
     }
 
-    /** Returns how clients would identify themselves to members with authentication, if they can. */
-    public Optional<String> identity() {
-        return Stream.of("USER", "CERT")
-                .filter(kind -> !variables.getOrDefault("ETCDCTL_" + kind, "").isEmpty())
-                .map(kind -> kind.equals("USER") ? "user" : "certificate")
-                .findFirst();
-    }
-
     /** Returns the prefix to which the run keeps. If there is one, the run sends nothing that needs the root role. */
     public Optional<String> prefix() {
         return prefix;

@@ -75,7 +75,8 @@ public final class EtcdStore implements MultiVersionStore, FilteredWatchStore, L
             Feature.BOUNDARY_READS,
             Feature.EMPTY_TRANSACTIONS,
             Feature.STREAM_SCRIPTS,
-            Feature.EARLY_PROGRESS);
+            Feature.EARLY_PROGRESS,
+            Feature.TIMED_OUT_LOCKS);
 
     /** Interval between a watch's progress requests. */
     private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(20);

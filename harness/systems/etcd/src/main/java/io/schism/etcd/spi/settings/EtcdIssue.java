@@ -44,9 +44,7 @@ public enum EtcdIssue {
     /**
      * On a busy stream, a requested progress notification overtakes the confirmation and the backlog of a new watch.
      */
-    EARLY_PROGRESS("early-progress", unfixed(), Feature.EARLY_PROGRESS),
-    /** With authentication, a lock request or a campaign that times out leaves its key. */
-    TIMED_OUT_LOCKS("13330", unfixed(), Feature.TIMED_OUT_LOCKS);
+    EARLY_PROGRESS("early-progress", unfixed(), Feature.EARLY_PROGRESS);
 
     private static final ExemptionRule AVOIDED = new ExemptionRule(
             "avoided-bug", "clients avoid what triggers this known bug of etcd; see --set known-bugs");
@@ -116,11 +114,7 @@ public enum EtcdIssue {
 
     /** A bug that long runs provoke anyway has its id in the list of known bugs, so that a verdict can relate them. */
     private String guaranteeId() {
-        return switch (this) {
-            case EMPTY_TRANSACTIONS -> "etcd-stale-empty-txn";
-            case TIMED_OUT_LOCKS -> "etcd-timed-out-lock";
-            default -> "etcd-" + number;
-        };
+        return this == EMPTY_TRANSACTIONS ? "etcd-stale-empty-txn" : "etcd-" + number;
     }
 
     /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.base.spi.thread.Deadline;
+import io.schism.etcd.internal.security.ExpiredTokens.Use;
 import io.schism.etcd.spi.client.EtcdErrors;
 import io.schism.etcd.spi.client.EtcdLeases;
 import io.schism.grpc.spi.PinnedChannel;
@@ -40,7 +41,7 @@ import shaded.schism.io.grpc.stub.StreamObserver;
 class SimpleTokensTest {
     private final Set<String> known = ConcurrentHashMap.newKeySet();
     private final Map<String, String> newest = new ConcurrentHashMap<>(Map.of("client", "first"));
-    private final List<String> expired = new CopyOnWriteArrayList<>();
+    private final List<Use> expired = new CopyOnWriteArrayList<>();
     private volatile boolean learner;
     private final Server member = member();
     private final PinnedChannel channel = PinnedChannel.open(
@@ -49,9 +50,7 @@ class SimpleTokensTest {
             EtcdErrors::kindOf,
             Optional.empty(),
             new SimpleTokens(
-                    method -> AuthenticateRequest.newBuilder().setName("client").build(),
-                    newest,
-                    method -> expired.add(method.getFullMethodName())));
+                    method -> AuthenticateRequest.newBuilder().setName("client").build(), newest, expired::add));
 
     SimpleTokensTest() throws IOException {}
 
@@ -76,19 +75,19 @@ class SimpleTokensTest {
                 .isInstanceOfSatisfying(
                         StoreException.class, e -> assertThat(e.kind()).isEqualTo(StoreException.Kind.UNAVAILABLE));
         renewEventually(leases);
-        assertThat(expired).isEmpty();
+        assertThat(expired).containsOnly(Use.CALL);
     }
 
     @Test
     void countsATokenThatExpiresUnderAStream() {
         EtcdLeases leases = new EtcdLeases(channel, Optional.of(Duration.ZERO));
         renewEventually(leases);
-        assertThat(expired).isEmpty();
+        assertThat(expired).doesNotContain(Use.KEEP_ALIVE);
         known.clear();
 
         renewEventually(leases);
 
-        assertThat(expired).containsExactly(LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName());
+        assertThat(expired).containsOnlyOnce(Use.KEEP_ALIVE).doesNotContain(Use.WATCH);
     }
 
     @Test

@@ -41,8 +41,7 @@ class EtcdIssueTest {
         "LEASES_OF_KEYS, etcd-keys-without-leases",
         "RANGE_OPTIONS, etcd-negative-revision-in-txn",
         "EMPTY_TRANSACTIONS, etcd-stale-empty-txn",
-        "EARLY_PROGRESS, etcd-early-progress",
-        "TIMED_OUT_LOCKS, etcd-timed-out-lock"
+        "EARLY_PROGRESS, etcd-early-progress"
     })
     void avoidsABugInExactlyTheVersionsForWhichItIsListed(EtcdIssue issue, String id) {
         KnownBug bug = KnownBugs.listedBy(new EtcdProvider()).stream()
@@ -78,8 +77,7 @@ class EtcdIssueTest {
                         "etcd-22209: 0 checked, 1 excused by avoided-bug",
                         "etcd-range-options: 0 checked, 1 excused by avoided-bug",
                         "etcd-stale-empty-txn: 0 checked, 1 excused by avoided-bug",
-                        "etcd-early-progress: 0 checked, 1 excused by avoided-bug",
-                        "etcd-timed-out-lock: 0 checked, 1 excused by avoided-bug");
+                        "etcd-early-progress: 0 checked, 1 excused by avoided-bug");
         assertThat(EtcdIssue.avoided("register", checked)).isEmpty();
     }
 
