@@ -70,9 +70,9 @@ public final class RunningCluster implements AutoCloseable {
         this.cluster = run.start();
     }
 
-    /** Returns the run beneath this cluster, for Schism's own modules. Its type can change in any release. */
-    public LiveCluster live() {
-        return cluster;
+    /** Returns the run beneath this cluster, for Schism's own modules. Its type is not part of the API. */
+    public <T> T unwrap(Class<T> type) {
+        return type.cast(cluster);
     }
 
     /** Returns the names of the nodes. */

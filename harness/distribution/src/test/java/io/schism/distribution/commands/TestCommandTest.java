@@ -69,7 +69,7 @@ class TestCommandTest {
                 "--set raed=default | did you mean read",
                 "--set read=maybe | linearizable",
                 "--set read | KEY=VALUE",
-                "--system etcd --set tls=on | the setting tls=on is not allowed; it takes one of none, mutual",
+                "--system etcd --set tls=on | the setting tls=on is not allowed; it takes one of none, server, mutual",
                 "--plan pom.xml | pom.xml is not a fault plan: line 1 is not a JSON object",
                 "--plan nowhere.jsonl | nowhere.jsonl",
                 "--intensity wild | low, medium, high",

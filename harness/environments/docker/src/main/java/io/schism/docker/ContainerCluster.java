@@ -18,7 +18,7 @@ import io.schism.docker.internal.DockerEngine;
 import io.schism.docker.internal.MappedPorts;
 import io.schism.docker.internal.NodeDefinition;
 import io.schism.docker.internal.PreparedContainers;
-import io.schism.docker.internal.Reaper;
+import io.schism.docker.internal.Ryuk;
 import io.schism.docker.internal.TestcontainersLibrary;
 import io.schism.docker.internal.UserContainers;
 import io.schism.docker.internal.owned.OwnedResources;
@@ -137,7 +137,7 @@ public class ContainerCluster implements Cluster, OwnEnvironment {
     public void start() throws Exception {
         containers.forEach(ContainerCluster::requireIsolation);
         // No container may start on an engine that was not meant.
-        Reaper.requireImage(DockerEngine.ofTestcontainers().client());
+        Ryuk.requireImage(DockerEngine.ofTestcontainers().client());
         startedHere = containers.values().stream()
                 .filter(container -> container.getContainerId() == null)
                 .toList();
@@ -239,7 +239,7 @@ public class ContainerCluster implements Cluster, OwnEnvironment {
 
         @Override
         public String image() {
-            Reaper.requireImage(DockerEngine.ofTestcontainers().client());
+            Ryuk.requireImage(DockerEngine.ofTestcontainers().client());
             return first.getDockerImageName();
         }
 

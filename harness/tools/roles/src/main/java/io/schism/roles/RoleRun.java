@@ -9,6 +9,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.spi.Records;
 import io.schism.core.RunningCluster;
+import io.schism.core.spi.run.LiveCluster;
 import io.schism.nemesis.Polling;
 import io.schism.results.spi.ApplicationEvents;
 import io.schism.roles.RoleHistory.Kind;
@@ -73,6 +74,7 @@ final class RoleRun {
     private final String subject;
     private final Options options;
     private final RunningCluster cluster;
+    private final LiveCluster live;
     private final Random random;
     private final RoleRecorder recorder;
     private final EtcdObserver etcd;
@@ -91,14 +93,15 @@ final class RoleRun {
         this.subject = role.name().replace('-', ' ');
         this.options = options;
         this.cluster = cluster;
+        live = cluster.unwrap(LiveCluster.class);
         random = new Random(options.seed());
         recorder = new RoleRecorder(System.nanoTime() - cluster.elapsed().toNanos(), this::show);
         AtomicInteger starts = new AtomicInteger();
         for (char name = 'a'; instances.size() < options.instances(); name++) {
             instances.put(String.valueOf(name), new RoleInstance(String.valueOf(name), role, loader, recorder, starts));
         }
-        recoveryTimeout = cluster.live().configuration().readyTimeout();
-        etcd = new EtcdObserver(cluster.live(), recorder, this::show, this::firstSenderOf);
+        recoveryTimeout = live.configuration().readyTimeout();
+        etcd = new EtcdObserver(live, recorder, this::show, this::firstSenderOf);
     }
 
     /** Runs the test, and finishes the cluster with its result. */
@@ -342,7 +345,7 @@ final class RoleRun {
 
     /** Waits until the user's code has started in every instance. */
     void awaitReady() {
-        recoveryTimeout = cluster.live().configuration().readyTimeout();
+        recoveryTimeout = live.configuration().readyTimeout();
         await(history -> names().stream()
                 .filter(name -> history.latest(name, Kind.READY).isEmpty())
                 .findFirst()

@@ -62,7 +62,7 @@ public final class InstanceContainer implements AutoCloseable {
             throw new UsageException(
                     "the container has been started; leave that to Schism, or use ApplicationContainer.running");
         }
-        Reaper.requireImage(client);
+        Ryuk.requireImage(client);
         container.withExtraHost(GATEWAY, startGateway(ports));
         container.withLabels(DockerCleanup.labels(run));
         container.withLogConsumer(output);

@@ -44,7 +44,7 @@ final class ApiProgram extends Policy {
 
     private final ApiMethods methods;
     private final ApiMemory memory;
-    private final RandomRequests requests;
+    private final SchemaRequests requests;
     private final Optional<ApiServers.Authentication> authentication;
     private final ProgramTotals totals;
     private final List<List<Method>> focus = new ArrayList<>();
@@ -74,7 +74,7 @@ final class ApiProgram extends Policy {
         memory = new ApiMemory(
                 methods,
                 authentication.map(ApiServers.Authentication::administrator).orElse(""));
-        requests = new RandomRequests(
+        requests = new SchemaRequests(
                 methods,
                 memory,
                 random,

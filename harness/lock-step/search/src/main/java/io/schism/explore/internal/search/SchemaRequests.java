@@ -21,7 +21,7 @@ import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
  * Draws the requests of one program. A field gets a value from an earlier call, or from a small pool for its name, or
  * else from one for its type. Not thread-safe.
  */
-final class RandomRequests {
+final class SchemaRequests {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     private static final int MAX_DEPTH = 4;
     private static final List<String> KEYS = List.of("a", "a/1", "a/2", "b", "b/1", "c", "d");
@@ -47,7 +47,7 @@ final class RandomRequests {
     private double density;
 
     /** @param version the release of the servers, such as {@code 3.7.5} */
-    RandomRequests(ApiMethods methods, ApiMemory memory, RandomGenerator random, int nodes, String version) {
+    SchemaRequests(ApiMethods methods, ApiMemory memory, RandomGenerator random, int nodes, String version) {
         this.methods = methods;
         this.memory = memory;
         this.random = random;

@@ -14,7 +14,7 @@ import shaded.schism.com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
 /** Uses an API that no system has, because the rules must hold for methods that Schism has never seen. */
-class RandomRequestsTest {
+class SchemaRequestsTest {
     private static final Method ADD = new Method("Queues/QueueAdd", "Named", "Empty", false, false);
     private static final Method DELETE = new Method("Queues/QueueDelete", "Named", "Empty", false, false);
     private static final Method GET = new Method("Queues/QueueGet", "Named", "Empty", false, false);
@@ -35,7 +35,7 @@ class RandomRequestsTest {
                             field("spool_file", ApiSchema.Type.TEXT),
                             new Field("nested", ApiSchema.Type.MESSAGE, true, "Send", List.of(), "")))));
     private final ApiMemory memory = new ApiMemory(methods, "admin");
-    private final RandomRequests requests = new RandomRequests(methods, memory, new SplittableRandom(1), 3, "1.2.3");
+    private final SchemaRequests requests = new SchemaRequests(methods, memory, new SplittableRandom(1), 3, "1.2.3");
 
     private static Field field(String name, ApiSchema.Type type) {
         return new Field(name, type, false, "", List.of(), "");

@@ -12,11 +12,11 @@ import org.testcontainers.utility.ImageNameSubstitutor;
 import org.testcontainers.utility.TestcontainersConfiguration;
 
 /** Checks for Ryuk, the container with which Testcontainers cleans up. Stateless. */
-public final class Reaper {
+public final class Ryuk {
     /** Only Testcontainers knows the tag that it needs, so any response of the registry will do. */
     private static final Pattern UNREACHABLE = Pattern.compile("dial tcp|did not respond|Client\\.Timeout");
 
-    private Reaper() {}
+    private Ryuk() {}
 
     /**
      * Fails if Testcontainers would retry the pull of Ryuk's image for minutes.
