@@ -11,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import shaded.schism.io.etcd.jetcd.api.AuthGrpc;
 import shaded.schism.io.etcd.jetcd.api.AuthenticateRequest;
 import shaded.schism.io.etcd.jetcd.api.AuthenticateResponse;
@@ -29,7 +28,8 @@ import shaded.schism.io.grpc.stub.StreamObserver;
 
 /**
  * Adds etcd's simple tokens to the calls to one member. Every use restarts a token's TTL, so it expires only if calls
- * move on to a new one. They do so every few seconds, while open streams keep theirs. Thread-safe.
+ * move on to a new one. They do so every few seconds, while open streams keep theirs. A user's current token is
+ * kept in use, because a rare call, such as that of a fault, must not depend on a quick login. Thread-safe.
  */
 public final class SimpleTokens implements ClientInterceptor {
     static final Duration TTL = Duration.ofSeconds(3);
@@ -46,6 +46,9 @@ public final class SimpleTokens implements ClientInterceptor {
     /** For how long calls wait for a login. It needs a quorum, which they may not. */
     private static final Duration LOGIN_WAIT = Duration.ofMillis(500);
 
+    /** For how long a current token may be unused. */
+    private static final Duration IDLE = Duration.ofSeconds(1);
+
     private final Function<MethodDescriptor<?, ?>, AuthenticateRequest> users;
     private final Map<String, String> newest;
     private final Consumer<Use> expired;
@@ -59,11 +62,17 @@ public final class SimpleTokens implements ClientInterceptor {
         volatile Deadline trusted;
 
         volatile Deadline gone = Deadline.after(GONE);
+        volatile Deadline idle = Deadline.after(IDLE);
         volatile boolean rejected;
 
         Token(String text, Duration trust) {
             this.text = text;
             this.trusted = Deadline.after(trust);
+        }
+
+        void use() {
+            gone = Deadline.after(GONE);
+            idle = Deadline.after(IDLE);
         }
     }
 
@@ -90,7 +99,8 @@ public final class SimpleTokens implements ClientInterceptor {
         }
         Token token =
                 logins.computeIfAbsent(user.getName(), any -> new Login(user)).token(next);
-        token.gone = Deadline.after(GONE);
+        token.use();
+        logins.values().forEach(login -> login.keepInUse(next));
         Use stream = WatchGrpc.SERVICE_NAME.equals(method.getServiceName()) ? Use.WATCH : Use.KEEP_ALIVE;
         AtomicBoolean served = new AtomicBoolean();
         AtomicBoolean settled = new AtomicBoolean();
@@ -122,13 +132,14 @@ public final class SimpleTokens implements ClientInterceptor {
     /** A member that rejects a current token may have restarted, and then knows none. */
     private void distrust(Token rejected) {
         if (logins.values().stream().anyMatch(login -> login.token == rejected)) {
-            logins.values().forEach(login -> login.token.rejected = true);
+            rejected.rejected = true;
+            logins.values().forEach(login -> login.token.trusted = Deadline.after(Duration.ZERO));
         }
     }
 
     /** Asks the member whether a token has expired. If not, that restarts its TTL. */
     private static void probe(Token token, Channel member, Runnable ifExpired) {
-        token.gone = Deadline.after(GONE);
+        token.use();
         RangeRequest read = RangeRequest.newBuilder()
                 .setKey(Bytes.of("idle"))
                 .setSerializable(true)
@@ -145,7 +156,7 @@ public final class SimpleTokens implements ClientInterceptor {
     }
 
     private static CallOptions options() {
-        return CallOptions.DEFAULT.withDeadlineAfter(2, TimeUnit.SECONDS);
+        return CallOptions.DEFAULT.withDeadlineAfter(10, TimeUnit.SECONDS);
     }
 
     /** The current token of one user. */
@@ -153,8 +164,11 @@ public final class SimpleTokens implements ClientInterceptor {
         private final AuthenticateRequest user;
         private volatile Token token;
 
-        /** Completes when calls need no longer wait for the login in flight, if there is one. */
-        private @Nullable CompletableFuture<Boolean> pending;
+        /** Completes when calls need no longer wait for the latest login. */
+        private CompletableFuture<Boolean> pending = CompletableFuture.completedFuture(true);
+
+        /** When to log in again although a login is in flight: it may be lost, but a slow one still counts. */
+        private volatile Deadline retry = Deadline.after(Duration.ZERO);
 
         Login(AuthenticateRequest user) {
             this.user = user;
@@ -172,10 +186,21 @@ public final class SimpleTokens implements ClientInterceptor {
             return token;
         }
 
+        void keepInUse(Channel member) {
+            Token current = token;
+            if (current.idle.passed()) {
+                probe(current, member, () -> {
+                    distrust(current);
+                    var unused = logIn(member);
+                });
+            }
+        }
+
         private synchronized CompletableFuture<Boolean> logIn(Channel member) {
-            if (pending != null) {
+            if (!retry.passed()) {
                 return pending;
             }
+            retry = Deadline.after(TURN);
             CompletableFuture<Boolean> done = new CompletableFuture<Boolean>()
                     .completeOnTimeout(false, LOGIN_WAIT.toMillis(), TimeUnit.MILLISECONDS);
             pending = done;
@@ -199,9 +224,7 @@ public final class SimpleTokens implements ClientInterceptor {
 
                         @Override
                         public void onCompleted() {
-                            synchronized (Login.this) {
-                                pending = null;
-                            }
+                            retry = Deadline.after(Duration.ZERO);
                             done.complete(true);
                         }
                     }));

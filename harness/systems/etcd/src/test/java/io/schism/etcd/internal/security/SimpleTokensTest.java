@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import shaded.schism.io.etcd.jetcd.api.AuthGrpc;
 import shaded.schism.io.etcd.jetcd.api.AuthenticateRequest;
 import shaded.schism.io.etcd.jetcd.api.AuthenticateResponse;
+import shaded.schism.io.etcd.jetcd.api.KVGrpc;
 import shaded.schism.io.etcd.jetcd.api.LeaseGrpc;
 import shaded.schism.io.etcd.jetcd.api.LeaseKeepAliveRequest;
 import shaded.schism.io.etcd.jetcd.api.LeaseKeepAliveResponse;
@@ -40,8 +41,9 @@ import shaded.schism.io.grpc.stub.StreamObserver;
 /** Uses a member that issues tokens, and checks the token of a stream for each keep-alive. */
 class SimpleTokensTest {
     private final Set<String> known = ConcurrentHashMap.newKeySet();
-    private final Map<String, String> newest = new ConcurrentHashMap<>(Map.of("client", "first"));
+    private final Map<String, String> newest = new ConcurrentHashMap<>(Map.of("client", "first", "root", "root"));
     private final List<Use> expired = new CopyOnWriteArrayList<>();
+    private final List<String> readWith = new CopyOnWriteArrayList<>();
     private volatile boolean learner;
     private final Server member = member();
     private final PinnedChannel channel = PinnedChannel.open(
@@ -50,7 +52,11 @@ class SimpleTokensTest {
             EtcdErrors::kindOf,
             Optional.empty(),
             new SimpleTokens(
-                    method -> AuthenticateRequest.newBuilder().setName("client").build(), newest, expired::add));
+                    method -> AuthenticateRequest.newBuilder()
+                            .setName(method.equals(LeaseGrpc.getLeaseGrantMethod()) ? "root" : "client")
+                            .build(),
+                    newest,
+                    expired::add));
 
     SimpleTokensTest() throws IOException {}
 
@@ -114,6 +120,18 @@ class SimpleTokensTest {
         assertThat(renews(leases)).isTrue();
     }
 
+    @Test
+    void keepsTheTokenOfARareUserInUse() {
+        EtcdLeases leases = new EtcdLeases(channel);
+        assertThatThrownBy(() -> leases.grant(Duration.ofSeconds(9))).isInstanceOf(StoreException.class);
+
+        assertThat(Deadline.after(Duration.ofSeconds(30))
+                        .await(
+                                () -> renews(leases) && readWith.stream().anyMatch(token -> token.startsWith("root")),
+                                Duration.ofMillis(20)))
+                .isTrue();
+    }
+
     /** On a slow machine, a call may go out before the login has completed. */
     private static void renewEventually(EtcdLeases leases) {
         assertThat(Deadline.after(Duration.ofSeconds(30)).await(() -> renews(leases), Duration.ofMillis(1)))
@@ -135,6 +153,13 @@ class SimpleTokensTest {
                         .build())
                 .addService(ServerServiceDefinition.builder(LeaseGrpc.SERVICE_NAME)
                         .addMethod(LeaseGrpc.getLeaseKeepAliveMethod(), this::keepAlive)
+                        .build())
+                .addService(ServerServiceDefinition.builder(KVGrpc.SERVICE_NAME)
+                        .addMethod(KVGrpc.getRangeMethod(), (call, headers) -> {
+                            readWith.add(String.valueOf(headers.get(EtcdLogin.TOKEN)));
+                            call.close(Status.UNIMPLEMENTED, new Metadata());
+                            return new ServerCall.Listener<>() {};
+                        })
                         .build())
                 .build()
                 .start();
