@@ -250,6 +250,10 @@ final class SteppedEtcd implements ApiServers {
                 documented.put("etcd." + flag, values);
             }
         });
+        if (!settings.get(EtcdSettings.AUTH)) {
+            // JWTs need a key file, which no value from the help can name.
+            documented.put(EtcdSettings.AUTH.name(), List.of("on"));
+        }
         return documented;
     }
 

@@ -107,8 +107,11 @@ final class ApiProgram extends Policy {
         while (drawnCalls.size() < (fresh ? CALLS : FURTHER_CALLS) && !cluster.ended()) {
             next();
         }
+        // The timers that the calls have set fire, and their effects must survive a restart.
         if (!cluster.ended()) {
-            disrupt();
+            jump();
+            restart();
+            readBack();
         }
     }
 
@@ -237,18 +240,8 @@ final class ApiProgram extends Policy {
     private void disrupt() throws IOException {
         SteppedNode follower = anyNode(1, node -> !node.leads());
         switch (random.nextInt(cluster.running().size() < LockStepScenario.MIN_VOTERS ? 4 : 8)) {
-            case 0, 1 -> {
-                // A timer that is set again after it fires needs several jumps.
-                do {
-                    take(anyOf(JUMPS));
-                    take(ScheduleStep.of(StepKind.QUIESCE));
-                } while (chance(0.5));
-            }
-            case 2, 4 -> {
-                for (SteppedNode node : chance(0.2) ? cluster.running() : List.of(anyOf(cluster.runningOrAll()))) {
-                    take(ScheduleStep.of(chance(0.5) ? StepKind.CRASH : StepKind.RESTART, node.name()));
-                }
-            }
+            case 0, 1 -> jump();
+            case 2, 4 -> restart();
             case 3 -> grow();
             case 5 -> {
                 for (SteppedNode node : cluster.running()) {
@@ -260,8 +253,21 @@ final class ApiProgram extends Policy {
             }
             default -> leaveBehind(follower.name());
         }
-        take(ScheduleStep.of(StepKind.SETTLE));
         readBack();
+    }
+
+    /** A timer that is set again after it fires needs several jumps. */
+    private void jump() throws IOException {
+        do {
+            take(anyOf(JUMPS));
+            take(ScheduleStep.of(StepKind.QUIESCE));
+        } while (chance(0.6));
+    }
+
+    private void restart() throws IOException {
+        for (SteppedNode node : chance(0.2) ? cluster.running() : List.of(anyOf(cluster.runningOrAll()))) {
+            take(ScheduleStep.of(chance(0.5) ? StepKind.CRASH : StepKind.RESTART, node.name()));
+        }
     }
 
     /** Adds a learner, which gets some calls and is then promoted. */
@@ -298,6 +304,7 @@ final class ApiProgram extends Policy {
     }
 
     private void readBack() throws IOException {
+        take(ScheduleStep.of(StepKind.SETTLE));
         for (Method method : methods.callable()) {
             if (ApiMethods.reads(method) && calledServices.contains(ApiMethods.service(method))) {
                 for (ObjectNode request : requests.survey(method)) {

@@ -14,9 +14,9 @@ final class FlagValues {
     private static final Pattern GATE = Pattern.compile("(\\w+)=true\\|false \\(.*default=(true|false)\\)");
 
     /** Matches the headings and the flags that concern the outside of a member, its identity, or unsafe modes. */
-    private static final Pattern LEFT_OUT = Pattern.compile("(?i)usage|security|logg|trac(e|ing)|profil|unsafe|force"
+    private static final Pattern LEFT_OUT = Pattern.compile("(?i)usage|security|logger|trac(e|ing)|profil|unsafe|force"
             + "|proxy|discovery|tls|cert|addr|socket|host|peer|port\\b|grpc-keepalive|timeout|token$|^name$"
-            + "|initial-(cluster|election)|gateway|cost|\\blog\\b|v2|^All");
+            + "|initial-(cluster|election)|gateway|cost|\\blog-(?!level)|v2|^All");
 
     private FlagValues() {}
 
@@ -49,7 +49,7 @@ final class FlagValues {
             return description.strip().startsWith("Enable") ? List.of("true") : List.of();
         }
         // The description of a choice names the alternatives next to the default.
-        String separator = "'?(?:\\|| and | or )'?";
+        String separator = "'?(?:\\||, | and | or )'?";
         String word = Pattern.quote(usual);
         return Pattern.compile("([a-z]+)" + separator + word + "|" + word + separator + "([a-z]+)")
                 .matcher(description)

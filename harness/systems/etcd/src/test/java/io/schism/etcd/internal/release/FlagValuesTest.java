@@ -27,6 +27,12 @@ class FlagValuesTest {
                 AllAlpha=true|false (ALPHA - default=false)
                 NewIndex=true|false (BETA - default=true)
 
+            Logging:
+              --log-level 'info'
+                Only supports debug, info, warn, or fatal.
+              --log-format 'json'
+                Only supports json, console.
+
             Security:
               --strict 'false'
                 Checks.
@@ -44,6 +50,7 @@ class FlagValuesTest {
                         "batch-size", List.of("1", "2", "5", "10"),
                         "sweep-interval", List.of("10ms", "1s", "5s"),
                         "sweep-mode", List.of("fast"),
+                        "log-level", List.of("debug"),
                         "NewIndex", List.of("false")));
     }
 }
