@@ -59,6 +59,23 @@ class ApiCallsIT {
         assertThat(replay.exit()).as(replay.out() + replay.err()).isZero();
     }
 
+    @Test
+    void aLearnerJoinsBesideOneThatACallHasAdded() throws IOException {
+        CommandRun replay = replay("""
+        system etcd
+        cluster voters=3
+        set etcd.max-learners=2
+        call n1 Cluster/MemberAdd {"peerURLs":["n7"],"isLearner":true}
+        add-learner n1 n4
+        quiesce
+        settle
+        call n4 KV/Range {"key":"a","serializable":true} -> n4 responds to KV/Range (status=OK header.member_id="n4" header.revision=1)
+        """);
+
+        assertThat(replay.exit()).as(replay.out() + replay.err()).isZero();
+        assertThat(replay.out()).contains("5 steps applied as in the schedule");
+    }
+
     private CommandRun replay(String steps) throws IOException {
         NeedsEtcd.version("3.7");
         Path schedule = Files.writeString(directory.resolve("calls.schedule"), steps);

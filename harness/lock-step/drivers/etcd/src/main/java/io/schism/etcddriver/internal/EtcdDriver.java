@@ -24,7 +24,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -61,8 +60,8 @@ public final class EtcdDriver implements LockStep.Driver, SteppedApi {
     private final UnixSockets sockets = new UnixSockets();
     private final Set<Node> advertised = new HashSet<>();
 
-    /** The members that each later member found when it joined. */
-    private final Map<Node, Set<Node>> joined = new HashMap<>();
+    /** The {@code --initial-cluster} of each later member: the members that it found when it joined. */
+    private final Map<Node, String> joined = new HashMap<>();
 
     private final PeerTransport transport = new PeerTransport();
     private final Map<Node, UnixGrpcClient> clients = new HashMap<>();
@@ -157,7 +156,8 @@ public final class EtcdDriver implements LockStep.Driver, SteppedApi {
         }
         // etcd 3.4 does not replace the socket of a killed process.
         Owned.temporary(socket("client", node)).delete();
-        Collection<Node> cluster = joined.containsKey(node) ? joined.get(node) : voters;
+        String founders =
+                voters.stream().map(voter -> voter + "=" + peerUrl(voter)).collect(Collectors.joining(","));
         List<String> arguments = new ArrayList<>(program.launch().command());
         arguments.addAll(List.of(
                 "--name=" + node,
@@ -166,10 +166,7 @@ public final class EtcdDriver implements LockStep.Driver, SteppedApi {
                 "--initial-advertise-peer-urls=" + peerUrl(node),
                 "--listen-client-urls=unix://" + socketName("client", node),
                 "--advertise-client-urls=unix://" + socketName("client", node),
-                "--initial-cluster="
-                        + cluster.stream()
-                                .map(member -> member + "=" + peerUrl(member))
-                                .collect(Collectors.joining(",")),
+                "--initial-cluster=" + joined.getOrDefault(node, founders),
                 "--initial-cluster-state=" + (initial ? "new" : "existing"),
                 "--initial-election-tick-advance=false"));
         host.launch(node, new LaunchSpec(arguments, program.launch().environment()), program.variables());
@@ -181,7 +178,7 @@ public final class EtcdDriver implements LockStep.Driver, SteppedApi {
             String list = memberList(member);
             if (MemberLists.membersIn(list).contains(node)) {
                 memberList = Optional.of(list);
-                joined.put(node, MemberLists.membersIn(list));
+                joined.put(node, MemberLists.initialCluster(list));
                 return true;
             }
         }

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
 
 /** Decodes the member lists that etcd serves on its peer port in lock-step, where a peer URL names its node. */
@@ -30,6 +31,17 @@ final class MemberLists {
             nodeIn(member.path("peerURLs").toString()).ifPresent(members::add);
         }
         return members;
+    }
+
+    /** Returns the {@code --initial-cluster} of a joining member, which must also list the members without a node. */
+    static String initialCluster(String list) throws IOException {
+        List<String> entries = new ArrayList<>();
+        for (JsonNode member : Json.plainMapper().readTree(list)) {
+            JsonNode urls = member.path("peerURLs");
+            String name = nodeIn(urls.toString()).map(Node::name).orElse("spare" + entries.size());
+            urls.forEach(url -> entries.add(name + "=" + url.asText()));
+        }
+        return entries.stream().sorted().collect(Collectors.joining(","));
     }
 
     /** Converts a member list, unless the node did not respond with both the list and its applied index. */
