@@ -56,7 +56,7 @@
 
 - id: ratis-resent-append
   reason: A follower acknowledges a resent append before it has written the entries
-  versions: [3.0.1, 3.3.0]
+  versions: [3.0.1, 3.3.0, 3.3.1]
   settings: {append: direct}
   match:
     - anomaly: ack-synced
@@ -89,7 +89,7 @@
 - id: ratis-forgotten-vote
   reason: A power failure undoes the term and the vote of a server
   description: A server renames `raft-meta` into place without syncing its directory, so a term can get two leaders.
-  versions: [3.0.1, 3.1.3, 3.2.2, 3.3.0]
+  versions: [3.0.1, 3.1.3, 3.2.2, 3.3.0, 3.3.1]
   match:
     - anomaly: [vote-survives-restart, term-survives-restart, one-vote-per-term, one-leader-per-term]
       evidence: {powerLost: true}
@@ -101,7 +101,7 @@
 
 - id: ratis-double-vote
   reason: A server votes for itself and for another candidate in one term
-  versions: [3.2.2, 3.3.0]
+  versions: [3.2.2, 3.3.0, 3.3.1]
   match:
     - anomaly: one-vote-per-term
       settings: {build: release}
@@ -110,7 +110,7 @@
 
 - id: ratis-unelected-leader
   reason: A candidate becomes the leader of a term that it has not won
-  versions: [3.1.3, 3.2.2, 3.3.0]
+  versions: [3.1.3, 3.2.2, 3.3.0, 3.3.1]
   corrupts: true # two leaders can write different entries in one term
   match:
     - anomaly: [elected-by-quorum, one-leader-per-term]
@@ -129,7 +129,7 @@
 
 - id: ratis-unsynced-first-entry
   reason: With asynchronous flushes, a follower acknowledges the first entry of its log before syncing it
-  versions: [3.0.1, 3.1.3, 3.2.2, 3.3.0]
+  versions: [3.0.1, 3.1.3, 3.2.2, 3.3.0, 3.3.1]
   settings: {bootstrap: per-node, raft.server.log.async-flush.enabled: true}
   match:
     - anomaly: ack-synced
@@ -146,7 +146,7 @@
 
 - id: ratis-single-voter-stale-read
   reason: A single voter serves a stale linearizable read after a restart
-  versions: [3.0.1, 3.1.3, 3.2.2, 3.3.0]
+  versions: [3.0.1, 3.1.3, 3.2.2, 3.3.0, 3.3.1]
   symptoms:
     - anomaly: [stale-read, G-single-item-realtime]
       needs: restart
@@ -157,7 +157,7 @@
 
 - id: ratis-replied-index
   reason: With REPLIED_INDEX, a new leader announces uncommitted entries as committed
-  versions: [3.3.0]
+  versions: [3.3.0, 3.3.1]
   settings: {raft.server.read.read-index.type: REPLIED_INDEX}
   leads-to: stale-read
   corrupts: true # followers apply entries that a later leader can replace
@@ -170,7 +170,7 @@
 
 - id: ratis-add-drops-listeners
   reason: Adding a server in ADD mode removes the listeners
-  versions: [3.0.1, 3.1.3, 3.2.2, 3.3.0]
+  versions: [3.0.1, 3.1.3, 3.2.2, 3.3.0, 3.3.1]
   settings: {reconfigure: add}
   match:
     - anomaly: lost-member*
@@ -182,7 +182,7 @@
 
 - id: ratis-skipped-joint-consensus
   reason: A new leader leaves a joint configuration that is not committed
-  versions: [3.0.1, 3.1.3, 3.2.2, 3.3.0]
+  versions: [3.0.1, 3.1.3, 3.2.2, 3.3.0, 3.3.1]
   match:
     - anomaly: joint-consensus
       evidence: {firstEntry: true}
@@ -191,7 +191,7 @@
 - id: ratis-ignored-configuration
   reason: A server acts on an outdated configuration
   description: A real-time run cannot tell it from `ratis-reverted-configuration`, and gives both this name.
-  versions: [3.1.3, 3.2.2, 3.3.0]
+  versions: [3.1.3, 3.2.2, 3.3.0, 3.3.1]
   match:
     - anomaly: [configuration-matches, candidate-asks-voters]
       settings: {build: release}
@@ -200,12 +200,12 @@
 
 - id: ratis-reverted-configuration
   reason: A late message makes a server return to an earlier configuration
-  versions: [3.1.3, 3.2.2, 3.3.0]
+  versions: [3.1.3, 3.2.2, 3.3.0, 3.3.1]
   reproducer: ratis-reverted-configuration.schedule
 
 - id: ratis-append-after-vote
   reason: A former candidate acknowledges an entry after voting in a later term
-  versions: [3.1.3, 3.2.2, 3.3.0]
+  versions: [3.1.3, 3.2.2, 3.3.0, 3.3.1]
   match:
     - anomaly: election-restriction
       settings: {build: release}
@@ -230,7 +230,7 @@
 
 - id: ratis-stale-entries-after-snapshot
   reason: A server keeps conflicting entries when it installs a snapshot
-  versions: [3.1.3, 3.3.0]
+  versions: [3.1.3, 3.3.0, 3.3.1]
   reproducer: ratis-stale-entries-after-snapshot.schedule
 
 - id: ratis-retry-applied-twice

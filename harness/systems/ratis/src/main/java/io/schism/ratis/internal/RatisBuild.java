@@ -59,7 +59,8 @@ record RatisBuild(String version, String sha256, boolean isRelease, List<Path> j
             "3423398a309ccf1234f95c08097e49d600c8af17d77e742ce6952bce8e7e80ad", // 3.2.0
             "c4874b2d6cce506eabef2ffe39f1bdf74e0bf8bc88676c7854d43bf3061d1b89", // 3.2.1
             "053f3c72f805f9edfa5ea2d245eb188010330e2b8b8834eaa57d8b9fb36b43d3", // 3.2.2
-            "81a309dd1754b5f8d693a95edf3cd2e6df9a97d6f0d28801329c515f4e80954e"); // 3.3.0
+            "81a309dd1754b5f8d693a95edf3cd2e6df9a97d6f0d28801329c515f4e80954e", // 3.3.0
+            "182eb89106933035ff2e58f65de64b091ecbae4b0cbbd5e3d1cc80c9af20419a"); // 3.3.1
 
     private static final Duration LINK_TIMEOUT = Duration.ofMinutes(2);
     /** The builds that link with the node, each with the class-data archive that its rehearsal may have left. */

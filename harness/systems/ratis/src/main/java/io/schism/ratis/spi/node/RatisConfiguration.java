@@ -100,10 +100,11 @@ public final class RatisConfiguration {
      * a snapshot. Chunks shrink with them, so that a snapshot takes several messages.
      *
      * <p>Composed appends, in which a follower chains each append onto those still being written, are off unless
-     * {@link NodeOptions.WriteOptions#composedAppend} is set. With them, Ratis 3.3.0 identifies the entries that a follower is still
-     * writing by index alone ({@code ServerImplUtils.NavigableIndices.alreadyExists}). If a new leader sends a
-     * different entry for such an index, the follower treats it as a duplicate and acknowledges it without writing it.
-     * The follower lags until the next write; if the leader fails before then, the entry is lost.
+     * {@link NodeOptions.WriteOptions#composedAppend} is set. With them, Ratis 3.3.0 identifies the entries that a
+     * follower is still writing by index alone ({@code ServerImplUtils.NavigableIndices.alreadyExists}). If a new
+     * leader sends a different entry for such an index, the follower treats it as a duplicate and acknowledges it
+     * without writing it. The follower lags until the next write; if the leader fails before then, the entry is
+     * lost.
      */
     private static void configureLog(RaftProperties properties, NodeOptions options) {
         long segment = options.log().segmentBytes();
