@@ -149,8 +149,7 @@ public record Diagram(
             long interval,
             List<List<List<Integer>>> counts,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            Long firstInterval) {}
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long firstInterval) {}
 
     /**
      * Returns the data for {@code cluster.js}.
