@@ -58,7 +58,7 @@
     <schism.test.agent/>
 
     <!-- Runtime dependencies. -->
-    <!-- Maven Central lacks ratis-metrics-default 3.3.1, and the modules of Ratis must have one version. -->
+    <!-- The modules of Ratis must have one version, so move only to one that also has ratis-metrics-default. -->
     <ratis.version>3.3.0</ratis.version>
     <jraft.version>1.4.1</jraft.version>
     <jetcd.version>0.8.7</jetcd.version>
