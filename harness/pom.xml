@@ -27,6 +27,7 @@
     <module>systems/jetcd</module>
     <module>systems/jetcd-latest</module>
     <module>systems/etcd</module>
+    <module>systems/kraft</module>
     <module>systems/maelstrom</module>
     <module>core</module>
     <module>junit</module>

@@ -120,6 +120,11 @@
       </dependency>
       <dependency>
         <groupId>io.schism</groupId>
+        <artifactId>schism-kraft</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.schism</groupId>
         <artifactId>schism-maelstrom</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -71,6 +71,10 @@
     </dependency>
     <dependency>
       <groupId>io.schism</groupId>
+      <artifactId>schism-kraft</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.schism</groupId>
       <artifactId>schism-maelstrom</artifactId>
     </dependency>
     <dependency>
