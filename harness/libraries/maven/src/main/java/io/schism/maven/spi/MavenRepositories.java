@@ -31,6 +31,7 @@ import org.eclipse.aether.repository.LocalRepository;
 import org.eclipse.aether.resolution.ArtifactRequest;
 import org.eclipse.aether.resolution.ArtifactResult;
 import org.eclipse.aether.resolution.DependencyRequest;
+import org.eclipse.aether.resolution.VersionRangeRequest;
 import org.eclipse.aether.transfer.ArtifactTransferException;
 import org.eclipse.aether.util.artifact.JavaScopes;
 import org.eclipse.aether.util.filter.PatternInclusionsDependencyFilter;
@@ -107,6 +108,7 @@ public final class MavenRepositories implements AutoCloseable {
      * Returns the jars of one group among some artifacts and their transitive runtime dependencies.
      *
      * @param coordinates the {@code group:artifact:version} of each artifact
+     * @param group the group, or {@code *} for all
      * @throws IOException if a jar or a POM cannot be found, downloaded or verified
      */
     public List<Path> jarsWithDependencies(List<String> coordinates, String group) throws IOException {
@@ -117,6 +119,24 @@ public final class MavenRepositories implements AutoCloseable {
             return context.repositorySystem().resolveDependencies(session, request).getArtifactResults().stream()
                     .map(MavenRepositories::file)
                     .toList();
+        } catch (RepositoryException e) {
+            throw failure(e);
+        }
+    }
+
+    /**
+     * Returns the highest version in a range, such as {@code group:artifact:[1.2.0,1.3.0)}.
+     *
+     * @throws IOException if no repository lists one
+     */
+    public String highestVersion(String coordinates) throws IOException {
+        var request = new VersionRangeRequest(new DefaultArtifact(coordinates), context.remoteRepositories(), null);
+        try {
+            return Optional.ofNullable(context.repositorySystem()
+                            .resolveVersionRange(session, request)
+                            .getHighestVersion())
+                    .orElseThrow(() -> new IOException("no repository lists " + coordinates))
+                    .toString();
         } catch (RepositoryException e) {
             throw failure(e);
         }

@@ -1,17 +1,16 @@
 package io.schism.ratis.internal;
 
 import io.schism.api.environment.EnvironmentException;
-import io.schism.api.spi.file.ScratchFiles;
 import io.schism.api.system.BuildFiles;
 import io.schism.base.InputException;
 import io.schism.base.spi.process.SearchPath;
 import io.schism.checkers.UsageException;
+import io.schism.maven.spi.JarDirectory;
 import io.schism.maven.spi.MavenRepositories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -196,23 +195,8 @@ record RatisJars(String version, Map<String, Path> files, boolean downloaded) {
     }
 
     private static void download(String version, Path directory) {
-        Path home = Path.of(System.getProperty("user.home"));
         try {
-            Path cache = Files.createDirectories(directory.resolve("..").normalize());
-            var unused = ScratchFiles.removeOrphans(cache);
-            Path staging = ScratchFiles.directory(cache, "fetch");
-            try (MavenRepositories maven =
-                    MavenRepositories.open(home, System.getenv(), Optional.empty(), staging.resolve("downloads"))) {
-                Path jars = Files.createDirectory(staging.resolve("jars"));
-                for (Path jar : resolve(maven, version)) {
-                    Files.copy(jar, jars.resolve(jar.getFileName()));
-                }
-                if (!Files.isDirectory(directory)) {
-                    Files.move(jars, directory, StandardCopyOption.ATOMIC_MOVE);
-                }
-            } finally {
-                ScratchFiles.remove(staging);
-            }
+            JarDirectory.install(directory, Optional.empty(), maven -> resolve(maven, version));
         } catch (IOException e) {
             throw new EnvironmentException(
                     "Ratis " + version + " cannot be downloaded (" + e.getMessage()

@@ -1,0 +1,164 @@
+package io.schism.kraft.internal.release;
+
+import io.schism.api.environment.EnvironmentException;
+import io.schism.api.system.BuildFiles;
+import io.schism.base.spi.file.DirectoryTree;
+import io.schism.base.spi.linkage.CauseChain;
+import io.schism.checkers.UsageException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The Kafka that {@code --binary} selects: a release, or the jars in a directory. Thread-safe.
+ *
+ * @param version such as {@code 4.4.0} or {@code 4.5.0-SNAPSHOT}
+ * @param directory what the user named, or the release's directory in the cache
+ * @param jars the class path of a controller
+ */
+public record KafkaRelease(String version, Path directory, List<Path> jars) {
+    /** The newest release that Schism was tested with, and the default. */
+    public static final String NEWEST = "4.4.0";
+
+    private static final Pattern SERVER_JAR = Pattern.compile("kafka_2\\.\\d+-(\\d+\\.\\d+\\.\\d.*?)\\.jar");
+    private static final Pattern NO_CODE = Pattern.compile(".*-(tests?|sources|javadoc|scaladoc)\\.jar");
+    private static final Pattern MINOR = Pattern.compile("(\\d{1,6})\\.(\\d{1,6})");
+
+    /** A campaign's runs share the classes of a release, instead of loading and compiling them for each. */
+    private static final Map<KafkaRelease, ClassLoader> LOADERS = new ConcurrentHashMap<>();
+
+    public KafkaRelease {
+        jars = List.copyOf(jars);
+    }
+
+    /**
+     * Finds the jars, and downloads those of a release once.
+     *
+     * @param program the value of {@code --binary}; empty for the {@link #NEWEST} release
+     * @throws UsageException if the value names no supported Kafka
+     * @throws EnvironmentException if the release cannot be downloaded
+     */
+    public static KafkaRelease select(Optional<String> program, Consumer<String> progress) {
+        String named = program.orElse(NEWEST);
+        unsupportedReason(named).ifPresent(reason -> {
+            throw new UsageException("--binary: " + reason);
+        });
+        return in(
+                isVersion(named)
+                        ? new KafkaFetcher()
+                                .fetch(named, Optional.empty(), progress)
+                                .directory()
+                        : Path.of(named).toAbsolutePath().normalize());
+    }
+
+    /** Returns why a value of {@code --binary} names neither a directory nor a supported release. */
+    public static Optional<String> unsupportedReason(String program) {
+        if (isVersion(program)) {
+            return tooOld(program);
+        }
+        return Files.isDirectory(Path.of(program))
+                ? Optional.empty()
+                : Optional.of("Kafka " + program + " is not available; name a directory with Kafka's jars, or a release"
+                        + " such as " + NEWEST);
+    }
+
+    /** Returns whether a release can be selected without a download. */
+    public static boolean isInstalled(String version) {
+        return Files.isDirectory(KafkaFetcher.cache().resolve(version));
+    }
+
+    /** Returns whether this is the given minor release or a later one. */
+    public boolean isAtLeast(int major, int minor) {
+        return isAtLeast(version, major, minor);
+    }
+
+    /** Returns what another machine needs to run this Kafka. */
+    public BuildFiles files() {
+        boolean cached = directory.equals(KafkaFetcher.cache().resolve(version));
+        return new BuildFiles(
+                directory, jars, cached ? Optional.of(KafkaFetcher.SYSTEM + "/" + version) : Optional.empty());
+    }
+
+    /**
+     * Creates an object of the binding package that is linked with this Kafka.
+     *
+     * @param type a public interface outside that package, which the class implements
+     * @param simpleName the name of a public class with a public constructor without parameters
+     * @throws EnvironmentException if this Kafka lacks what the class needs
+     */
+    public <T> T bind(Class<T> type, String simpleName) {
+        ClassLoader loader = LOADERS.computeIfAbsent(this, release -> new BindingLoader(version, jars));
+        try {
+            return loader.loadClass(BindingLoader.BINDING + simpleName)
+                    .asSubclass(type)
+                    .getConstructor()
+                    .newInstance();
+        } catch (ReflectiveOperationException | LinkageError e) {
+            throw new EnvironmentException(
+                    "Kafka " + version + " in " + directory + " cannot be loaded (" + CauseChain.root(e)
+                            + "); name all jars of a release from 3.9 to " + NEWEST,
+                    e);
+        }
+    }
+
+    static boolean isVersion(String program) {
+        return program.matches("\\d+\\.\\d+\\.\\d+");
+    }
+
+    static Optional<String> tooOld(String version) {
+        return isAtLeast(version, 3, 9)
+                ? Optional.empty()
+                : Optional.of("Kafka " + version + " is not supported; use 3.9 or later");
+    }
+
+    private static boolean isAtLeast(String version, int major, int minor) {
+        Matcher parts = MINOR.matcher(version);
+        if (!parts.lookingAt()) {
+            return false;
+        }
+        int ownMajor = Integer.parseInt(parts.group(1));
+        return ownMajor > major || (ownMajor == major && Integer.parseInt(parts.group(2)) >= minor);
+    }
+
+    /** Takes the jars in a directory, or in {@code libs} of an unpacked Kafka. */
+    private static KafkaRelease in(Path directory) {
+        Path libs = Files.isDirectory(directory.resolve("libs")) ? directory.resolve("libs") : directory;
+        List<Path> jars = jarsIn(libs);
+        List<String> versions = jars.stream()
+                .map(jar -> SERVER_JAR.matcher(String.valueOf(jar.getFileName())))
+                .filter(Matcher::matches)
+                .map(jar -> jar.group(1))
+                .toList();
+        if (versions.isEmpty()) {
+            throw new UsageException("--binary: " + libs + " has no kafka_2.13-VERSION.jar; name an unpacked Kafka, or"
+                    + " a directory with its jars");
+        }
+        if (versions.size() > 1) {
+            throw new UsageException(
+                    "--binary: " + libs + " mixes versions (" + String.join(", ", versions) + "); delete the old jars");
+        }
+        tooOld(versions.get(0)).ifPresent(reason -> {
+            throw new UsageException("--binary: " + reason);
+        });
+        return new KafkaRelease(versions.get(0), directory, jars);
+    }
+
+    private static List<Path> jarsIn(Path directory) {
+        try {
+            return DirectoryTree.entries(directory).stream()
+                    .filter(file -> file.toString().endsWith(".jar"))
+                    .filter(file -> !NO_CODE.matcher(file.toString()).matches())
+                    .sorted()
+                    .toList();
+        } catch (IOException e) {
+            throw new UsageException("--binary: cannot read " + directory + " (" + e + ")", e);
+        }
+    }
+}
