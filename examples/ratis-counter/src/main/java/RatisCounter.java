@@ -1,7 +1,6 @@
 import io.schism.api.cluster.ClusterClient;
 import io.schism.api.cluster.Guarantees;
 import io.schism.api.process.ProcessCluster;
-import io.schism.api.process.ProcessNode;
 import io.schism.api.workload.ModelWorkload;
 import java.time.Duration;
 import java.util.List;
@@ -34,10 +33,5 @@ public class RatisCounter extends ProcessCluster {
         } finally {
             client.close();
         }
-    }
-
-    @Override
-    protected List<String> command(ProcessNode node, List<ProcessNode> all) {
-        throw new UnsupportedOperationException("the counter listens only on its advertised port; use --compose");
     }
 }

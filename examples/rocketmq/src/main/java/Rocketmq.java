@@ -1,10 +1,8 @@
 import io.schism.api.cluster.ClusterClient;
 import io.schism.api.cluster.Guarantees;
 import io.schism.api.process.ProcessCluster;
-import io.schism.api.process.ProcessNode;
 import io.schism.api.system.ElectionTimeout;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 
 /** Connects Schism to the RocketMQ controllers of compose.yaml. */
@@ -27,12 +25,6 @@ public class Rocketmq extends ProcessCluster implements ElectionTimeout {
     @Override
     public Map<String, String> timeoutSettings(Duration timeout) {
         return Map.of("election-ms", "" + timeout.toMillis());
-    }
-
-    @Override
-    protected List<String> command(ProcessNode node, List<ProcessNode> all) {
-        throw new UnsupportedOperationException(
-                "a controller listens only on the port that it advertises; add --compose");
     }
 
     @Override

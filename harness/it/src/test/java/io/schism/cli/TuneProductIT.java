@@ -33,8 +33,6 @@ class TuneProductIT {
 
                 public String name() { return "ids"; }
 
-                protected List<String> command(ProcessNode node, List<ProcessNode> all) { return List.of(); }
-
                 public OptionalInt defaultClientPort() { return OptionalInt.of(2379); }
 
                 public Guarantees supportedWorkloads() { return Guarantees.of("unique-ids"); }

@@ -19,7 +19,8 @@ public interface Adapter {
      * Prepares a new cluster, for example by creating its tables. Called once, after all nodes are ready and before the
      * workload, in every environment. It must return within {@code --ready-timeout}. Does nothing by default.
      *
-     * @param node the node to send requests to: the leader, if Schism knows it
+     * @param node the node to send requests to: the leader. If neither the Raft messages nor the adapter show one, it
+     *     is any ready node.
      * @throws NotAppliedException if the node cannot serve it yet; Schism then repeats the call with the next node
      * @throws Exception on any other error, which ends the test as the adapter's failure, without a verdict
      */

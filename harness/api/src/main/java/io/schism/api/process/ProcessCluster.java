@@ -62,9 +62,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A base class for a system whose nodes are processes. Subclasses implement {@link #command} and {@link #client}.
- * Schism starts the nodes, assigns their ports and directories, and injects the faults of the environment: kills,
- * pauses, CPU throttling, partitions and other network faults, clock faults, disk faults and power loss.
+ * A base class for a system whose nodes are processes, on this machine or in containers. Subclasses implement
+ * {@link #client}, and {@link #command} unless a Compose file describes the nodes. Schism starts the nodes, assigns
+ * their ports and directories, and injects the faults of the environment: kills, pauses, CPU throttling, partitions and
+ * other network faults, clock faults, disk faults and power loss.
  *
  * <pre>{@code
  * public class MyStore extends ProcessCluster {
@@ -111,12 +112,16 @@ public abstract class ProcessCluster
 
     /**
      * Returns the command line of a node. Called in the harness on every start. A local node inherits the working
-     * directory of this JVM. Its output goes to its log in the run directory.
+     * directory of this JVM. Its output goes to its log in the run directory. Never called under
+     * {@code --compose}; an adapter that does not override it runs only there.
      *
      * @param node the node to start
      * @param all all nodes, including {@code node}
      */
-    protected abstract List<String> command(ProcessNode node, List<ProcessNode> all) throws Exception;
+    protected List<String> command(ProcessNode node, List<ProcessNode> all) throws Exception {
+        throw new UsageException(
+                name() + " has no command that starts a node; add --compose FILE, or override command()");
+    }
 
     /**
      * Returns a new, unopened client. Each logical process of a run gets its own. To enable more workloads, let the
@@ -306,6 +311,8 @@ public abstract class ProcessCluster
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new EnvironmentException("interrupted while starting " + node.name(), e);
+        } catch (UsageException e) {
+            throw e;
         } catch (Exception e) {
             throw new EnvironmentException(
                     getClass().getSimpleName() + ".command() failed for " + node.name() + ": " + Linkage.describe(e),

@@ -9,7 +9,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.SocketAddress;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class DefaultReadinessTest {
@@ -34,11 +33,6 @@ class DefaultReadinessTest {
     }
 
     private static final class Store extends ProcessCluster {
-        @Override
-        protected List<String> command(ProcessNode node, List<ProcessNode> all) {
-            throw new AssertionError("Compose starts the nodes");
-        }
-
         @Override
         public ClusterClient client() {
             throw new AssertionError("readiness needs no client");

@@ -230,7 +230,8 @@ public abstract class SystemContract {
                         Workloads.named("register"),
                         CheckerOptions.ofDefaults(),
                         PROBE_TIMEOUT,
-                        START_TIMEOUT)
+                        START_TIMEOUT,
+                        Optional::empty)
                 .check(result -> {});
 
         assertThat(report.with(ContractReport.Status.OK)).as(report.toString()).isEqualTo(report.results());

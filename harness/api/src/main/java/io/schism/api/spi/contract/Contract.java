@@ -9,11 +9,14 @@ import io.schism.api.system.Database;
 import io.schism.base.InputException;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.nemesis.FaultException;
+import io.schism.nemesis.control.Node;
 import io.schism.workloads.Workload;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +31,7 @@ import java.util.stream.Stream;
  * @param guarantee what the system declares for that workload
  * @param callTimeout the time limit of each call
  * @param readyTimeout how long the cluster may take to become ready, and to serve a request despite retries
+ * @param unreportedLeader waits for the leader of ready nodes that do not report it; empty if it cannot be known
  */
 public record Contract(
         Environment environment,
@@ -35,7 +39,8 @@ public record Contract(
         Workload workload,
         CheckerOptions guarantee,
         Duration callTimeout,
-        Duration readyTimeout) {
+        Duration readyTimeout,
+        Supplier<Optional<Node>> unreportedLeader) {
     /** The workloads of a {@code ClusterClient} that support the later checks, starting with those that support most. */
     public static final List<String> WORKLOADS = List.of("register", "set", "append", "counter");
 

@@ -58,7 +58,8 @@ final class Probe {
 
     /** Waits for the new cluster, and sets it up as a run does. */
     void start() {
-        Node leader = Readiness.await(contract.environment(), contract.database(), contract.readyTimeout());
+        Node ready = Readiness.await(contract.environment(), contract.database(), contract.readyTimeout());
+        Node leader = contract.unreportedLeader().get().orElse(ready);
         Lifecycle.of(contract.database()).setUp(contract.environment(), leader, contract.readyTimeout());
     }
 

@@ -9,6 +9,7 @@ import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.workloads.Workload;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -28,7 +29,7 @@ class ContractTest {
         CheckerOptions guarantee = workloads.checkerOptions(workload, Map.of());
         Duration readyTimeout =
                 mistake == FakeCluster.Mistake.STALE_AFTER_RESTART ? Duration.ofMinutes(1) : Duration.ofMillis(300);
-        return new Contract(cluster, cluster, workload, guarantee, Duration.ofMillis(10), readyTimeout)
+        return new Contract(cluster, cluster, workload, guarantee, Duration.ofMillis(10), readyTimeout, Optional::empty)
                 .check(result -> {});
     }
 

@@ -312,7 +312,7 @@ public final class FaultPlanning {
                     ? Optional.empty()
                     : messages.unsupportedReason()
                             .map(reason -> "it is aimed at a role, but the system does not report its leader, and "
-                                    + reason + "; aim at @one instead, or give the adapter roles() or a LeaderQuery");
+                                    + reason + "; aim at @one instead, or give the adapter roles()");
         }
 
         @Override

@@ -76,7 +76,9 @@ final class ContractRun {
         Path scratch = createDirectory();
         Path directory = Environments.runDirectoryIn(scratch);
         boolean keepLogs = false;
-        try (Environment environment = Environments.create(configuration, system, directory, false, progress)) {
+        boolean proxied = WireLeader.isNeeded(configuration, system);
+        try (Environment environment = Environments.create(configuration, system, directory, false, proxied, progress);
+                WireLeader wire = new WireLeader(configuration, environment, system, directory)) {
             progress.accept(
                     "starting " + system.name() + " for " + configuration.workload() + " (" + environment.name() + ")");
             environment.prepare(Set.of(Control.LINKS));
@@ -88,7 +90,8 @@ final class ContractRun {
                     configuration.selectedWorkload(),
                     RunFacts.guarantee(configuration),
                     configuration.callTimeout(),
-                    configuration.readyTimeout()));
+                    configuration.readyTimeout(),
+                    wire::await));
             keepLogs = !report.passed();
             return report;
         } finally {

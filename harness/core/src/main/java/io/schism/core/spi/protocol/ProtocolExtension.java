@@ -11,6 +11,7 @@ import io.schism.api.spi.tap.Tappable;
 import io.schism.api.spi.tap.WireProtocol;
 import io.schism.api.system.Database;
 import io.schism.api.system.ElectionTimeout;
+import io.schism.api.system.Leadership;
 import io.schism.api.system.NodeRequirements;
 import io.schism.api.system.RaftProtocol;
 import io.schism.base.spi.thread.DaemonThread;
@@ -341,23 +342,41 @@ public final class ProtocolExtension implements RunExtension {
             }
             return Optional.empty();
         }
+        Optional<WireProtocol> library = awaitLibrary();
+        if (library.isEmpty()) {
+            gate.withdraw(whyUnrecognized());
+            return Optional.empty();
+        }
+        Optional<Node> leader = awaitElection();
+        int groups = roles.groupCount();
+        progress.accept("recognized " + library.get().name() + " in the traffic between the nodes"
+                + (groups > 1 ? ", with " + groups + " groups so far" : ""));
+        return leader;
+    }
+
+    /**
+     * Waits for the leader of ready nodes that do not report it. Leaves the {@link #gate} as it is, because some nodes
+     * connect to each other only after their set-up.
+     *
+     * @return empty if the nodes report their leader, or if the messages show none
+     */
+    public Optional<Node> awaitUnreportedLeader() {
+        return gate.unsupportedReason().isPresent() || Leadership.of(system).findsLeader()
+                ? Optional.empty()
+                : awaitLibrary().flatMap(library -> awaitElection());
+    }
+
+    private Optional<WireProtocol> awaitLibrary() {
         // Followers send nothing before their first election timeout.
         Duration silence = ElectionTimeout.of(system)
                 .map(timeout -> timeout.multipliedBy(3))
                 .filter(timeouts -> timeouts.compareTo(RECOGNITION_TIMEOUT) > 0)
                 .orElse(RECOGNITION_TIMEOUT);
-        Optional<WireProtocol> library =
-                Polling.until(found -> found.isPresent() || traffic.isOpaque(), traffic::library, INTERVAL, silence);
-        if (library.isEmpty()) {
-            gate.withdraw(whyUnrecognized());
-            return Optional.empty();
-        }
-        Optional<Node> leader =
-                Polling.until(Optional::isPresent, roles::leader, INTERVAL, configuration.readyTimeout());
-        int groups = roles.groupCount();
-        progress.accept("recognized " + library.get().name() + " in the traffic between the nodes"
-                + (groups > 1 ? ", with " + groups + " groups so far" : ""));
-        return leader;
+        return Polling.until(found -> found.isPresent() || traffic.isOpaque(), traffic::library, INTERVAL, silence);
+    }
+
+    private Optional<Node> awaitElection() {
+        return Polling.until(Optional::isPresent, roles::leader, INTERVAL, configuration.readyTimeout());
     }
 
     /** Publishes the roles that the messages show, unless the nodes report their roles themselves. */

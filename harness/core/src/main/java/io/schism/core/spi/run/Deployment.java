@@ -144,7 +144,8 @@ final class Deployment implements AutoCloseable {
         environment.start(system);
         Node leader = awaitReady();
         boolean knewLeader = Leadership.of(system).knowsLeader();
-        Lifecycle.of(system).setUp(environment, leader, configuration.readyTimeout());
+        Lifecycle.of(system)
+                .setUp(environment, protocol().awaitUnreportedLeader().orElse(leader), configuration.readyTimeout());
         if (!knewLeader && Leadership.of(system).knowsLeader()) {
             // The set-up has created what has a leader, such as a stream.
             leader = Readiness.await(environment, system, configuration.readyTimeout());

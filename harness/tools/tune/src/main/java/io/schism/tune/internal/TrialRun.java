@@ -382,7 +382,7 @@ final class TrialRun {
             Optional<String> undecoded = cluster().messages().unsupportedReason();
             if (!Leadership.of(cluster().system()).knowsLeader() && undecoded.isPresent()) {
                 throw new EnvironmentException("tune cannot identify the leader: " + undecoded.get()
-                        + "; implement roles() or LeaderQuery for " + conditions.system());
+                        + "; implement roles() for " + conditions.system());
             }
             var unused = Readiness.await(cluster().environment(), cluster().system(), recoveryTimeout());
             return cluster().leader().map(leader -> new Leader(leader, lastTermOf(leader)));
