@@ -1,12 +1,15 @@
 #!/usr/bin/env bash
-# Builds a stand-in for the published image of etcd, Java, kine, NATS, postgres or Redis from a local program, so that examples can be
-# tested without a registry. Prints the image's name. The etcd, kine and NATS images have no shell.
+# Builds a stand-in for the published image of etcd, Java, Kafka, kine, NATS, postgres or Redis from a local program,
+# so that examples can be tested without a registry. Prints the image's name. The etcd, kine and NATS images have no
+# shell.
 #
 #   stand-in-image.sh PROGRAM
+#   stand-in-image.sh java DIRECTORY    for Kafka, whose jars are in that directory
 set -euo pipefail
 program=$(readlink -f "$(command -v "$1")")
 name=$(basename "$program")
-image=schism/stand-in/$name:$(cat "$0" "$program" | cksum | cut -d' ' -f1)
+kafka=${2-}
+image=schism/stand-in/$name${kafka:+-kafka}:$(cat "$0" "$program" ${kafka:+"$kafka"/kafka_*.jar} | cksum | cut -d' ' -f1)
 if docker image inspect "$image" >/dev/null 2>&1; then
   echo "$image"
   exit
@@ -56,5 +59,27 @@ case $name in
     changes+=(--change 'USER postgres' --change 'ENV PGDATA=/tmp/db' --change "CMD $start; exec postgres -h 0.0.0.0 -k /tmp")
     ;;
 esac
+if [ -n "$kafka" ]; then # with the layout, user and volumes of apache/kafka, and its way to read KAFKA_* variables
+  add /bin/sh
+  mkdir -p "$root"/{opt/kafka/{libs,config},etc/kafka/{docker,secrets},mnt/shared/config,var/lib/kafka/data}
+  chmod 777 "$root"/{opt/kafka/config,var/lib/kafka/data}
+  cp "$kafka"/*.jar "$root/opt/kafka/libs"
+  echo 'appuser:x:1000:1000::/tmp:' >>"$root/etc/passwd"
+  touch "$root"/etc/kafka/docker/{server,log4j,tools-log4j}.properties
+  echo 'Configuration: {Loggers: {Root: {level: INFO}}}' | tee "$root"/etc/kafka/docker/{,tools-}log4j2.yaml >/dev/null
+  cat >"$root/etc/kafka/docker/run" <<'END'
+#!/bin/sh
+set -f
+java="java -Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp /opt/kafka/libs/*"
+export CLUSTER_ID="${CLUSTER_ID:-c3RhbmQtaW4tY2x1c3Rlcg}"
+# This fails if the storage is formatted already, but writes the configuration first.
+$java kafka.docker.KafkaDockerWrapper setup --default-configs-dir /etc/kafka/docker \
+  --mounted-configs-dir /mnt/shared/config --final-configs-dir /opt/kafka/config
+exec $java kafka.Kafka /opt/kafka/config/server.properties
+END
+  chmod 755 "$root/etc/kafka/docker/run"
+  changes=(--change 'ENV PATH=/jre/bin:/bin' --change 'USER appuser' --change 'CMD ["/etc/kafka/docker/run"]'
+    --change 'EXPOSE 9092' --change 'VOLUME ["/etc/kafka/secrets", "/var/lib/kafka/data", "/mnt/shared/config"]')
+fi
 tar -C "$root" -c . | gzip -1 | docker import "${changes[@]}" - "$image" >/dev/null
 echo "$image"

@@ -277,18 +277,23 @@ final class ComposeModel {
                 .collect(Collectors.joining(" "));
     }
 
+    /** Returns the environment variables that the file gives a service. */
+    Map<String, String> variables(String name) {
+        Map<String, String> variables = new HashMap<>();
+        service(name).path("environment").forEachEntry((key, value) -> variables.put(key, value.asText("")));
+        return variables;
+    }
+
     /** Returns how the containers of a service are started. The engine must have its image. */
     NodeDefinition definition(DockerClient client, String name) {
         JsonNode service = service(name);
-        Map<String, String> variables = new HashMap<>();
-        service.path("environment").forEachEntry((key, value) -> variables.put(key, value.asText("")));
         return NodeDefinition.of(
                 client,
                 image(name),
                 new NodeDefinition.Overrides(
                         service.hasNonNull("entrypoint") ? words(service, "entrypoint") : null,
                         service.hasNonNull("command") ? words(service, "command") : null,
-                        variables,
+                        variables(name),
                         service.path("working_dir").textValue()),
                 namedData());
     }

@@ -1,5 +1,6 @@
 package io.schism.docker.internal;
 
+import io.schism.api.spi.system.ComposeServers;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.Network;
@@ -76,8 +77,9 @@ final class ComposeProject implements UserContainers {
                 read(file, named, system, variables),
                 () -> ComposeNetworks.inUse(DockerEngine.connect().client()));
         ComposeModel model = networks.model();
+        DeclaredNodes declared = DeclaredNodes.of(model, named, system, options);
         NodeSelection.Result selection =
-                TrialStart.select(model, named, system, helperImage).withNotes(networks.notes());
+                TrialStart.select(model, declared.named(), system, helperImage).withNotes(networks.notes());
         Map<String, Integer> ports = selection.ports();
         return new Compose(
                 file.toAbsolutePath().normalize(),
@@ -91,7 +93,7 @@ final class ComposeProject implements UserContainers {
                         .observation(new Replica(ports.keySet().iterator().next(), 1))
                         .identity()
                         .map(identity -> identity.member().settings())
-                        .orElse(Map.of()),
+                        .orElse(declared.settings()),
                 new ComposeIsolation(selection.model()).isolated(Map.of(), "").hashCode(),
                 request -> createEnvironment(selection, options, request));
     }
@@ -100,7 +102,12 @@ final class ComposeProject implements UserContainers {
     static ComposeModel read(Path file, List<String> named, DatabaseProvider system, Map<String, String> variables) {
         return ComposeCommand.read(file, variables, read -> {
             Set<String> nodes = read.namedNodes(named).keySet();
-            return nodes.isEmpty() ? read.namedAfter(system.name()) : nodes;
+            if (!nodes.isEmpty()) {
+                return nodes;
+            }
+            return system instanceof ComposeServers
+                    ? DeclaredNodes.servers(read, system).keySet()
+                    : read.namedAfter(system.name());
         });
     }
 
