@@ -1,6 +1,5 @@
 package io.schism.docker.internal;
 
-import io.schism.api.spi.system.ComposeServers;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.Network;
@@ -8,6 +7,7 @@ import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.provider.EnvironmentRequest;
 import io.schism.api.environment.provider.EnvironmentRequest.Compose;
+import io.schism.api.spi.system.ComposeServers;
 import io.schism.api.spi.system.ComposeSettings.ServerOption;
 import io.schism.api.system.DataFiles;
 import io.schism.api.system.DatabaseProvider;

@@ -44,8 +44,7 @@ record DeclaredNodes(List<String> named, Map<String, String> settings) {
             servers.keySet().forEach(service -> chosen.put(service, OptionalInt.empty()));
         }
         if (chosen.keySet().stream().noneMatch(servers::containsKey)) {
-            model.refuseIf(
-                    !servers.isEmpty(), chosen.keySet() + " are no nodes; choose from " + servers.keySet());
+            model.refuseIf(!servers.isEmpty(), chosen.keySet() + " are no nodes; choose from " + servers.keySet());
             model.refuseIf(
                     !options.isEmpty(),
                     "a setting may not reach " + chosen.keySet() + ", because no variables configure them;"

@@ -6,6 +6,7 @@ import io.schism.api.spi.admin.ImpairmentProbe;
 import io.schism.api.spi.admin.LatencyProbe;
 import io.schism.api.spi.file.ScratchFiles;
 import io.schism.api.spi.system.ComposeSettings;
+import io.schism.api.spi.system.TimeoutProperties;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.Database;
 import io.schism.api.system.DatabaseProvider;
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The system under test and its network and disk conditions.
@@ -77,9 +79,14 @@ public record Conditions(
 
     public Conditions {
         DatabaseProvider provider = plugins.system(system);
-        if (!(provider instanceof Tunable) && !plugins.userSystems().contains(provider)) {
+        if (!declaresTimeouts(provider) && !plugins.userSystems().contains(provider)) {
             throw new UsageException("--system (" + system + ") must be "
-                    + String.join(", ", tunableSystems(plugins).keySet()) + " or a system from --plugin");
+                    + plugins.systems().stream()
+                            .filter(Conditions::declaresTimeouts)
+                            .map(DatabaseProvider::name)
+                            .sorted()
+                            .collect(Collectors.joining(", "))
+                    + " or a system from --plugin");
         }
         system = provider.name();
         settings = Secrets.seal(settings);
@@ -104,6 +111,10 @@ public record Conditions(
                 throw new UsageException("--set " + tunedSetting + " is not allowed: tune sets it");
             }
         }
+    }
+
+    private static boolean declaresTimeouts(DatabaseProvider provider) {
+        return provider instanceof Tunable || provider instanceof TimeoutProperties;
     }
 
     /**
@@ -143,7 +154,7 @@ public record Conditions(
         return models;
     }
 
-    /** Returns whether the system is a user's own without a {@link TimeoutModel}, so that it cannot be simulated. */
+    /** Returns whether the system has no {@link TimeoutModel}, as a user's own has none, so that it cannot be simulated. */
     public boolean isPlugin() {
         return !(plugins.system(system) instanceof Tunable);
     }
@@ -274,7 +285,7 @@ public record Conditions(
 
     /** Creates the system. Throws {@link UsageException} if it rejects a setting. */
     public Database create(Timeouts timeouts) {
-        return hasOwnCluster() && !isPlugin()
+        return hasOwnCluster() && declaresTimeouts(provider())
                 ? cluster(timeouts).build().createSystem(false, line -> {})
                 : provider().create(SystemOptions.local(settings(timeouts), program()));
     }

@@ -1,11 +1,15 @@
 package io.schism.tune.internal;
 
 import io.schism.api.environment.provider.EnvironmentRequest.Compose;
+import io.schism.api.spi.system.ComposeSettings;
+import io.schism.api.spi.system.TimeoutProperties;
 import io.schism.api.system.ElectionTimeout;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.checkers.UsageException;
+import io.schism.results.spi.spec.TestKey;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -44,6 +48,11 @@ public record TimeoutSetting(Duration election, Map<String, String> values) {
         return new TimeoutSetting(adapter(conditions.with(values)).electionTimeout(), values);
     }
 
+    /** Returns this setting with the values that it leaves to the defaults, or to the user's files. */
+    public TimeoutSetting completed(Conditions conditions) {
+        return new TimeoutSetting(election, adapter(conditions).timeoutSettings(election));
+    }
+
     private static ElectionTimeout adapter(Conditions conditions) {
         if (conditions.create(conditions.defaultTimeouts()) instanceof ElectionTimeout adapter
                 && !adapter.timeoutSettings(adapter.electionTimeout()).isEmpty()) {
@@ -61,6 +70,7 @@ public record TimeoutSetting(Duration election, Map<String, String> values) {
     public void requireEffectOn(Conditions conditions) {
         conditions
                 .compose()
+                .filter(any -> !(conditions.provider() instanceof ComposeSettings)) // which overrides the file
                 .ifPresent(before -> values.forEach((name, value) -> {
                     Compose after =
                             conditions.with(Map.of(name, value)).compose().orElseThrow();
@@ -79,6 +89,18 @@ public record TimeoutSetting(Duration election, Map<String, String> values) {
     /** Returns the options that select this setting, such as {@code --set election-ms=1500}. */
     public String arguments() {
         return values.entrySet().stream().map(value -> "--set " + value).collect(Collectors.joining(" "));
+    }
+
+    /** Returns what to paste: the variables for a Compose file, the system's own properties, or else the options. */
+    public List<String> configuration(Conditions conditions) {
+        if (conditions.options().has(TestKey.COMPOSE) && conditions.provider() instanceof ComposeSettings system) {
+            return system.serverOptions(values).stream()
+                    .map(option -> option.variable() + ": " + option.value())
+                    .toList();
+        }
+        return conditions.provider() instanceof TimeoutProperties system
+                ? system.timeoutProperties(values)
+                : List.of(arguments());
     }
 
     /** Formats the election timeout, such as {@code 1.5 s}. */

@@ -69,9 +69,10 @@ public record ServiceVariables(Map<String, String> variables) {
                 .toUpperCase(Locale.ROOT);
         return Optional.of(protocol)
                 .filter(SECURE_PROTOCOLS::contains)
-                .map(secure -> "has " + secure + " on its controller listener, which Schism can neither call nor decode;"
-                        + " test a copy with " + listener + ":" + PLAINTEXT + " in "
-                        + variable("listener.security.protocol.map"));
+                .map(secure ->
+                        "has " + secure + " on its controller listener, which Schism can neither call nor decode;"
+                                + " test a copy with " + listener + ":" + PLAINTEXT + " in "
+                                + variable("listener.security.protocol.map"));
     }
 
     /** Returns what follows a listener's name and a colon in a list. Kafka ignores the case of these names. */

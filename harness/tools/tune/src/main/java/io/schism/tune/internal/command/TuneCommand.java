@@ -118,7 +118,7 @@ public final class TuneCommand extends Subcommand {
             paramLabel = "SETTING",
             description =
                     "The setting in use: 100ms/1s, flags, variables, properties or a configuration file (default: as"
-                            + " your data shows). For a system from --plugin, an election timeout.")
+                            + " your data shows). For kraft, a fetch timeout; for a system from --plugin, an election timeout.")
     private @Nullable String current;
 
     @Option(
@@ -150,7 +150,7 @@ public final class TuneCommand extends Subcommand {
     @Option(
             names = "--system",
             paramLabel = "NAME",
-            description = "etcd (default, unless the logs are another system's), ratis, or one from --plugin.")
+            description = "etcd (default, unless the logs are another system's), ratis, kraft, or one from --plugin.")
     private @Nullable String system;
 
     @Mixin
@@ -176,7 +176,7 @@ public final class TuneCommand extends Subcommand {
             names = "--try",
             paramLabel = "LIST",
             description = "Compare only these settings, such as 250ms/2500ms,500ms/5s. For a system from --plugin, list"
-                    + " election timeouts, such as 500ms,2s.")
+                    + " election timeouts, such as 1s,4s; for kraft, fetch timeouts.")
     private @Nullable String candidates;
 
     @Mixin

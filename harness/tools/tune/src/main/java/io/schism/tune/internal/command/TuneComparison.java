@@ -1,6 +1,7 @@
 package io.schism.tune.internal.command;
 
 import io.schism.api.environment.provider.OwnEnvironment;
+import io.schism.api.spi.system.TimeoutProperties;
 import io.schism.api.system.timeouts.Timeouts;
 import io.schism.base.spi.input.Durations;
 import io.schism.base.spi.json.Json;
@@ -70,7 +71,11 @@ record TuneComparison(TunedDeployment deployment, List<Row> rows, Outcome outcom
         if (stated != null && !configured.values().isEmpty()) {
             throw new UsageException("--current and " + configured.arguments() + " both state the timeout; omit one");
         }
-        return stated == null ? configured : parse("--current", stated, conditions);
+        if (stated != null) {
+            return parse("--current", stated, conditions);
+        }
+        // The report states every property of each setting, so the nodes must get them all.
+        return conditions.provider() instanceof TimeoutProperties ? configured.completed(conditions) : configured;
     }
 
     private static TimeoutSetting parse(String option, String text, Conditions conditions) {
@@ -80,8 +85,11 @@ record TuneComparison(TunedDeployment deployment, List<Row> rows, Outcome outcom
                         option + " (" + text + ") must be an election timeout of at least 10ms, such as 1500ms"));
         TimeoutSetting setting = TimeoutSetting.near(timeout, conditions);
         if (!setting.election().equals(timeout)) {
-            throw new UsageException(option + " (" + text + ") cannot be configured: with " + setting.arguments()
-                    + ", the adapter's electionTimeout() is " + setting);
+            throw new UsageException(option + " (" + text + ") cannot be configured: "
+                    + (conditions.provider() instanceof TimeoutProperties system
+                            ? "the nearest " + system.timeoutName() + " that tune tries is "
+                            : "with " + setting.arguments() + ", the adapter's electionTimeout() is ")
+                    + setting);
         }
         return setting;
     }
@@ -156,13 +164,18 @@ record TuneComparison(TunedDeployment deployment, List<Row> rows, Outcome outcom
         String label =
                 outcome.decision().map(Enum::name).orElse(outcome.verdict().name());
         lines.add("\n" + label + "  " + outcome.decision().map(this::headline).orElse("") + outcome.reason() + "\n");
-        if (outcome.decision().equals(Optional.of(Advice.Decision.CHANGE))) {
-            lines.add("  " + outcome.chosen().orElseThrow().setting().arguments() + "\n");
-        } else {
+        boolean changes = outcome.decision().equals(Optional.of(Advice.Decision.CHANGE));
+        outcome.chosen()
+                .filter(any -> changes || properties().isPresent())
+                .ifPresent(row -> lines.add("  " + String.join("\n  ", configuration(row)) + "\n"));
+        if (!changes) {
             TuneResults.caveat(result(deployment, rows, outcome)).ifPresent(caveat -> lines.add("  " + caveat + "\n"));
         }
         if (!rows.isEmpty()) {
             lines.add(table().text());
+            if (properties().isPresent()) {
+                rows.forEach(row -> lines.add(row.setting() + " is " + String.join(", ", configuration(row))));
+            }
             for (Row row : rows) {
                 row.result().findings().stream()
                         .filter(finding -> !outcome.quoted().contains(finding))
@@ -175,11 +188,22 @@ record TuneComparison(TunedDeployment deployment, List<Row> rows, Outcome outcom
         return String.join("\n", lines);
     }
 
+    private Optional<TimeoutProperties> properties() {
+        return deployment.conditions().provider() instanceof TimeoutProperties system
+                ? Optional.of(system)
+                : Optional.empty();
+    }
+
+    private List<String> configuration(Row row) {
+        return row.setting().configuration(deployment.conditions());
+    }
+
     private String headline(Advice.Decision decision) {
+        String timeout = properties().map(TimeoutProperties::timeoutName).orElse("election timeout");
         return switch (decision) {
-            case KEEP -> "Keep the election timeout of " + rows.get(0).setting() + ". ";
+            case KEEP -> "Keep the " + timeout + " of " + rows.get(0).setting() + ". ";
             case CHANGE ->
-                "Change the election timeout from " + rows.get(0).setting() + " to "
+                "Change the " + timeout + " from " + rows.get(0).setting() + " to "
                         + outcome.chosen().orElseThrow().setting() + ". ";
             case FIX -> "No measured setting meets every requirement. ";
         };
