@@ -20,8 +20,8 @@ import java.util.SplittableRandom;
  * snapshot. If their responses or states differ, both are compared with a fresh instance that only applies the log, the
  * reference. Failing cases are shrunk.
  *
- * <p>By default, it runs 1,000 cases or for 30 s, whichever ends first, on every core and with a random seed. Not
- * thread-safe.
+ * <p>By default, it runs 1,000 cases on every core, with a random seed. After 30 s, it ends as soon as it has enough
+ * cases for a verdict, and after 10 min in any case. Not thread-safe.
  */
 public final class StandaloneCheck {
     private static final int SEED_BOUND = 1_000_000;
@@ -31,7 +31,7 @@ public final class StandaloneCheck {
     private final List<ApplicationRequest> setUp = new ArrayList<>();
     private int cases = 1_000;
     private int threads = Runtime.getRuntime().availableProcessors();
-    private Duration timeLimit = Duration.ofSeconds(30);
+    private SearchTime time = SearchTime.DEFAULT;
     private Duration shrinkLimit = Duration.ofSeconds(60);
     private Duration callTimeout = Duration.ofSeconds(60);
     private Duration clockOffset = Duration.parse("P400DT1H1M1.001S");
@@ -61,9 +61,9 @@ public final class StandaloneCheck {
         return this;
     }
 
-    /** Sets the time after which no further case starts. */
+    /** Sets the time after which no further case starts, even if the cases are too few for a verdict. */
     public StandaloneCheck timeLimit(Duration limit) {
-        timeLimit = limit;
+        time = SearchTime.atMost(limit);
         return this;
     }
 
@@ -139,7 +139,7 @@ public final class StandaloneCheck {
                 instances, seed, threads, () -> new CasePlayer(instances, List.copyOf(setUp), callTimeout, scratch));
         Optional<Instance.Unsupported> stopped = Optional.empty();
         try (search) {
-            search.search(cases, timeLimit);
+            search.search(cases, time, () -> StandaloneScope.of(application, search).obstacle().isEmpty());
             search.found().shrink(shrinkLimit);
         } catch (Instance.Unsupported e) {
             stopped = Optional.of(e);

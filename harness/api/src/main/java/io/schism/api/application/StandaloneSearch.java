@@ -5,7 +5,6 @@ import io.schism.api.application.CasePlayer.Depth;
 import io.schism.api.application.CasePlayer.Outcome;
 import io.schism.api.application.CaseStep.Kind;
 import io.schism.base.InputException;
-import io.schism.base.spi.thread.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -15,6 +14,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -93,10 +93,14 @@ final class StandaloneSearch implements AutoCloseable {
         return outOfTime;
     }
 
-    /** Runs cases until either limit is reached. The preparation mostly loads classes, so its time does not count. */
-    void search(int cases, Duration timeLimit) {
+    /**
+     * Runs cases until either limit is reached. The preparation mostly loads classes, so its time does not count.
+     *
+     * @param isEnough tells whether the cases so far suffice for a valid verdict
+     */
+    void search(int cases, SearchTime time, BooleanSupplier isEnough) {
         prepare();
-        Deadline deadline = Deadline.after(timeLimit);
+        long start = System.nanoTime();
         long last = cases;
         int known = 0;
         while (counts.cases < last && !outOfTime) {
@@ -108,7 +112,7 @@ final class StandaloneSearch implements AutoCloseable {
                 known = found.size();
                 last = known == 0 ? cases : Math.min(cases, counts.cases + CASES_AFTER_FAILURE);
             }
-            outOfTime = counts.cases < last && deadline.passed();
+            outOfTime = counts.cases < last && time.isOver(Duration.ofNanos(System.nanoTime() - start), () -> found.size() > 0 || isEnough.getAsBoolean());
         }
         pipeline.discard();
     }
