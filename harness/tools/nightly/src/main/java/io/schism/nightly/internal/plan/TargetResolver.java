@@ -291,8 +291,8 @@ public final class TargetResolver {
         doctor.assumeRaftLibrary();
         boolean ofUser =
                 matrix.plugins().userSystems().contains(matrix.plugins().system(entry.system()));
-        Map<String, String> lacked =
-                ofUser && !entry.mayNameExecutables() ? doctor.lackedBySystem(entry.system()) : Map.of();
+        // The adapter is asked with its defaults, so nothing that the entry names is run.
+        Map<String, String> lacked = ofUser ? doctor.lackedBySystem(entry.system()) : Map.of();
         List<DoctorCheck> faults = matrix.plugins().faults().families().stream()
                 .flatMap(family -> family.variants().stream().map(variant -> {
                     String name = FaultLabel.of(family.name(), variant.name());
@@ -308,7 +308,7 @@ public final class TargetResolver {
         CampaignTarget target = target(
                 entry, version, requested(SystemWorkloads.of(matrix.plugins().system(entry.system()))), faults);
         progress.accept(target.name() + " was not probed, because --list builds and runs nothing;"
-                + " it may have fewer workloads and faults than listed");
+                + " its workloads and faults may differ from those listed");
         return target;
     }
 
