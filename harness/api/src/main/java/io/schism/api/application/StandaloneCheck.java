@@ -139,7 +139,10 @@ public final class StandaloneCheck {
                 instances, seed, threads, () -> new CasePlayer(instances, List.copyOf(setUp), callTimeout, scratch));
         Optional<Instance.Unsupported> stopped = Optional.empty();
         try (search) {
-            search.search(cases, time, () -> StandaloneScope.of(application, search).obstacle().isEmpty());
+            search.search(
+                    cases,
+                    time,
+                    () -> StandaloneScope.of(application, search).obstacle().isEmpty());
             search.found().shrink(shrinkLimit);
         } catch (Instance.Unsupported e) {
             stopped = Optional.of(e);

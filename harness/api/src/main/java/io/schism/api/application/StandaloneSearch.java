@@ -112,7 +112,10 @@ final class StandaloneSearch implements AutoCloseable {
                 known = found.size();
                 last = known == 0 ? cases : Math.min(cases, counts.cases + CASES_AFTER_FAILURE);
             }
-            outOfTime = counts.cases < last && time.isOver(Duration.ofNanos(System.nanoTime() - start), () -> found.size() > 0 || isEnough.getAsBoolean());
+            outOfTime = counts.cases < last
+                    && time.isOver(
+                            Duration.ofNanos(System.nanoTime() - start),
+                            () -> found.size() > 0 || isEnough.getAsBoolean());
         }
         pipeline.discard();
     }
