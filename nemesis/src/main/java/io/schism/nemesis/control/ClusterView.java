@@ -22,6 +22,11 @@ public interface ClusterView {
         return Optional.empty();
     }
 
+    /** Returns how many times slower the cluster is than the built-in timings assume; at least 1. */
+    default int timeScale() {
+        return 1;
+    }
+
     /** Returns whether the node's current process has reported a Raft role. False if that is unknown. */
     default boolean reportsRole(Node node) {
         return false;

@@ -154,8 +154,9 @@ public final class Controls {
      * @throws FaultSkippedException if no leader is known
      */
     public Node leaderFor(PlannedFault planned) {
-        Node leader = leader().orElseThrow(() -> new FaultSkippedException(
-                "it is aimed at a role, but no leader was known for " + Durations.format(LEADER_TIMEOUT)));
+        Node leader = leader().orElseThrow(
+                        () -> new FaultSkippedException("it is aimed at a role, but no leader was known for "
+                                + Durations.format(leaderTimeout(cluster.timeScale()))));
         cluster.rolesUnsupportedReason().ifPresent(reason -> {
             throw new FaultSkippedException(reason); // that leader is only a stand-in
         });
@@ -195,7 +196,11 @@ public final class Controls {
     public void followLeader(PlannedFault planned) {
         String plannedLeader = planned.get(PlannedFault.LEADER);
         if (!plannedLeader.isEmpty() && renamedFor.add(planned.id())) {
-            Polling.until(Optional::isPresent, cluster::leader, POLL_INTERVAL, RECORDED_LEADER_TIMEOUT)
+            Polling.until(
+                            Optional::isPresent,
+                            cluster::leader,
+                            POLL_INTERVAL,
+                            RECORDED_LEADER_TIMEOUT.multipliedBy(cluster.timeScale()))
                     .ifPresent(leader -> renaming.assign(member(plannedLeader), leader));
         }
     }
@@ -226,11 +231,16 @@ public final class Controls {
     }
 
     /**
-     * Returns the current leader, or empty if there is none. Waits up to 2 s, because a previous fault may have
-     * triggered an election.
+     * Returns the current leader, or empty if there is none. Waits up to the {@link #leaderTimeout}, because a previous
+     * fault may have triggered an election.
      */
     public Optional<Node> leader() {
-        return Polling.until(Optional::isPresent, cluster::leader, POLL_INTERVAL, LEADER_TIMEOUT);
+        return Polling.until(Optional::isPresent, cluster::leader, POLL_INTERVAL, leaderTimeout(cluster.timeScale()));
+    }
+
+    /** Returns how long a fault waits for a leader: 2 s times the {@link ClusterView#timeScale}. */
+    public static Duration leaderTimeout(int timeScale) {
+        return LEADER_TIMEOUT.multipliedBy(timeScale);
     }
 
     /** Collects the implementations of the controls. Not thread-safe. */

@@ -6,14 +6,39 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl.State;
 import io.schism.nemesis.family.Controls;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** Waits for a node to become healthy, for faults that must not continue until it is. */
+/**
+ * Waits for a node to become healthy, for faults that must not continue until it is. Each timeout is multiplied by the
+ * cluster's time scale.
+ */
 public final class Recovery {
     private static final Duration REJOIN_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private Recovery() {}
+
+    /** Returns how long a healed fault waits for the nodes that it has restarted; zero unless the cluster is slow. */
+    public static Duration restartTimeout(int timeScale) {
+        return timeScale > 1 ? RESTART_TIMEOUT.multipliedBy(timeScale) : Duration.ZERO;
+    }
+
+    /** Waits until each node has been healthy or has stopped again, for at most the {@link #restartTimeout}. */
+    public static void awaitRestarted(Controls controls, List<Node> nodes) {
+        List<Node> starting = new ArrayList<>(nodes);
+        var unused = Polling.until(
+                Boolean::booleanValue,
+                () -> {
+                    starting.removeIf(node -> controls.processes().stopped(node)
+                            || controls.cluster().healthy(node).orElse(true));
+                    return starting.isEmpty() || controls.cluster().lost().isPresent();
+                },
+                POLL_INTERVAL,
+                restartTimeout(controls.cluster().timeScale()));
+    }
 
     /**
      * Waits until the node reports healthy. Returns immediately if the cluster has no health check.
@@ -44,7 +69,8 @@ public final class Recovery {
             return false;
         });
         if (!healthy) {
-            throw new FaultException(node + " is still unhealthy " + REJOIN_TIMEOUT.toSeconds() + " s after " + action
+            throw new FaultException(node + " is still unhealthy "
+                    + REJOIN_TIMEOUT.toSeconds() * controls.cluster().timeScale() + " s after " + action
                     + "; see its log in the run directory");
         }
     }
@@ -54,6 +80,6 @@ public final class Recovery {
                 isHealthy -> isHealthy || abort.getAsBoolean(),
                 () -> controls.cluster().healthy(node).orElse(true),
                 POLL_INTERVAL,
-                timeout);
+                timeout.multipliedBy(controls.cluster().timeScale()));
     }
 }

@@ -3,6 +3,8 @@ package io.schism.nemesis.spi.plan;
 import io.schism.checkers.UsageException;
 import io.schism.nemesis.plan.Intensity;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * Options that control how faults are distributed over a run. Immutable.
@@ -47,14 +49,19 @@ public record FaultDistribution(
      * fifth of the run.
      */
     public static FaultDistribution of(Intensity intensity, Duration timeLimit) {
+        return of(intensity, timeLimit, 1);
+    }
+
+    /** Like {@link #of(Intensity, Duration)}, with fault-free periods that suit a slower cluster. */
+    public static FaultDistribution of(Intensity intensity, Duration timeLimit, int timeScale) {
         Duration fifth = timeLimit.dividedBy(5);
         return new FaultDistribution(
                 timeLimit,
                 intensity.interval(),
                 intensity.shortestHold(),
                 intensity.longestHold(),
-                QUIET_BEFORE.compareTo(fifth) < 0 ? QUIET_BEFORE : fifth,
-                QUIET_AFTER.compareTo(fifth) < 0 ? QUIET_AFTER : fifth,
+                Collections.min(List.of(QUIET_BEFORE.multipliedBy(timeScale), fifth)),
+                Collections.min(List.of(QUIET_AFTER.multipliedBy(timeScale), fifth)),
                 intensity.overlaps(),
                 intensity.keepsQuorum());
     }

@@ -23,8 +23,16 @@ public record TimeScale(double factor, double wanted) {
     /** Returns the scale for an election timeout, reduced as far as needed for a few faults to fit into the run. */
     public static TimeScale of(Duration electionTimeout, Duration timeLimit) {
         double wanted = Math.max(1, (double) electionTimeout.toMillis() / ASSUMED_ELECTION_TIMEOUT.toMillis());
-        double room = Math.max(1, (double) timeLimit.toMillis() / SHORTEST_RUN.toMillis());
-        return new TimeScale(Math.min(wanted, room), wanted);
+        return new TimeScale(Math.min(wanted, room(timeLimit)), wanted);
+    }
+
+    /** Returns a copy with at least the given factor, as far as a few faults still fit into the run. */
+    public TimeScale atLeast(int least, Duration timeLimit) {
+        return new TimeScale(Math.max(factor, Math.min(least, room(timeLimit))), wanted);
+    }
+
+    private static double room(Duration timeLimit) {
+        return Math.max(1, (double) timeLimit.toMillis() / SHORTEST_RUN.toMillis());
     }
 
     /** Returns the stretched duration, in whole milliseconds. */

@@ -7,12 +7,14 @@ import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.plan.PlannedFault;
+import io.schism.nemesis.spi.family.Recovery;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Healed;
 import io.schism.nemesis.spi.lifecycle.Problem;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Heals the faults of a run, and keeps those that could not be healed for a later retry. Thread-safe. */
 final class FaultHealer {
@@ -23,9 +25,20 @@ final class FaultHealer {
     private final ActiveFaults activeFaults;
     private final FaultEvents events;
     private final List<Unhealed> unhealed = new ArrayList<>();
+    private final AtomicInteger restarting = new AtomicInteger();
 
-    /** An injected fault, with the name and the targets under which its events are recorded. */
-    record Injected(PlannedFault planned, String name, List<Node> targets, ActiveFault handle, Duration extraTimeout) {}
+    /**
+     * An injected fault, with the name and the targets under which its events are recorded.
+     *
+     * @param since the {@link System#nanoTime} before its injection
+     */
+    record Injected(
+            PlannedFault planned,
+            String name,
+            List<Node> targets,
+            ActiveFault handle,
+            Duration extraTimeout,
+            long since) {}
 
     /** A fault whose healing failed; {@code obstructed} is whether another fault was active meanwhile. */
     record Unhealed(Injected fault, boolean obstructed) {}
@@ -94,6 +107,7 @@ final class FaultHealer {
                         () -> closed(fault.handle()),
                         tooLate -> {});
                 controls.hazards().end(fault.planned().id(), false);
+                awaitRestarted(fault);
                 Healed healed = new Healed(Duration.ofNanos(events.now() - startNanos), attempt);
                 events.event(fault.planned(), fault.name(), fault.targets(), healed);
                 return Optional.empty();
@@ -108,6 +122,33 @@ final class FaultHealer {
                     Thread.currentThread().interrupt();
                 }
             }
+        }
+    }
+
+    /** Returns whether a fault is waiting for the nodes that it has restarted. */
+    boolean awaitsRestart() {
+        return restarting.get() > 0;
+    }
+
+    /**
+     * Keeps a fault on a slow cluster active until the nodes that it has restarted are ready. It ends anyway after a
+     * timeout, so that it does not excuse a node that never recovers.
+     */
+    private void awaitRestarted(Injected fault) {
+        List<Node> restarted = fault.targets().stream()
+                .filter(controls.nodes()::contains)
+                .filter(node -> controls.processes().restartedAfter(node, fault.since()))
+                .toList();
+        Duration timeout = Recovery.restartTimeout(controls.cluster().timeScale());
+        if (restarted.isEmpty() || timeout.isZero()) {
+            return;
+        }
+        activeFaults.allowFor(timeout.plus(fault.extraTimeout()));
+        restarting.incrementAndGet();
+        try {
+            Recovery.awaitRestarted(controls, restarted);
+        } finally {
+            restarting.decrementAndGet();
         }
     }
 

@@ -70,6 +70,7 @@ final class FaultRun implements Runnable {
     private volatile String name;
     private volatile List<Node> targets = List.of();
     private volatile Duration extraTimeout = Duration.ZERO;
+    private volatile long injectedSince;
     private volatile boolean unhealed;
     private volatile boolean ended;
     /**
@@ -281,6 +282,7 @@ final class FaultRun implements Runnable {
         planned.until()
                 .ifPresent(until -> ending = ArmedTrigger.ending(until, catalog.source(until), controls, targets));
         long startNanos = events.now();
+        injectedSince = System.nanoTime();
         injecting = new CountDownLatch(1);
         ActiveFault activeFault = TimedCall.call(
                 name,
@@ -442,7 +444,7 @@ final class FaultRun implements Runnable {
     }
 
     private void heal(ActiveFault activeFault) {
-        if (!healer.heal(new FaultHealer.Injected(planned, name, targets, activeFault, extraTimeout))) {
+        if (!healer.heal(new FaultHealer.Injected(planned, name, targets, activeFault, extraTimeout, injectedSince))) {
             unhealed = true;
         }
     }

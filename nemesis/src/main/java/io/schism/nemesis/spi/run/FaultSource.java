@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  * Decides which faults a {@link Nemesis} injects, and when: a plan, random faults, scenarios, a sweep of crash points,
  * a person at the live page, or background lag. A run has one or more sources. It calls {@link #prepare},
  * {@link #start} and {@link #missing} in this order and on one thread. It calls {@code prepare} a second time if the
- * running nodes turn out to have another election timeout, or to report no leader.
+ * running nodes turn out to have another election timeout, to report no leader, or to be slow.
  */
 public interface FaultSource {
     /** Returns a source that makes one follower after another lag, to run beside the source that the user chose. */
@@ -81,14 +81,16 @@ public interface FaultSource {
             Consumer<String> warnings) {
         /**
          * Returns how to stretch generated faults so that they outlast the election timeout, and warns if they cannot.
+         *
+         * @param slowness the least factor, if the run has room for it
          */
-        public TimeScale timeScale() {
+        public TimeScale timeScale(int slowness) {
             TimeScale scale = controls.cluster()
                     .electionTimeout()
                     .map(timeout -> TimeScale.of(timeout, timeLimit))
                     .orElse(TimeScale.NONE);
             scale.warning().ifPresent(warnings);
-            return scale;
+            return scale.atLeast(slowness, timeLimit);
         }
     }
 

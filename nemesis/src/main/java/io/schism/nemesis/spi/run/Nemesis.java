@@ -61,7 +61,12 @@ public final class Nemesis implements AutoCloseable {
      * @param listener receives every event, one at a time, on nemesis threads; an exception is recorded as a problem
      */
     public Nemesis(FaultCatalog catalog, Controls controls, LongSupplier clock, Consumer<FaultEvent> listener) {
-        this(catalog, controls, NemesisOptions.ofDefaults(), clock, listener);
+        this(
+                catalog,
+                controls,
+                NemesisOptions.ofDefaults().scaled(controls.cluster().timeScale()),
+                clock,
+                listener);
     }
 
     /** Creates a nemesis with other timeouts than the defaults. */
@@ -296,10 +301,14 @@ public final class Nemesis implements AutoCloseable {
         return events.summary();
     }
 
-    /** Starts a fault's thread at its planned time. Returns empty if it was skipped. */
+    /** Starts a fault's thread at its planned time, or once the restarted nodes are ready. Returns empty if it was skipped. */
     private Optional<FaultRun> dispatch(
             PlannedFault fault, NemesisOptions timeouts, Supplier<Optional<String>> obstacle) {
-        Optional<String> skipped = stoppedBefore(fault.at()) ? Optional.of(ENDED_FIRST) : obstacle.get();
+        // A fault with a trigger may be meant for a node that is starting.
+        if (!stoppedBefore(fault.at()) && fault.on().isEmpty()) {
+            awaitUnlessStopped(() -> !healer.awaitsRestart());
+        }
+        Optional<String> skipped = stopped() ? Optional.of(ENDED_FIRST) : obstacle.get();
         if (skipped.isPresent()) {
             events.skipped(fault, fault.label(), List.of(), skipped.get());
             return Optional.empty();

@@ -28,6 +28,16 @@ public record NemesisOptions(
                 Duration.ofSeconds(10));
     }
 
+    /** Returns a copy with time to inject and heal on a slower cluster, since either may wait for a node to start. */
+    NemesisOptions scaled(int timeScale) {
+        return new NemesisOptions(
+                injectTimeout.multipliedBy(timeScale),
+                verifyTimeout,
+                healTimeout.multipliedBy(timeScale),
+                healRetryTimeout,
+                verifyGracePeriod);
+    }
+
     public NemesisOptions withVerifyGracePeriod(Duration period) {
         return new NemesisOptions(injectTimeout, verifyTimeout, healTimeout, healRetryTimeout, period);
     }

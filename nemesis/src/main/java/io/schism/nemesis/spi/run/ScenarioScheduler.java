@@ -66,7 +66,7 @@ final class ScenarioScheduler implements FaultSource {
     @Override
     public String prepare(Context context) {
         Controls controls = context.controls();
-        Duration longest = context.timeScale().apply(Duration.ofSeconds(1));
+        Duration longest = context.timeScale(controls.cluster().timeScale()).apply(Duration.ofSeconds(1));
         Optional<Duration> shorter =
                 controls.cluster().electionTimeout().filter(timeout -> timeout.compareTo(longest) < 0);
         Timing timing = new Timing(context.timeLimit(), shorter.orElse(longest), context.quietPeriod());

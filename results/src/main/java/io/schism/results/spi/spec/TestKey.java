@@ -118,7 +118,14 @@ public final class TestKey<T> {
     public static final TestKey<Duration> READY_TIMEOUT = key(Section.CLUSTER, "ready-timeout", ValueTypes.DURATION)
             .label("TIME")
             .byDefault(Duration.ofSeconds(60))
-            .declare("Timeout for the cluster to start or recover (default: 60s).");
+            .declare("Timeout for the cluster to start or recover (default: 60s; more at a large --time-scale).");
+
+    public static final TestKey<Integer> TIME_SCALE = key(Section.CLUSTER, "time-scale", ValueTypes.INTEGER)
+            .label("N")
+            .declare(
+                    "Stretch the timings that you have not set, by 1 to 10 (default: measured).",
+                    "The default is 1, unless the cluster needs over 5s and 2s per node to start, or a call takes over a fifth of its"
+                            + " timeout.");
 
     public static final TestKey<String> WORKLOAD = key(Section.WORKLOAD, "workload", ValueTypes.TEXT)
             .label("NAME")
@@ -132,7 +139,7 @@ public final class TestKey<T> {
             .label("TIME")
             .byDefault(Duration.ofSeconds(30))
             .withTraits(Trait.COMMON)
-            .declare("Duration of the workload, such as 60 (seconds) or 5m (default: 30s).");
+            .declare("Duration of the workload, such as 60 (seconds) or 5m (default: 30s, times --time-scale).");
 
     public static final TestKey<Double> RATE = key(Section.WORKLOAD, "rate", ValueTypes.NUMBER)
             .label("N")
@@ -161,7 +168,7 @@ public final class TestKey<T> {
     public static final TestKey<Duration> CALL_TIMEOUT = key(Section.WORKLOAD, "call-timeout", ValueTypes.DURATION)
             .label("TIME")
             .declare("Timeout of each client request (default: 1s; 4s for the store workload; 5s for maelstrom, "
-                    + "except 1s for lin-kv).");
+                    + "except 1s for lin-kv; times --time-scale).");
 
     public static final TestKey<Duration> CHECK_BUDGET = key(Section.WORKLOAD, "check-budget", ValueTypes.DURATION)
             .label("TIME")
@@ -205,7 +212,7 @@ public final class TestKey<T> {
 
     public static final TestKey<Duration> FAULT_INTERVAL = key(Section.FAULTS, "fault-interval", ValueTypes.DURATION)
             .label("TIME")
-            .declare("Mean time between faults (default: set by --intensity).");
+            .declare("Mean time between faults (default: set by --intensity, times --time-scale).");
 
     public static final TestKey<Boolean> KEEP_QUORUM = key(Section.FAULTS, "keep-quorum", ValueTypes.SWITCH)
             .byDefault(false)

@@ -71,12 +71,21 @@ public final class OperationTrial {
     private final Environment environment;
     private final Database system;
     private final Workload workload;
-    private final Duration callTimeout;
-    private final SessionFactory sessions;
     private final Map<Integer, Client> clients = new HashMap<>();
     private final List<Candidate> candidates = new ArrayList<>();
     private final List<TrialCall> history = new ArrayList<>();
     private final long startedAt = System.nanoTime();
+    private Duration callTimeout;
+    private Duration longestCallTimeout;
+    private Optional<Duration> untilServed = Optional.empty();
+
+    /**
+     * How fast the cluster has served the trial. Calls that failed do not count.
+     *
+     * @param untilServed the time before the first call that a node served
+     * @param latency the median latency of the slowest operation
+     */
+    public record Speed(Duration untilServed, Duration latency) {}
 
     /**
      * What a trial has done.
@@ -84,8 +93,9 @@ public final class OperationTrial {
      * @param calls the calls that belong in the history, in order
      * @param rest the generator of the remaining operations
      * @param unserved describes an operation that the system has not served, if there is one
+     * @param speed empty if no call was served
      */
-    public record Result(List<TrialCall> calls, Generator rest, Optional<String> unserved) {
+    public record Result(List<TrialCall> calls, Generator rest, Optional<String> unserved, Optional<Speed> speed) {
         /** Returns the failed assertion or the linkage error that has ended the trial, if any. */
         public Optional<String> conclusiveError() {
             return calls.stream()
@@ -100,11 +110,16 @@ public final class OperationTrial {
         final String name;
         final Deque<Operation> unsent;
         final Map<Integer, TrialCall> lastFailures = new TreeMap<>();
+        final List<Duration> latencies = new ArrayList<>();
         Optional<TrialCall> served = Optional.empty();
 
         Candidate(String name, List<Operation> sample) {
             this.name = name;
             this.unsent = new ArrayDeque<>(sample);
+        }
+
+        Optional<Duration> medianLatency() {
+            return latencies.stream().sorted().skip(latencies.size() / 2).findFirst();
         }
 
         Set<Symptom> symptoms() {
@@ -123,7 +138,13 @@ public final class OperationTrial {
         this.system = system;
         this.workload = workload;
         this.callTimeout = callTimeout;
-        this.sessions = ClientContext.sessions(system, environment, workload.name(), callTimeout);
+        this.longestCallTimeout = callTimeout;
+    }
+
+    /** Lets the call timeout double, up to a limit, whenever no node has served an operation and one has timed out. */
+    public OperationTrial extendingTimeoutTo(Duration limit) {
+        longestCallTimeout = limit;
+        return this;
     }
 
     /**
@@ -143,16 +164,23 @@ public final class OperationTrial {
                 awaitServed(nodes, timeout);
             }
             if (concluded()) {
-                return new Result(history, rest, Optional.empty());
+                return new Result(history, rest, Optional.empty(), speed());
             }
             if (!pending().isEmpty()) {
                 pending().forEach(this::requireSystemAtFault);
-                return new Result(history, rest, Optional.of(describe(pending().get(0))));
+                return new Result(history, rest, Optional.of(describe(pending().get(0))), speed());
             }
-            return new Result(history, rest, Optional.empty());
+            return new Result(history, rest, Optional.empty(), speed());
         } finally {
             List.copyOf(clients.keySet()).forEach(this::disconnect);
         }
+    }
+
+    private Optional<Speed> speed() {
+        return untilServed.flatMap(wait -> candidates.stream()
+                .flatMap(candidate -> candidate.medianLatency().stream())
+                .max(Comparator.naturalOrder())
+                .map(latency -> new Speed(wait, latency)));
     }
 
     /** Draws the sample, and returns the rest of the generator. Operations on the same key are tried first. */
@@ -193,6 +221,10 @@ public final class OperationTrial {
                 for (int node = 0; node < nodes && candidate.served.isEmpty(); node++) {
                     attempt(candidate, node);
                 }
+                if (candidate.served.isEmpty()
+                        && candidate.lastFailures.values().stream().anyMatch(TrialCall::slow)) {
+                    extendTimeout();
+                }
             }
             Duration patience = pending().stream().anyMatch(OperationTrial::hasOnlyProgrammingErrors)
                     ? Collections.min(List.of(timeout, PROGRAMMING_ERROR_TIMEOUT))
@@ -210,6 +242,13 @@ public final class OperationTrial {
             if (history.stream().skip(recorded).anyMatch(TrialCall::indeterminateWrite)) {
                 pause = pause.multipliedBy(2);
             }
+        }
+    }
+
+    private void extendTimeout() {
+        if (callTimeout.compareTo(longestCallTimeout) < 0) {
+            callTimeout = Collections.min(List.of(callTimeout.multipliedBy(2), longestCallTimeout));
+            List.copyOf(clients.keySet()).forEach(this::disconnect); // a client keeps the timeout of its opening
         }
     }
 
@@ -242,6 +281,7 @@ public final class OperationTrial {
         if (candidate.unsent.isEmpty() || concluded()) {
             return;
         }
+        Duration sentAt = elapsed();
         TrialCall call = send(candidate.unsent.getFirst(), node);
         if (call.belongsInHistory()) {
             candidate.unsent.removeFirst(); // values may have to be unique
@@ -250,6 +290,8 @@ public final class OperationTrial {
         if (call.symptom() == Symptom.SERVED) {
             requireExpectedType(call);
             candidate.served = Optional.of(call);
+            candidate.latencies.add(elapsed().minus(sentAt));
+            untilServed = untilServed.or(() -> Optional.of(sentAt));
         } else {
             candidate.lastFailures.put(node, call);
             disconnect(node);
@@ -283,6 +325,7 @@ public final class OperationTrial {
     }
 
     private Client client(int node) {
+        SessionFactory sessions = ClientContext.sessions(system, environment, workload.name(), callTimeout);
         return clients.computeIfAbsent(
                 node, unused -> UserCalls.call(() -> workload.open(sessions, node), callTimeout.plus(CALL_GRACE)));
     }

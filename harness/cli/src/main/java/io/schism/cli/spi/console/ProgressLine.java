@@ -44,9 +44,9 @@ public final class ProgressLine implements AutoCloseable {
         this.rewrites = rewrites;
     }
 
-    /** Starts displaying the progress of a run with the given time limit. */
-    void follow(RunProgress run, Duration limit) {
-        follow(() -> status(run, limit));
+    /** Starts displaying the progress of a run whose time limit may still grow. */
+    void follow(RunProgress run, Supplier<Duration> limit) {
+        follow(() -> status(run, limit.get()));
     }
 
     /** Starts displaying the supplied text, which is polled periodically. */

@@ -125,7 +125,7 @@ public record RunSeries(
                 test.stop();
             };
             try (Interrupts interrupts = Interrupts.handledBy(stop)) {
-                line.follow(test.progress(), configuration.timeLimit());
+                line.follow(test.progress(), () -> test.configuration().timeLimit());
                 page.ifPresent(live -> {
                     err.println("watch at " + live.show(test));
                     err.flush();

@@ -53,6 +53,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -60,7 +61,7 @@ import java.util.stream.Stream;
 public final class FaultPlanning {
     private static final Duration PROBE_TIMEOUT = Duration.ofMillis(700);
 
-    private final RunConfiguration configuration;
+    private volatile RunConfiguration configuration;
     private final FaultCatalog catalog;
     private final EventStream events;
     private final ReportedLeader reportedLeader = new ReportedLeader();
@@ -119,6 +120,16 @@ public final class FaultPlanning {
                 && !(selected instanceof RandomFaults random && random.isEmpty());
     }
 
+    /** Adopts the timings of a calibrated configuration. Call {@link #prepare} again afterwards. */
+    public void calibrate(RunConfiguration calibrated) {
+        configuration = calibrated;
+    }
+
+    /** Returns the mean time between the prepared faults, if they are random. */
+    public Optional<Duration> faultInterval() {
+        return selected instanceof RandomFaults random ? random.interval() : Optional.empty();
+    }
+
     public boolean interactive() {
         return selected instanceof FaultsOnRequest;
     }
@@ -157,7 +168,9 @@ public final class FaultPlanning {
     public static Controls controls(
             RunConfiguration configuration, Environment environment, Database system, boolean recognized) {
         MessageControl messages = ProtocolExtension.gate(configuration, environment, system, recognized);
-        return offeredControls(configuration, environment, system, messages, new ReportedLeader())
+        return offeredControls(
+                        configuration,
+                        new View(environment, system, messages, new ReportedLeader(), configuration::timeScale))
                 .add(IdleControl.class, offered(new IdleControl(), configuration, system))
                 .build();
     }
@@ -169,7 +182,9 @@ public final class FaultPlanning {
             sources = List.of(selected);
         }
         reportedLeader.follow(events);
-        Controls.Builder controls = offeredControls(configuration, environment, system, messages, reportedLeader)
+        Controls.Builder controls = offeredControls(
+                        configuration,
+                        new View(environment, system, messages, reportedLeader, () -> configuration.timeScale()))
                 .add(NodeReports.class, new StreamedReports(environment, system, messages, events))
                 .add(IdleControl.class, offered(idle, configuration, system));
         if (configuration.selectedWorkload().compactsOnRequest(RunFacts.workload(configuration, system))) {
@@ -192,18 +207,12 @@ public final class FaultPlanning {
         return compactions.addTo(lacking);
     }
 
-    private static Controls.Builder offeredControls(
-            RunConfiguration configuration,
-            Environment environment,
-            Database system,
-            MessageControl messages,
-            ReportedLeader reported) {
-        Controls.Builder controls = Controls.builder(
-                        new View(environment, system, messages, reported),
-                        environment.processes(),
-                        environment.network())
+    private static Controls.Builder offeredControls(RunConfiguration configuration, View view) {
+        Environment environment = view.environment();
+        Database system = view.system();
+        Controls.Builder controls = Controls.builder(view, environment.processes(), environment.network())
                 .add(ClusterView.Services.class, new ClusterView.Services(environment.services()))
-                .add(MessageControl.class, messages)
+                .add(MessageControl.class, view.messages())
                 .add(ClockControl.class, environment.clocks())
                 .add(FreezeControl.class, environment.freezer())
                 .add(CpuControl.class, environment.cpu())
@@ -286,8 +295,22 @@ public final class FaultPlanning {
         return new Nemesis(catalog, controls, events::nanos, fault -> events.publish(new FaultChanged(fault)));
     }
 
-    private record View(Environment environment, Database system, MessageControl messages, ReportedLeader reported)
+    private record View(
+            Environment environment,
+            Database system,
+            MessageControl messages,
+            ReportedLeader reported,
+            IntSupplier scale)
             implements ClusterView {
+        @Override
+        public int timeScale() {
+            return scale.getAsInt();
+        }
+
+        private Duration probeTimeout() {
+            return PROBE_TIMEOUT.multipliedBy(timeScale());
+        }
+
         @Override
         public List<Node> nodes() {
             return environment.nodes();
@@ -298,7 +321,7 @@ public final class FaultPlanning {
             return reported.get()
                     .or(() -> onlyMessagesShowRoles()
                             ? Optional.empty()
-                            : Leadership.of(system).leader(environment, PROBE_TIMEOUT));
+                            : Leadership.of(system).leader(environment, probeTimeout()));
         }
 
         private boolean onlyMessagesShowRoles() {
@@ -332,7 +355,7 @@ public final class FaultPlanning {
 
         @Override
         public Optional<Boolean> healthy(Node node) {
-            return Optional.of(Readiness.isReady(system, ClientContext.of(environment, node, PROBE_TIMEOUT)));
+            return Optional.of(Readiness.isReady(system, ClientContext.of(environment, node, probeTimeout())));
         }
 
         @Override

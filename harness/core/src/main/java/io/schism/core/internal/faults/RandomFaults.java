@@ -48,6 +48,9 @@ final class RandomFaults implements FaultSource {
     private final FaultSelection selection;
     private Set<Control<?>> needs;
     private Plan plan = Plan.NONE;
+    private Optional<Duration> interval = Optional.empty();
+    private Duration maxOutage = MAX_OUTAGE;
+    private boolean noneSupported;
     private ExtraTurns turns = new ExtraTurns(Plan.NONE, Duration.ZERO);
 
     /**
@@ -96,20 +99,33 @@ final class RandomFaults implements FaultSource {
 
     @Override
     public String prepare(Context context) {
-        plan = isEmpty() ? Plan.NONE : draw(context.controls(), context.timeScale(), context.skipped());
+        plan = isEmpty() ? Plan.NONE : draw(context);
         needs = catalog.needs(plan);
-        turns = new ExtraTurns(plan, configuration.timeLimit());
+        turns = new ExtraTurns(plan, context.timeLimit());
+        maxOutage = MAX_OUTAGE.multipliedBy(context.controls().cluster().timeScale());
         return PlanFile.describe(plan);
     }
 
-    private Plan draw(Controls controls, TimeScale scale, Consumer<String> skipped) {
-        AvailableFaults repertoire = catalog.availableFaults(
-                byDefault() ? supported(controls, skipped) : selection,
-                controls,
-                configuration.profile(),
-                configuration.keepQuorum());
+    /** Returns the mean time between the prepared faults; empty if there are none. */
+    Optional<Duration> interval() {
+        return interval;
+    }
+
+    private AvailableFaults available(FaultSelection faults, Controls controls) {
+        return catalog.availableFaults(faults, controls, configuration.profile(), configuration.keepQuorum());
+    }
+
+    private Plan draw(Context context) {
+        Controls controls = context.controls();
+        Consumer<String> skipped = context.skipped();
+        FaultSelection possible = byDefault() ? supported(controls, skipped) : selection;
+        noneSupported = possible.items().isEmpty();
+        AvailableFaults repertoire = available(possible, controls);
+        // Longer faults at the user's own interval would pile up.
+        int slowness = controls.cluster().timeScale();
+        TimeScale scale = context.timeScale(configuration.faultInterval().isPresent() ? 1 : slowness);
         repertoire.describeSkipped().forEach(skipped);
-        FaultDistribution options = FaultDistribution.of(configuration.profile(), configuration.timeLimit())
+        FaultDistribution options = FaultDistribution.of(configuration.profile(), context.timeLimit(), slowness)
                 .scaled(scale);
         options = configuration.faultInterval().map(options::withInterval).orElse(options);
         // Leave room in the schedule for every requested fault: if one is never injected, the verdict is
@@ -118,6 +134,7 @@ final class RandomFaults implements FaultSource {
                 ? options
                 : options.withRoomFor(repertoire.families().size());
         options = configuration.keepQuorum() ? options.keepingQuorum() : options;
+        interval = Optional.of(options.interval()).filter(any -> !repertoire.isEmpty());
         Plan drawn = plan(repertoire, options);
         return addsSkew() && options.overlaps() ? withClockSkew(drawn, controls, skipped) : drawn;
     }
@@ -136,22 +153,33 @@ final class RandomFaults implements FaultSource {
                         .equals(TestDefaults.of(configuration.system()).defaultFaults());
     }
 
-    /** Leaves out and reports the families that this machine cannot inject, unless none would remain. */
+    /** Leaves out and reports the items that this cluster cannot take. The user's {@code --targets} must match one. */
     private FaultSelection supported(Controls controls, Consumer<String> skipped) {
         List<FaultSelection.Item> items = new ArrayList<>();
         for (FaultSelection.Item item : selection.items()) {
-            List<Optional<String>> reasons = catalog.family(item.fault()).variants().stream()
-                    .map(variant -> variant.unsupportedReason(controls))
-                    .toList();
-            if (reasons.stream().allMatch(Optional::isPresent)) {
-                skipped.accept(item + ": " + reasons.get(0).orElseThrow());
-            } else {
-                items.add(item);
-            }
+            unsupportedReason(item, controls)
+                    .ifPresentOrElse(reason -> skipped.accept(item + ": " + reason), () -> items.add(item));
         }
-        return items.isEmpty()
-                ? selection
-                : new FaultSelection(items, selection.everything(), selection.targets(), selection.onlyNamed());
+        return items.isEmpty() && !selection.targets().isEmpty() ? selection : selecting(items);
+    }
+
+    private Optional<String> unsupportedReason(FaultSelection.Item item, Controls controls) {
+        List<Optional<String>> reasons = catalog.family(item.fault()).variants().stream()
+                .map(variant -> variant.unsupportedReason(controls))
+                .toList();
+        if (reasons.stream().allMatch(Optional::isPresent)) {
+            return reasons.get(0);
+        }
+        try {
+            var unused = available(selecting(List.of(item)), controls);
+            return Optional.empty();
+        } catch (UsageException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private FaultSelection selecting(List<FaultSelection.Item> items) {
+        return new FaultSelection(items, selection.everything(), selection.targets(), selection.onlyNamed());
     }
 
     /** A short run has room for few faults. By default, one of them is a partition, which finds the most bugs. */
@@ -207,8 +235,8 @@ final class RandomFaults implements FaultSource {
     public void start(Nemesis nemesis, Feedback feedback) {
         nemesis.start(
                 plan,
-                () -> faultsOptional() && feedback.writeOutage().compareTo(MAX_OUTAGE) > 0
-                        ? Optional.of("no write had succeeded for " + MAX_OUTAGE.toSeconds() + " s")
+                () -> faultsOptional() && feedback.writeOutage().compareTo(maxOutage) > 0
+                        ? Optional.of("no write had succeeded for " + maxOutage.toSeconds() + " s")
                         : Optional.empty());
         if (!faultsOptional() && configuration.profile().overlaps()) {
             selection.items().forEach(item -> turns.require(nemesis, item::matches));
@@ -219,6 +247,9 @@ final class RandomFaults implements FaultSource {
     @Override
     public Optional<Missing> missing(NemesisSummary summary) {
         Predicate<PlannedFault> own = turns::includes;
+        if (noneSupported && !summary.exercisedAny(own)) {
+            return Optional.of(Missing.anyFault("none of the default faults is supported here; see the notes"));
+        }
         if (faultsOptional()) {
             return isEmpty() ? Optional.empty() : unlessExercised(own, summary).map(Missing::anyFault);
         }

@@ -73,6 +73,11 @@ public final class RunConfiguration {
             List<String> commandLine,
             Optional<String> testName,
             List<ScopeItem> droppedSettings) {
+        int scale = selection.test().find(TestKey.TIME_SCALE).orElse(1);
+        if (scale < 1 || scale > Calibration.MAX_SCALE) {
+            throw new UsageException(TestKey.TIME_SCALE.option() + " (" + scale + ") must be between 1 and "
+                    + Calibration.MAX_SCALE + "; omit it to have it measured");
+        }
         this.plugins = plugins;
         this.selection = selection;
         this.impliedSettings = Collections.unmodifiableMap(selection.impliedSettings());
@@ -85,6 +90,42 @@ public final class RunConfiguration {
         this.testName = testName;
         this.droppedSettings = List.copyOf(droppedSettings);
         validate();
+    }
+
+    private RunConfiguration(RunConfiguration original, int timeScale) {
+        this.plugins = original.plugins;
+        this.selection = original.selection;
+        this.impliedSettings = original.impliedSettings;
+        this.effective = selection.withTimeScale(timeScale).applied().withSettings(impliedSettings);
+        this.intensity = original.intensity;
+        this.targets = original.targets;
+        this.protocol = original.protocol;
+        this.commandLine = original.commandLine;
+        this.testName = original.testName;
+        this.droppedSettings = original.droppedSettings;
+    }
+
+    /**
+     * Returns a copy whose default timings suit a slow cluster; empty if they do already, or if the user has set the
+     * time scale. The {@linkplain #test requested test} stays the same.
+     */
+    public Optional<RunConfiguration> calibrated(Calibration measured) {
+        int scale = measured.timeScale(nodes(), Collections.max(List.of(callTimeout(), selection.usualCallTimeout())));
+        return scale == 1 || effective.has(TestKey.TIME_SCALE)
+                ? Optional.empty()
+                : Optional.of(new RunConfiguration(this, scale));
+    }
+
+    /** Returns the factor by which the default timings are stretched. */
+    public int timeScale() {
+        return find(TestKey.TIME_SCALE).orElse(1);
+    }
+
+    /** Returns the longest call timeout that calibration can lead to. */
+    public Duration longestCallTimeout() {
+        return effective.has(TestKey.TIME_SCALE)
+                ? callTimeout()
+                : new RunConfiguration(this, Calibration.MAX_SCALE).callTimeout();
     }
 
     /** Returns the settings of the {@code --from} file that the run does not test. */

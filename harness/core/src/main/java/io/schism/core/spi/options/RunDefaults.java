@@ -17,6 +17,7 @@ import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.workloads.SessionWorkload;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +33,25 @@ record RunDefaults(
         EnvironmentProvider environment,
         Containers containers) {
 
+    /** The number of slow starts that fit into the default {@code --ready-timeout}. */
+    private static final int STARTS_PER_READY_TIMEOUT = 4;
+
+    /** Returns a copy whose test has a time scale. */
+    RunDefaults withTimeScale(int scale) {
+        return new RunDefaults(test.with(TestKey.TIME_SCALE, scale), system, workload, environment, containers);
+    }
+
+    /** Returns the default call timeout at a time scale of 1. */
+    Duration usualCallTimeout() {
+        return TestDefaults.of(system).defaultCallTimeout(workload, test.get(TestKey.SET));
+    }
+
     /** Returns the test with every default but the {@linkplain #impliedSettings implied settings}. */
     TestSpec applied() {
+        int scale = test.find(TestKey.TIME_SCALE).orElse(1);
+        Duration usualReadyTimeout = TestSpec.EMPTY.get(TestKey.READY_TIMEOUT);
+        // Only generated faults are stretched, so only they need a longer run.
+        boolean stretched = !test.has(TestKey.PLAN) && !faultsAre("none") && !test.has(TestKey.ENDPOINTS);
         TestDefaults defaults = TestDefaults.of(system);
         boolean external = test.has(TestKey.ENDPOINTS);
         int perNode = external ? workload.defaultProcessesPerNode() : defaults.defaultProcessesPerNode(workload);
@@ -46,7 +64,13 @@ record RunDefaults(
                 .with(TestKey.OPTIONAL_FAULTS, test.get(TestKey.OPTIONAL_FAULTS) || !test.has(TestKey.FAULTS))
                 .withDefault(TestKey.RATE, external ? ExternalCluster.RATE : workload.defaultRate())
                 .with(TestKey.CONCURRENCY, processes(concurrency))
-                .withDefault(TestKey.CALL_TIMEOUT, defaults.defaultCallTimeout(workload, test.get(TestKey.SET)))
+                .withDefault(TestKey.CALL_TIMEOUT, usualCallTimeout().multipliedBy(scale))
+                .withDefault(
+                        TestKey.READY_TIMEOUT,
+                        Calibration.allowingForStarts(STARTS_PER_READY_TIMEOUT, scale, usualReadyTimeout))
+                .withDefault(
+                        TestKey.TIME_LIMIT,
+                        TestSpec.EMPTY.get(TestKey.TIME_LIMIT).multipliedBy(stretched ? scale : 1))
                 .withDefault(TestKey.FAIL_FAST, false)
                 .withDefault(TestKey.KEEP_DATA, false)
                 .withSettings(programSettings(test))

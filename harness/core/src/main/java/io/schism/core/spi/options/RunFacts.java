@@ -158,6 +158,15 @@ public final class RunFacts {
         return info.repeatedBy(command, options);
     }
 
+    /** Returns the parameters of a run with the timings of its {@linkplain RunConfiguration#calibrated calibration}. */
+    public static RunInfo withTimings(RunInfo info, RunConfiguration calibrated) {
+        Set<TestKey<?>> timings =
+                Set.of(TestKey.TIME_SCALE, TestKey.TIME_LIMIT, TestKey.CALL_TIMEOUT, TestKey.READY_TIMEOUT);
+        Map<String, @Nullable Object> options = new LinkedHashMap<>(info.configuration());
+        options.putAll(calibrated.effective().only(timings::contains).toMap());
+        return info.repeatedBy(info.commandLine(), options);
+    }
+
     /**
      * Adds what only running nodes show: what the system has learned from them, such as their timeouts, and what
      * the harness has observed.

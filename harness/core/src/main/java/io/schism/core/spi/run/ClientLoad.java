@@ -19,6 +19,7 @@ import io.schism.core.spi.engine.Engine;
 import io.schism.core.spi.engine.EngineOptions;
 import io.schism.core.spi.engine.PhaseEnd;
 import io.schism.core.spi.engine.Recorder;
+import io.schism.core.spi.options.Calibration;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunFacts;
 import io.schism.core.spi.recording.OnlineChecking;
@@ -49,7 +50,6 @@ final class ClientLoad {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
 
     private final RunContext run;
-    private final RunConfiguration configuration;
     private final Workload workload;
     private final CheckerOptions guarantee;
     private WorkloadOptions options;
@@ -61,7 +61,7 @@ final class ClientLoad {
 
     ClientLoad(RunContext run) {
         this.run = run;
-        this.configuration = run.configuration();
+        RunConfiguration configuration = run.configuration();
         Workload selected = configuration.selectedWorkload();
         this.workload = selected instanceof StatefulWorkload stateful ? stateful.newRun() : selected;
         this.guarantee = RunFacts.guarantee(configuration);
@@ -82,11 +82,10 @@ final class ClientLoad {
                     ClientContext.of(environment, environment.nodes().get(0), PROBE_TIMEOUT);
             run.problems().notTested(probe.probe(context.forWorkload(workload.name())));
             RunFacts.requireCapabilities(workload, run.system());
-            options = RunFacts.workload(configuration, run.system());
-            finalPhase = new FinalPhaseFeed(workload.finalPhase(options));
+            refit();
         }
         // After the probe, which may confine the sessions to a prefix, and would take this data for the user's.
-        long bytes = configuration.get(TestKey.PRELOAD);
+        long bytes = run.configuration().get(TestKey.PRELOAD);
         if (bytes > 0) {
             run.progress().enter(Phase.PRELOADING);
             run.progressLog().accept("preloading " + Formats.bytes(bytes));
@@ -95,6 +94,20 @@ final class ClientLoad {
         workload.warmUp(sessions(environment, PROBE_TIMEOUT));
         workload.untested(options).ifPresent(run.events()::note);
         run.events().subscribeRequired(OperationRecorded.class, event -> finalPhase.onOperation(event.operation()));
+    }
+
+    /** Derives the options again, from what is known now. Call this before any operation is recorded. */
+    void refit() {
+        options = RunFacts.workload(run.configuration(), run.system());
+        finalPhase = new FinalPhaseFeed(workload.finalPhase(options));
+    }
+
+    /** Returns how slow the cluster is, given the time that its nodes took to become ready. */
+    Calibration calibration(Duration untilReady) {
+        Optional<OperationTrial.Speed> speed = trial.flatMap(OperationTrial.Result::speed);
+        return new Calibration(
+                untilReady.plus(speed.map(OperationTrial.Speed::untilServed).orElse(Duration.ZERO)),
+                speed.map(OperationTrial.Speed::latency));
     }
 
     /**
@@ -106,11 +119,15 @@ final class ClientLoad {
         Workload tried = workload instanceof PacedWorkload paced ? paced.original() : workload;
         // The typed client of a state machine is Schism's own, so its errors are the system's.
         if (tried instanceof UserWorkload
-                || (OperationTrial.supports(tried) && !(configuration.system() instanceof StateMachineCluster))) {
+                || (OperationTrial.supports(tried) && !(run.configuration().system() instanceof StateMachineCluster))) {
             run.progressLog().accept("trying each operation of " + workload.name());
             OperationTrial.Result result = new OperationTrial(
-                            environment, run.system(), tried, configuration.callTimeout())
-                    .run(options, configuration.readyTimeout());
+                            environment,
+                            run.system(),
+                            tried,
+                            run.configuration().callTimeout())
+                    .extendingTimeoutTo(run.configuration().longestCallTimeout())
+                    .run(options, run.configuration().readyTimeout());
             result.unserved().ifPresent(reason -> run.problems().addUnknown("workload", reason));
             trial = Optional.of(result);
         }
@@ -125,9 +142,9 @@ final class ClientLoad {
     OnlineChecking.Options checking() {
         return new OnlineChecking.Options(
                 workload.runCheckers(options, guarantee),
-                Budget.ofDefaults().withTime(configuration.checkBudget()),
-                configuration.timeLimit(),
-                configuration.get(TestKey.DISK_BUDGET));
+                Budget.ofDefaults().withTime(run.configuration().checkBudget()),
+                run.configuration().timeLimit(),
+                run.configuration().get(TestKey.DISK_BUDGET));
     }
 
     /** Creates the engine for the main phase and the final reads. The caller closes it. */
@@ -179,7 +196,8 @@ final class ClientLoad {
         }
         FinalPhase phase = finalPhase.end();
         Generator finalReads = failedFast ? phase.finalReads() : phase.generator();
-        Duration timeout = workload.finalPhaseTimeout();
+        Duration timeout =
+                workload.finalPhaseTimeout().multipliedBy(run.configuration().timeScale());
         Deadline deadline = Deadline.after(timeout);
         ended(clients.run(Generators.timeLimit(timeout, finalReads)));
         if (deadline.passed()) {
@@ -220,13 +238,15 @@ final class ClientLoad {
     }
 
     private void ended(PhaseEnd end) {
-        run.problems().phaseEnded(end, run.progress(), configuration.timeLimit());
+        run.problems().phaseEnded(end, run.progress(), run.configuration().timeLimit());
     }
 
     private Engine newEngine(Environment environment, Recorder recorder) {
-        EngineOptions limits = EngineOptions.of(options.concurrency(), configuration.seed())
-                .withCallLimit(configuration.callTimeout().plus(CALL_GRACE));
-        return new Engine(workload, preload.hide(sessions(environment, configuration.callTimeout())), limits, recorder);
+        EngineOptions limits = EngineOptions.of(
+                        options.concurrency(), run.configuration().seed())
+                .withCallLimit(run.configuration().callTimeout().plus(CALL_GRACE));
+        return new Engine(
+                workload, preload.hide(sessions(environment, run.configuration().callTimeout())), limits, recorder);
     }
 
     private SessionFactory sessions(Environment environment, Duration timeout) {

@@ -70,6 +70,7 @@ final class Deployment implements AutoCloseable {
     private List<Checker> systemCheckers = List.of();
     private boolean prepared;
     private String faults = "";
+    private Duration startTime = Duration.ZERO;
 
     Deployment(RunContext run, RunDirectory directory) {
         this.run = run;
@@ -142,7 +143,9 @@ final class Deployment implements AutoCloseable {
         boolean assumedMessages = messages().unsupportedReason().isEmpty();
         List<Optional<String>> assumedAdmin = adminObstacles();
         environment.start(system);
+        long launched = System.nanoTime();
         Node leader = awaitReady();
+        startTime = Duration.ofNanos(System.nanoTime() - launched);
         boolean knewLeader = Leadership.of(system).knowsLeader();
         Lifecycle.of(system)
                 .setUp(environment, protocol().awaitUnreportedLeader().orElse(leader), configuration.readyTimeout());
@@ -165,8 +168,18 @@ final class Deployment implements AutoCloseable {
                 && !(configuration.system() instanceof OwnEnvironment);
         boolean noMessages = assumedMessages && messages().unsupportedReason().isPresent();
         if (otherTimeout || noLeader || noMessages || !adminObstacles().equals(assumedAdmin)) {
-            faults = run.planning().prepare(controls(), directory.path(), progressLog);
+            fitFaults();
         }
+    }
+
+    /** Returns how long the launched nodes took to become ready and to elect a leader. */
+    Duration startTime() {
+        return startTime;
+    }
+
+    /** Prepares the faults again, for what has been learned about the cluster. */
+    void fitFaults() {
+        faults = run.planning().prepare(controls(), directory.path(), run.progressLog());
     }
 
     private List<Optional<String>> adminObstacles() {

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +40,7 @@ final class FailFast {
 
     private final boolean enabled;
     private final boolean keepsData;
-    private final Duration timeLimit;
+    private final Supplier<Duration> timeLimit;
     private final RunProgress progress;
     private final Consumer<String> progressLog;
     private final boolean interactive;
@@ -55,7 +56,7 @@ final class FailFast {
         this.interactive = run.planning().interactive();
         this.enabled = run.configuration().get(TestKey.FAIL_FAST);
         this.keepsData = run.configuration().test().find(TestKey.KEEP_DATA).orElse(!UserData.isIn(run.system()));
-        this.timeLimit = run.configuration().timeLimit();
+        this.timeLimit = () -> run.configuration().timeLimit();
         this.progress = run.progress();
         this.progressLog = run.progressLog();
         run.events().subscribeDirect(InterimVerdict.Changed.class, event -> onVerdict(event.verdict()));
@@ -149,7 +150,7 @@ final class FailFast {
     private Optional<String> describe() {
         return Optional.ofNullable(stoppedAfter)
                 .map(elapsed -> "--fail-fast stopped the run after " + Formats.duration(elapsed.toNanos()) + " of "
-                        + Formats.duration(timeLimit.toNanos()));
+                        + Formats.duration(timeLimit.get().toNanos()));
     }
 
     /** Ends the reviews. If the run was stopped, keeps the nodes' data beyond the teardown and adds a note. */

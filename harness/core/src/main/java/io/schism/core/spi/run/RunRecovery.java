@@ -25,6 +25,7 @@ import io.schism.core.internal.supervisor.Supervisor;
 import io.schism.core.spi.engine.Engine;
 import io.schism.core.spi.engine.PhaseEnd;
 import io.schism.core.spi.engine.Recorder;
+import io.schism.core.spi.options.Calibration;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.recording.RunRecording;
 import io.schism.core.spi.recording.UnsavedWrites;
@@ -50,6 +51,7 @@ import org.jspecify.annotations.Nullable;
 final class RunRecovery implements RecoveryCheck.Run {
     private static final Duration MIN_STALL = Duration.ofSeconds(30);
     private static final int MIN_STALL_ELECTIONS = 10;
+    private static final int MIN_STALL_STARTS = 2;
 
     /** The slowest transfer of a snapshot that is allowed for. A node shows no progress while it receives one. */
     private static final long SNAPSHOT_BYTES_PER_SECOND = 5_000_000;
@@ -86,7 +88,11 @@ final class RunRecovery implements RecoveryCheck.Run {
         this.idle = run.planning().idle();
         Duration elections =
                 ElectionTimeout.of(run.system()).orElse(Duration.ZERO).multipliedBy(MIN_STALL_ELECTIONS);
-        this.stallLimit = Collections.max(List.of(MIN_STALL, elections))
+        // A stall that outlasts the ready timeout is never established, so the time scale must not lead beyond that.
+        Duration starts = Collections.min(List.of(
+                Calibration.allowingForStarts(MIN_STALL_STARTS, configuration.timeScale(), MIN_STALL),
+                configuration.readyTimeout()));
+        this.stallLimit = Collections.max(List.of(MIN_STALL, elections, starts))
                 .plusSeconds(configuration.get(TestKey.PRELOAD) / SNAPSHOT_BYTES_PER_SECOND);
         this.check = new RecoveryCheck(supervisor, stallLimit, this);
     }

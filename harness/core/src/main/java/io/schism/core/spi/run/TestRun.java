@@ -121,7 +121,12 @@ public final class TestRun {
 
             load.prepare(deployment.environment());
             load.tryOperations(deployment.environment());
-            RunInfo started = RunFacts.ofStarted(info, run.system(), deployment.versions());
+            run.calibrate(load.calibration(deployment.startTime()), () -> {
+                load.refit();
+                deployment.fitFaults();
+            });
+            RunInfo calibrated = RunFacts.withTimings(info, configuration());
+            RunInfo started = RunFacts.ofStarted(calibrated, run.system(), deployment.versions());
             recording = new RunRecording(run.events(), directory, started, load.checking(), Clock.startingNow());
         } catch (RuntimeException | Error failure) {
             deployment.abandon(failure);
@@ -333,7 +338,7 @@ public final class TestRun {
         return run.progress();
     }
 
-    /** Returns the configuration of the run. */
+    /** Returns the configuration of the run. Its default timings may grow until the workload starts. */
     public RunConfiguration configuration() {
         return run.configuration();
     }

@@ -284,9 +284,11 @@ public final class RecordedIncident {
 
     /** Returns the recorded test with all of its settings, but without its faults. */
     public TestSpec options() {
-        return info.test()
-                .only(key -> key.section() != TestKey.Section.FAULTS)
+        TestSpec test = info.test();
+        return test.only(key -> key.section() != TestKey.Section.FAULTS)
                 .differenceFrom(TestSpec.EMPTY.withDefaults())
+                // A time scale would change the default.
+                .overriddenBy(test.only(key -> key.equals(TestKey.READY_TIMEOUT) && test.has(TestKey.TIME_SCALE)))
                 .with(TestKey.SYSTEM, system())
                 .withSettings(info.settings())
                 .with(TestKey.TARGET_NAME, target);

@@ -131,6 +131,10 @@ public final class RunReplay implements Replayer.Recording {
                     .map(step -> new FaultPlan.Step(step.fault(), "", true))
                     .toList()));
         }
+        if (test.has(TestKey.EXPECT)) {
+            // A recording names its time scale unless that was 1, and a slower build must not get another.
+            test = test.withDefault(TestKey.TIME_SCALE, 1);
+        }
         return test.overriddenBy(given).without(TestKey.EXPECT, TestKey.NEEDS);
     }
 

@@ -299,9 +299,14 @@ public final class Triage {
             if (test.isEmpty() || obstacles.isEmpty() || !time.allowsTrial()) {
                 return false;
             }
+            int timeScale = RunStore.open(directory)
+                    .readInfo()
+                    .flatMap(info -> info.test().find(TestKey.TIME_SCALE))
+                    .orElse(1);
             ReplayedRun replay = new Replays(target, directory, gate)
                     .play(
-                            ReferenceBuild.without(target.changedSettings(), test.get()),
+                            ReferenceBuild.without(
+                                    target.changedSettings(), test.get().with(TestKey.TIME_SCALE, timeScale)),
                             target.builds().reference());
             referenceOf(target).add(replay);
             progress.accept("        on the reference, it is "
