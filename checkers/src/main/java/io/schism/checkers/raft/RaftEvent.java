@@ -19,10 +19,17 @@ public sealed interface RaftEvent {
      *
      * @param epoch changes when the cluster is replaced, as by a restore. An event that repeats the epoch is ignored.
      * @param quorums how the members form quorums and change the voters
+     * @param dialect how their messages differ from those of the Raft paper
      */
-    record Bootstrapped(long time, long epoch, List<String> voters, Quorums quorums) implements RaftEvent {
+    record Bootstrapped(long time, long epoch, List<String> voters, Quorums quorums, Dialect dialect)
+            implements RaftEvent {
         public Bootstrapped {
             voters = List.copyOf(voters);
+        }
+
+        /** Creates the event of a cluster with the {@linkplain Dialect#STANDARD standard} messages. */
+        public Bootstrapped(long time, long epoch, List<String> voters, Quorums quorums) {
+            this(time, epoch, voters, quorums, Dialect.STANDARD);
         }
     }
 

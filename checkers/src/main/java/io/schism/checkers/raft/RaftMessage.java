@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param term the sender's term
  * @param index a log index, whose meaning depends on the {@link MessageType}
- * @param logTerm the term of the entry at {@code index}, in requests
+ * @param logTerm the term of the entry at {@code index}, in requests and in {@linkplain Dialect#pulls fetches}
  * @param commit the sender's commit index, or a lower bound of it
- * @param rejected whether a response refuses the request
+ * @param rejected whether a response refuses the request; in a heartbeat, whether the leader resigns
  * @param entries the entries of an append
  * @param request pairs a ReadIndex request with its response; unique for the requesting member
  */

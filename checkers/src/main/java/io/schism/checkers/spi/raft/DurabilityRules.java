@@ -158,9 +158,10 @@ final class DurabilityRules {
     }
 
     /**
-     * Checks the log that a restarted member has recovered, which its pre-votes describe even if nobody grants them.
+     * Checks the log that a restarted member has recovered, which its fetches describe, and its pre-votes even if
+     * nobody grants them.
      */
-    void preVote(MemberState member, Traced sent) {
+    void recoveredLog(MemberState member, Traced sent) {
         RaftMessage request = sent.message();
         Traced ack = member.lastAck;
         if (ack != null

@@ -40,6 +40,11 @@ final class MembershipRules {
         everVoters.addAll(firstVoters);
     }
 
+    /** Returns whether a member was an initial voter, or any entry that a leader has sent makes it one. */
+    boolean hasBeenVoter(String member) {
+        return everVoters.contains(member);
+    }
+
     /** Records the entries that a leader sends, and checks each change once all entries before it are known. */
     void replicate(TermState term, Traced sent) {
         for (LogEntry entry : sent.message().entries()) {

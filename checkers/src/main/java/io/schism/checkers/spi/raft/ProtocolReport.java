@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * @param findings the broken rules, in the order of their first violations
  * @param syncsNotSeen the members whose messages needed a sync, but none of whose writes was observed
  * @param notChecked why the trace, or a part of it, was not checked
+ * @param notApplicable the IDs of the rules that do not apply to the system's protocol, if it names any; they have no
+ *     {@code cases}
  */
 public record ProtocolReport(
         long messages,
@@ -41,7 +43,8 @@ public record ProtocolReport(
         List<Finding> findings,
 
         List<String> syncsNotSeen,
-        List<String> notChecked) {
+        List<String> notChecked,
+        Optional<List<String>> notApplicable) {
     /** The name of the result. */
     public static final String NAME = "protocol";
 
@@ -49,6 +52,30 @@ public record ProtocolReport(
     public static final String SINGLE_VOTER = "a single voter elects itself and commits without messages";
 
     private static final int MAX_OCCURRENCES = 32;
+
+    /** Creates the report of a protocol to which any rule may apply. */
+    public ProtocolReport(
+            long messages,
+            long syncs,
+            long elections,
+            long restarts,
+            Map<String, Long> cases,
+            long excused,
+            List<Finding> findings,
+            List<String> syncsNotSeen,
+            List<String> notChecked) {
+        this(
+                messages,
+                syncs,
+                elections,
+                restarts,
+                cases,
+                excused,
+                findings,
+                syncsNotSeen,
+                notChecked,
+                Optional.empty());
+    }
 
     /**
      * The violations of one rule that have the same facts.
@@ -185,13 +212,15 @@ public record ProtocolReport(
                         .distinct()
                         .sorted()
                         .toList(),
-                gaps);
+                gaps,
+                all.stream().flatMap(report -> report.notApplicable.stream()).findFirst());
     }
 
     /** Returns a copy that names one more thing that was not checked. */
     public ProtocolReport withGap(String gap) {
         List<String> gaps = Stream.concat(notChecked.stream(), Stream.of(gap)).toList();
-        return new ProtocolReport(messages, syncs, elections, restarts, cases, excused, findings, syncsNotSeen, gaps);
+        return new ProtocolReport(
+                messages, syncs, elections, restarts, cases, excused, findings, syncsNotSeen, gaps, notApplicable);
     }
 
     /** Returns a copy in which a finding fails only {@link ProtocolMode#STRICT} if the function names a bug for it. */
@@ -200,7 +229,7 @@ public record ProtocolReport(
                 .map(finding -> finding.excusedBy(knownBug.apply(finding)))
                 .toList();
         return new ProtocolReport(
-                messages, syncs, elections, restarts, cases, excused, named, syncsNotSeen, notChecked);
+                messages, syncs, elections, restarts, cases, excused, named, syncsNotSeen, notChecked, notApplicable);
     }
 
     /** Returns a message as findings show it, such as {@code vote: term 5, index 90, log term 4}. */
@@ -279,6 +308,7 @@ public record ProtocolReport(
         } else if (elections > 0) {
             parts.add("no violation in " + checked);
         }
+        notApplicable.ifPresent(rules -> parts.add("not applicable: " + String.join(", ", rules)));
         gaps(mode).stream().findFirst().ifPresent(gap -> parts.add("not checked: " + gap));
         return String.join("; ", parts);
     }

@@ -68,6 +68,7 @@ public final class RaftChecker implements Consumer<RaftEvent> {
                 tally.excused(),
                 tally.findings(),
                 tally.syncsNotSeen(),
-                gaps);
+                gaps,
+                tally.notApplicable());
     }
 }

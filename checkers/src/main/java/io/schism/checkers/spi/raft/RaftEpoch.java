@@ -25,6 +25,7 @@ final class RaftEpoch {
 
     public final long number;
 
+    private final boolean pulls;
     private final RuleTally tally;
     private final LeaderLogs logs;
     private final ElectionRules elections;
@@ -46,6 +47,7 @@ final class RaftEpoch {
     RaftEpoch(Bootstrapped cluster, RuleTally tally) {
         this.tally = tally;
         number = cluster.epoch();
+        pulls = cluster.dialect().pulls();
         logs = new LeaderLogs(cluster);
         membership = new MembershipRules(cluster.voters(), logs, tally);
         elections = new ElectionRules(cluster.voters(), logs, tally);
@@ -58,6 +60,7 @@ final class RaftEpoch {
         if (cluster.quorums().changes() != Quorums.Changes.JOINT) {
             tally.optional(RaftRule.JOINT_CONSENSUS, RaftRule.CHANGE_FROM_LATEST);
         }
+        cluster.dialect().inapplicableRules().forEach(rule -> tally.exclude(RaftRule.parse(rule)));
         if (cluster.voters().size() < 2) {
             tally.suspend(cluster.time(), ProtocolReport.SINGLE_VOTER);
         }
@@ -124,7 +127,7 @@ final class RaftEpoch {
 
         switch (message.type()) {
             case PRE_VOTE -> {
-                durability.preVote(sender, sent);
+                durability.recoveredLog(sender, sent);
                 membership.ask(sent);
             }
             case PRE_VOTE_RESPONSE -> {}
@@ -165,6 +168,9 @@ final class RaftEpoch {
             return;
         }
         durability.term(sender, sent);
+        if (isFetch(message)) {
+            durability.recoveredLog(sender, sent);
+        }
         if (message.type() == MessageType.VOTE
                 || (message.type() == MessageType.VOTE_RESPONSE && !message.rejected())) {
             elections.vote(term, sent);
@@ -175,10 +181,19 @@ final class RaftEpoch {
                 durability.reject(sender, term, sent);
             } else {
                 replication.acknowledge(term, sent);
-                durability.acknowledge(sender, term, sent);
+                if (!pulls || membership.hasBeenVoter(message.from())) {
+                    durability.acknowledge(sender, term, sent);
+                }
                 elections.acknowledged(term, message.from());
             }
         }
+    }
+
+    private boolean isFetch(RaftMessage message) {
+        return pulls
+                && !message.rejected()
+                && (message.type() == MessageType.APPEND_RESPONSE
+                        || (message.type() == MessageType.HEARTBEAT_RESPONSE && message.index() > 0));
     }
 
     private void lead(MemberState sender, TermState term, Traced sent) {

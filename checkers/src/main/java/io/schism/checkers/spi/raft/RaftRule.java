@@ -1,6 +1,7 @@
 package io.schism.checkers.spi.raft;
 
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * A safety rule of Raft that can be checked from outside. Sources are Ongaro and Ousterhout, <i>In Search of an
@@ -47,6 +48,14 @@ public enum RaftRule {
     RaftRule(String statement, String source) {
         this.statement = statement;
         this.source = source;
+    }
+
+    /** Returns the rule with an {@link #id}, or throws an {@link IllegalArgumentException}. */
+    static RaftRule parse(String id) {
+        return Stream.of(values())
+                .filter(rule -> rule.id().equals(id))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("unknown rule " + id));
     }
 
     /** Returns the name in results and traces, such as {@code ack-synced}. */

@@ -3,6 +3,7 @@ package io.schism.checkers.spi.raft;
 import io.schism.base.spi.json.JsonLimits;
 import io.schism.base.spi.text.TextFiles;
 import io.schism.base.spi.text.TimeFormat;
+import io.schism.checkers.raft.Dialect;
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.Quorums.Changes;
 import io.schism.checkers.raft.RaftEvent;
@@ -120,7 +121,8 @@ public final class RaftTraceReader {
         long time = line.number("time");
         String event = line.text("event");
         return switch (event) {
-            case "bootstrapped" -> new Bootstrapped(time, line.number("epoch"), line.names("voters"), quorums(line));
+            case "bootstrapped" ->
+                new Bootstrapped(time, line.number("epoch"), line.names("voters"), quorums(line), dialect(line));
             case "sent" -> new Sent(time, message(line), line.number("incarnation"), original(line));
             case "delivered" ->
                 new Delivered(
@@ -162,6 +164,12 @@ public final class RaftTraceReader {
                 ? line.choice("changes", Changes.values(), Changes::id)
                 : Changes.ON_APPEND;
         return new Quorums(changes, sizes(line, "electionQuorums"), sizes(line, "commitQuorums"));
+    }
+
+    private static Dialect dialect(Fields line) {
+        List<String> rules = line.names("inapplicableRules");
+        rules.forEach(RaftRule::parse);
+        return new Dialect(line.flag("pulls"), rules);
     }
 
     private static Map<Integer, Integer> sizes(Fields line, String name) {

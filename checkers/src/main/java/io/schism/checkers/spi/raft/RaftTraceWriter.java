@@ -79,6 +79,10 @@ public final class RaftTraceWriter implements AutoCloseable {
         json.writeStringField("changes", cluster.quorums().changes().id());
         sizes("electionQuorums", cluster.quorums().election());
         sizes("commitQuorums", cluster.quorums().commit());
+        if (cluster.dialect().pulls()) {
+            json.writeBooleanField("pulls", true);
+        }
+        names("inapplicableRules", cluster.dialect().inapplicableRules());
     }
 
     private void sizes(String field, Map<Integer, Integer> sizes) throws IOException {

@@ -24,6 +24,7 @@ final class RuleTally {
     private final List<String> gaps = new ArrayList<>();
     private final Set<String> syncsNotSeen = new TreeSet<>();
     private final Set<RaftRule> optional = EnumSet.noneOf(RaftRule.class);
+    private final Set<RaftRule> inapplicable = EnumSet.noneOf(RaftRule.class);
 
     private final TimeFormat times;
 
@@ -93,6 +94,17 @@ final class RuleTally {
         optional.addAll(List.of(rules));
     }
 
+    /** Neither checks nor counts a rule that does not apply to the system. */
+    void exclude(RaftRule rule) {
+        inapplicable.add(rule);
+        optional.add(rule);
+    }
+
+    /** Returns the IDs of the excluded rules, or empty if there is none. */
+    Optional<List<String>> notApplicable() {
+        return Optional.of(inapplicable.stream().map(RaftRule::id).toList()).filter(rules -> !rules.isEmpty());
+    }
+
     /** Stops checking until {@link #resume}. */
     void suspend(long time, String reason) {
         if (!suspended && gaps.size() < MAX_GAPS) {
@@ -107,6 +119,9 @@ final class RuleTally {
 
     /** Counts a case of the rule, and returns whether the caller must {@link #report} it. */
     boolean violated(RaftRule rule, boolean holds) {
+        if (inapplicable.contains(rule)) {
+            return false;
+        }
         cases[rule.ordinal()]++;
         return !holds && !suspended;
     }

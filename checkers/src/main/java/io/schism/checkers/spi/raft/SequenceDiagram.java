@@ -109,8 +109,9 @@ public final class SequenceDiagram {
     /** Returns the type and the main fields of a message, such as {@code vote: term 5, index 90, log term 4}. */
     static String label(RaftMessage message) {
         boolean empty = message.entries().isEmpty();
+        String refusal = message.type() == RaftMessage.MessageType.HEARTBEAT ? "resigns" : "rejected";
         String fields = Step.join(
-                message.rejected() ? "rejected" : "",
+                message.rejected() ? refusal : "",
                 Step.field("term", message.term()),
                 empty ? Step.field("index", message.index()) : Step.range(message.entries()),
                 empty ? Step.field("log term", message.logTerm()) : "",

@@ -2,6 +2,7 @@ package io.schism.checkers.spi.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.raft.Dialect;
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.Quorums.Changes;
 import io.schism.checkers.raft.RaftEvent;
@@ -29,7 +30,11 @@ final class RaftScript {
     }
 
     RaftScript(Quorums quorums) {
-        add(new Bootstrapped(0, 0, List.of("a", "b", "c"), quorums));
+        this(quorums, Dialect.STANDARD);
+    }
+
+    RaftScript(Quorums quorums, Dialect dialect) {
+        add(new Bootstrapped(0, 0, List.of("a", "b", "c"), quorums, dialect));
         start("a").start("b").start("c");
     }
 

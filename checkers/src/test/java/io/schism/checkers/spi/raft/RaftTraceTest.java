@@ -3,6 +3,7 @@ package io.schism.checkers.spi.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Verdict;
+import io.schism.checkers.raft.Dialect;
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.Quorums.Changes;
 import io.schism.checkers.raft.RaftEvent;
@@ -43,7 +44,9 @@ final class RaftTraceTest {
 
     @Test
     void readsWhatWasWritten() throws IOException {
-        List<RaftEvent> events = new RaftScript(new Quorums(Changes.ON_APPLY, Map.of(5, 4), Map.of(4, 2, 5, 2)))
+        List<RaftEvent> events = new RaftScript(
+                        new Quorums(Changes.ON_APPLY, Map.of(5, 4), Map.of(4, 2, 5, 2)),
+                        new Dialect(true, List.of("ack-kept")))
                 .add(new PowerLost(1, "a"))
                 .add(new DataLost(2, "b"))
                 .add(new Gap(3, "\"why\"\n"))

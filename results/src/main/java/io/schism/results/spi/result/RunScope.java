@@ -77,8 +77,16 @@ public final class RunScope {
         run.find(ProtocolReport.NAME)
                 .flatMap(protocol -> protocol.details(ProtocolReport.class))
                 .filter(report -> report.elections() > 0)
-                .ifPresent(report ->
-                        report.cases().forEach((rule, cases) -> items.add(ScopeItem.checked(Kind.RULE, rule, cases))));
+                .ifPresent(report -> {
+                    report.cases().forEach((rule, cases) -> items.add(ScopeItem.checked(Kind.RULE, rule, cases)));
+                    report.notApplicable()
+                            .orElse(List.of())
+                            .forEach(rule -> items.add(ScopeItem.leftOut(
+                                    Kind.RULE,
+                                    rule,
+                                    Omission.Cause.TARGET,
+                                    "it does not apply to the system's protocol")));
+                });
         return new Scope(items);
     }
 

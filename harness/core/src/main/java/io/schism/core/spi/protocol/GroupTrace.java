@@ -141,7 +141,7 @@ final class GroupTrace {
             end(time, "one node runs several members of the group");
         } else {
             bootstrapped = true;
-            events.accept(new Bootstrapped(time, epoch, voters, decoder.quorums()));
+            events.accept(new Bootstrapped(time, epoch, voters, decoder.quorums(), decoder.dialect()));
         }
     }
 

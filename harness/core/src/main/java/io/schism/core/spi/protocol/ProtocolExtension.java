@@ -9,6 +9,7 @@ import io.schism.api.spi.tap.PeerTls;
 import io.schism.api.spi.tap.RaftEventSource;
 import io.schism.api.spi.tap.Tappable;
 import io.schism.api.spi.tap.WireProtocol;
+import io.schism.api.spi.tap.WireProtocolSource;
 import io.schism.api.system.Database;
 import io.schism.api.system.ElectionTimeout;
 import io.schism.api.system.Leadership;
@@ -89,7 +90,9 @@ public final class ProtocolExtension implements RunExtension {
         this.observer = observer;
         description = system.description();
         mode = configuration.protocol();
-        protocols = configuration.plugins().services(WireProtocol.class);
+        protocols = system instanceof WireProtocolSource source
+                ? List.of(source.wireProtocol())
+                : configuration.plugins().services(WireProtocol.class);
         traffic = new PeerTraffic(protocols, roles);
         gate = new MessageGate(undecodedReason(configuration, system).or(() -> tapUnsupportedReason(environment)));
     }

@@ -92,7 +92,7 @@ final class WireRoles {
         }
     }
 
-    /** No message shows that a leader steps down, so its role ends with its last one. */
+    /** A leader may step down without a message, so its role ends with its last one. */
     private void withdrawSilentLeaders(Group group, long term, long now) {
         for (RoleChanged old : List.copyOf(group.roles.values())) {
             long last = group.lastLed.getOrDefault(old.node(), old.time());
@@ -112,7 +112,8 @@ final class WireRoles {
     /** Returns the role that a message proves, or empty if any role can send it. */
     private static Optional<Role> roleAfter(@Nullable RoleChanged before, RaftMessage message) {
         return switch (message.type()) {
-            case APPEND, HEARTBEAT, SNAPSHOT -> Optional.of(Role.LEADER);
+            case APPEND, SNAPSHOT -> Optional.of(Role.LEADER);
+            case HEARTBEAT -> Optional.of(message.rejected() ? Role.FOLLOWER : Role.LEADER);
             // A request for a vote can leave a slow link after the election is over.
             case VOTE -> Optional.of(Role.CANDIDATE).filter(role -> before == null || message.term() > before.term());
             case PRE_VOTE -> Optional.of(Role.FOLLOWER).filter(role -> before != null && before.role() == Role.LEADER);

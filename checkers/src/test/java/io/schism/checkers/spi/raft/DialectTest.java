@@ -1,0 +1,74 @@
+package io.schism.checkers.spi.raft;
+
+import static io.schism.checkers.spi.raft.RaftScript.ack;
+import static io.schism.checkers.spi.raft.RaftScript.append;
+import static io.schism.checkers.spi.raft.RaftScript.entry;
+import static io.schism.checkers.spi.raft.RaftScript.heartbeat;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.raft.Dialect;
+import io.schism.checkers.raft.Quorums;
+import io.schism.checkers.raft.RaftMessage;
+import io.schism.checkers.raft.RaftMessage.MessageType;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class DialectTest {
+    private static final Dialect PULLING = new Dialect(true, List.of("heartbeat-commit-matched"));
+
+    private static RaftScript script(Dialect dialect) {
+        return new RaftScript(Quorums.majorities(Quorums.Changes.ON_APPEND), dialect);
+    }
+
+    private static RaftScript restartedAfterAcknowledging() {
+        return script(PULLING).firstTerm().replicate("a", "b", 1, entry(1, 2)).start("b");
+    }
+
+    @Test
+    void namesInapplicableRuleInsteadOfCountingIt() {
+        ProtocolReport report =
+                script(PULLING).firstTerm().send(heartbeat("a", "c", 1, 0)).report();
+
+        assertThat(report.cases()).doesNotContainKey("heartbeat-commit-matched");
+        assertThat(report.result(ProtocolMode.AUTO).reason()).endsWith("; not applicable: heartbeat-commit-matched");
+        assertThat(report.result(ProtocolMode.AUTO)
+                        .details(ProtocolReport.class)
+                        .orElseThrow()
+                        .notApplicable())
+                .contains(List.of("heartbeat-commit-matched"));
+    }
+
+    @Test
+    void reportsFetchThatLacksAnEntryAcknowledgedBeforeTheRestart() {
+        assertThat(restartedAfterAcknowledging()
+                        .send(ack("b", "a", 1, 1).at(1, 1))
+                        .broken())
+                .containsExactly("ack-survives-restart");
+        restartedAfterAcknowledging().send(ack("b", "a", 1, 2).at(1, 2)).assertClean();
+    }
+
+    @Test
+    void reportsLostEntryAlsoInTheFetchOfALaterTerm() {
+        RaftMessage fetch = RaftMessage.of(MessageType.HEARTBEAT_RESPONSE, "b", "a", 2);
+
+        assertThat(restartedAfterAcknowledging().send(fetch.at(1, 1)).broken()).containsExactly("ack-survives-restart");
+        restartedAfterAcknowledging().send(fetch.at(1, 2)).send(fetch).assertClean();
+    }
+
+    @Test
+    void letsOnlyObserversFetchWithoutSyncing() {
+        fetchesUnsynced(PULLING, "observer").assertClean();
+        assertThat(fetchesUnsynced(PULLING, "c").broken()).containsExactly("ack-synced");
+        assertThat(fetchesUnsynced(Dialect.STANDARD, "learner").broken()).containsExactly("ack-synced");
+    }
+
+    private static RaftScript fetchesUnsynced(Dialect dialect, String member) {
+        return script(dialect)
+                .firstTerm()
+                .write(member, 1, "a", 0)
+                .sync(member)
+                .pass(append("a", member, 1, entry(1, 1)))
+                .write(member, entry(1, 1))
+                .send(ack(member, "a", 1, 1).at(1, 1));
+    }
+}
