@@ -14,6 +14,7 @@ import io.schism.nemesis.control.ProcessControl;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.plan.Target;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,11 +34,14 @@ import java.util.stream.Stream;
  * overlapping faults share. Created once per run. Thread-safe.
  */
 public final class Controls {
-    /** Maximum time to wait for a leader. After that, a fault that is aimed at a role is skipped. */
+    /** The usual time to wait for a leader. After that, a fault that is aimed at a role is skipped. */
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(2);
 
+    /** Leaves time to choose the targets before the nemesis gives up on the fault. */
+    private static final Duration LONGEST_LEADER_TIMEOUT = Duration.ofSeconds(20);
+
     /**
-     * The same for a replayed fault, which had a leader. Its cluster may need a restart and several elections first.
+     * The wait of a replayed fault, which had a leader. Its cluster may need a restart and several elections first.
      */
     private static final Duration RECORDED_LEADER_TIMEOUT = Duration.ofSeconds(10);
 
@@ -154,9 +158,8 @@ public final class Controls {
      * @throws FaultSkippedException if no leader is known
      */
     public Node leaderFor(PlannedFault planned) {
-        Node leader = leader().orElseThrow(
-                        () -> new FaultSkippedException("it is aimed at a role, but no leader was known for "
-                                + Durations.format(leaderTimeout(cluster.timeScale()))));
+        Node leader = leader().orElseThrow(() -> new FaultSkippedException(
+                "it is aimed at a role, but no leader was known for " + Durations.format(leaderTimeout())));
         cluster.rolesUnsupportedReason().ifPresent(reason -> {
             throw new FaultSkippedException(reason); // that leader is only a stand-in
         });
@@ -235,12 +238,17 @@ public final class Controls {
      * fault may have triggered an election.
      */
     public Optional<Node> leader() {
-        return Polling.until(Optional::isPresent, cluster::leader, POLL_INTERVAL, leaderTimeout(cluster.timeScale()));
+        return Polling.until(Optional::isPresent, cluster::leader, POLL_INTERVAL, leaderTimeout());
     }
 
-    /** Returns how long a fault waits for a leader: 2 s times the {@link ClusterView#timeScale}. */
-    public static Duration leaderTimeout(int timeScale) {
-        return LEADER_TIMEOUT.multipliedBy(timeScale);
+    /**
+     * Returns how long a fault waits for a leader: 2 s times the {@link ClusterView#timeScale}, or two election timeouts
+     * if that is longer, but at most 20 s.
+     */
+    public Duration leaderTimeout() {
+        Duration failover = cluster.electionTimeout().orElse(Duration.ZERO).multipliedBy(2);
+        Duration needed = Collections.max(List.of(LEADER_TIMEOUT.multipliedBy(cluster.timeScale()), failover));
+        return Collections.min(List.of(needed, LONGEST_LEADER_TIMEOUT));
     }
 
     /** Collects the implementations of the controls. Not thread-safe. */

@@ -77,6 +77,7 @@ public final class OperationTrial {
     private final long startedAt = System.nanoTime();
     private Duration callTimeout;
     private Duration longestCallTimeout;
+    private boolean extended;
     private Optional<Duration> untilServed = Optional.empty();
 
     /**
@@ -218,7 +219,7 @@ public final class OperationTrial {
         while (true) {
             int recorded = history.size();
             for (Candidate candidate : pending()) {
-                for (int node = 0; node < nodes && candidate.served.isEmpty(); node++) {
+                for (int node = 0; node < nodes && candidate.served.isEmpty() && !givenUp(candidate, timeout); node++) {
                     attempt(candidate, node);
                 }
                 if (candidate.served.isEmpty()
@@ -245,8 +246,14 @@ public final class OperationTrial {
         }
     }
 
+    /** With an extended call timeout, finishing the round would take far longer than the trial may. */
+    private boolean givenUp(Candidate candidate, Duration timeout) {
+        return extended && !candidate.lastFailures.isEmpty() && elapsed().compareTo(timeout) > 0;
+    }
+
     private void extendTimeout() {
         if (callTimeout.compareTo(longestCallTimeout) < 0) {
+            extended = true;
             callTimeout = Collections.min(List.of(callTimeout.multipliedBy(2), longestCallTimeout));
             List.copyOf(clients.keySet()).forEach(this::disconnect); // a client keeps the timeout of its opening
         }

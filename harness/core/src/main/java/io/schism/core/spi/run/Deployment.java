@@ -51,6 +51,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -143,17 +144,18 @@ final class Deployment implements AutoCloseable {
         boolean assumedMessages = messages().unsupportedReason().isEmpty();
         List<Optional<String>> assumedAdmin = adminObstacles();
         environment.start(system);
-        long launched = System.nanoTime();
-        Node leader = awaitReady();
-        startTime = Duration.ofNanos(System.nanoTime() - launched);
+        Node leader = timed(() -> Optional.of(awaitReady())).orElseThrow();
         boolean knewLeader = Leadership.of(system).knowsLeader();
         Lifecycle.of(system)
-                .setUp(environment, protocol().awaitUnreportedLeader().orElse(leader), configuration.readyTimeout());
+                .setUp(
+                        environment,
+                        timed(protocol()::awaitUnreportedLeader).orElse(leader),
+                        configuration.readyTimeout());
         if (!knewLeader && Leadership.of(system).knowsLeader()) {
             // The set-up has created what has a leader, such as a stream.
             leader = Readiness.await(environment, system, configuration.readyTimeout());
         }
-        Optional<Node> onWire = protocol().awaitRecognition(progressLog);
+        Optional<Node> onWire = timed(() -> protocol().awaitRecognition(progressLog));
         Optional<Node> known = Leadership.of(system).knowsLeader() ? Optional.of(leader) : onWire;
         progressLog.accept(known.map(node -> "ready, leader is " + node).orElse("ready"));
         Lifecycle.of(system).warmUp(environment);
@@ -170,6 +172,16 @@ final class Deployment implements AutoCloseable {
         if (otherTimeout || noLeader || noMessages || !adminObstacles().equals(assumedAdmin)) {
             fitFaults();
         }
+    }
+
+    /** Adds a wait for the leader to the start time, unless it finds none and so has only run out. */
+    private Optional<Node> timed(Supplier<Optional<Node>> wait) {
+        long since = System.nanoTime();
+        Optional<Node> leader = wait.get();
+        if (leader.isPresent()) {
+            startTime = startTime.plusNanos(System.nanoTime() - since);
+        }
+        return leader;
     }
 
     /** Returns how long the launched nodes took to become ready and to elect a leader. */

@@ -55,7 +55,7 @@ record RunContext(
      *
      * @param refit applies the new configuration to what has been prepared with the old one
      */
-    void calibrate(Calibration measured, Runnable refit) {
+    void calibrate(Calibration measured, Controls controls, Runnable refit) {
         // Whoever drives an interactive run has timings of their own.
         Optional<RunConfiguration> calibrated =
                 planning.interactive() ? Optional.empty() : configuration().calibrated(measured);
@@ -63,11 +63,11 @@ record RunContext(
             current.set(slower);
             planning.calibrate(slower);
             refit.run();
-            progressLog.andThen(events::note).accept(describe(measured, slower));
+            progressLog.andThen(events::note).accept(describe(measured, slower, controls));
         });
     }
 
-    private String describe(Calibration measured, RunConfiguration slower) {
+    private String describe(Calibration measured, RunConfiguration slower, Controls controls) {
         return "the start took " + Formats.duration(measured.start().toNanos())
                 + measured.latency()
                         .map(latency -> " and a call " + Formats.duration(latency.toNanos()))
@@ -78,7 +78,7 @@ record RunContext(
                         .map(interval -> ", fault interval " + Durations.format(interval))
                         .orElse("")
                 + ", time limit " + Durations.format(slower.timeLimit())
-                + ", waits of " + Durations.format(Controls.leaderTimeout(slower.timeScale())) + " for a leader, "
+                + ", waits of " + Durations.format(controls.leaderTimeout()) + " for a leader, "
                 + Durations.format(Recovery.restartTimeout(slower.timeScale())) + " for a restart and "
                 + Durations.format(slower.readyTimeout()) + " for recovery";
     }

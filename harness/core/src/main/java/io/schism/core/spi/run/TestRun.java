@@ -121,7 +121,7 @@ public final class TestRun {
 
             load.prepare(deployment.environment());
             load.tryOperations(deployment.environment());
-            run.calibrate(load.calibration(deployment.startTime()), () -> {
+            run.calibrate(load.calibration(deployment.startTime()), deployment.controls(), () -> {
                 load.refit();
                 deployment.fitFaults();
             });

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.schism.api.spi.event.RunEvent.FaultChanged;
+import io.schism.api.system.Database;
+import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.SystemOptions;
+import io.schism.api.system.TestDefaults;
 import io.schism.core.internal.event.EventBus;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.options.RunOptions;
@@ -31,11 +35,14 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +54,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MissingFaultsTest {
     private static final String KILL =
             "{\"event\":\"planned\",\"id\":%d,\"at\":\"%ds\",\"hold\":\"1s\",\"fault\":\"kill\",\"variant\":\"one\",\"seed\":1%s}\n";
+
+    private Optional<String> noRoles = Optional.empty();
 
     @TempDir
     Path directory;
@@ -71,6 +80,35 @@ class MissingFaultsTest {
             assertThat(missing(options, fault -> fault.id() > 1)).isEmpty();
             assertThat(missing(options, fault -> true)).hasValue("faults (no fault was injected: no luck)");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            kill@leader,clock,pause | pause |
+            kill@leader,clock       |       | faults (no fault was injected: none of the default faults is supported here; see the notes)
+            partition,kill,pause    | kill  |
+            """)
+    void leavesOutTheDefaultsThatAClusterCannotTake(
+            String defaults, @Nullable String injected, @Nullable String missing) {
+        noRoles = Optional.of("no leader is reported");
+        Set<String> planned = new HashSet<>();
+
+        Optional<String> result = missing(run().system(new WithDefaults(defaults)), fault -> {
+            planned.add(fault.fault());
+            return false;
+        });
+
+        assertThat(result).isEqualTo(Optional.ofNullable(missing));
+        assertThat(planned).containsAll(Stream.ofNullable(injected).toList()).doesNotContain("clock");
+    }
+
+    @Test
+    void rejectsANamedFaultThatAClusterCannotTake() {
+        noRoles = Optional.of("no leader is reported");
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> missing(run().faults("kill@leader,pause"), fault -> false))
+                .withMessageContaining("no leader is reported");
     }
 
     @Test
@@ -154,7 +192,24 @@ class MissingFaultsTest {
                 type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> Optional.empty()));
     }
 
-    private static final class ThreeNodes implements ClusterView {
+    private record WithDefaults(String defaultFaults) implements DatabaseProvider, TestDefaults {
+        @Override
+        public String name() {
+            return "product";
+        }
+
+        @Override
+        public Database create(SystemOptions options) {
+            throw new AssertionError("planning needs no system");
+        }
+    }
+
+    private final class ThreeNodes implements ClusterView {
+        @Override
+        public Optional<String> rolesUnsupportedReason() {
+            return noRoles;
+        }
+
         @Override
         public List<Node> nodes() {
             return List.of(new Node("n1"), new Node("n2"), new Node("n3"));

@@ -12,12 +12,14 @@ import io.schism.core.spi.run.Replayer.Trial;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nightly.internal.process.ScriptedRuns;
 import io.schism.results.spi.spec.TestFile;
+import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.verdict.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,6 +79,27 @@ class RunReplayTest {
 
         assertThat(stored.faults()).isEqualTo(whole().faults()).anyMatch(step -> !step.optional());
         assertThat(stored.expected()).isEqualTo(whole().expected());
+    }
+
+    @Test
+    void doesNotCalibrateAgain() throws IOException {
+        play(scripted.run, ":");
+
+        assertThat(scripted.calls()).singleElement().asString().contains("time-scale: 1 ");
+    }
+
+    @Test
+    void usesTheTimingsOfACalibratedRun() throws IOException {
+        Path info = scripted.run.resolve("run.json");
+        String timings = "\"time-scale\": 5, \"call-timeout\": \"20s\", \"ready-timeout\": \"60s\", ";
+        Files.writeString(info, Files.readString(info).replace("\"env\":", timings + "\"env\":"));
+
+        Path run = play(scripted.run, ":").directory().orElseThrow();
+
+        TestSpec played = TestFile.read(run.resolve(TestFile.NAME));
+        assertThat(played.find(TestKey.TIME_SCALE)).hasValue(5);
+        assertThat(played.find(TestKey.CALL_TIMEOUT)).hasValue(Duration.ofSeconds(20));
+        assertThat(played.has(TestKey.READY_TIMEOUT)).isTrue();
     }
 
     @Test
