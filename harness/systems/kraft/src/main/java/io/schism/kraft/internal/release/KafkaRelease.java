@@ -79,11 +79,22 @@ public record KafkaRelease(String version, Path directory, List<Path> jars) {
         return isAtLeast(version, major, minor);
     }
 
+    /** Returns whether these are the jars of a release in Schism's cache, rather than a user's. */
+    public boolean isDownloaded() {
+        return directory.equals(KafkaFetcher.cache().resolve(version));
+    }
+
+    /** Returns the jars that identify this Kafka, without its libraries. */
+    public List<Path> ownJars() {
+        return jars.stream()
+                .filter(jar -> String.valueOf(jar.getFileName()).startsWith("kafka"))
+                .toList();
+    }
+
     /** Returns what another machine needs to run this Kafka. */
     public BuildFiles files() {
-        boolean cached = directory.equals(KafkaFetcher.cache().resolve(version));
         return new BuildFiles(
-                directory, jars, cached ? Optional.of(KafkaFetcher.SYSTEM + "/" + version) : Optional.empty());
+                directory, jars, isDownloaded() ? Optional.of(KafkaFetcher.SYSTEM + "/" + version) : Optional.empty());
     }
 
     /**

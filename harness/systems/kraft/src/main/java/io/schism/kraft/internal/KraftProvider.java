@@ -1,0 +1,98 @@
+package io.schism.kraft.internal;
+
+import io.schism.api.cluster.Guarantees;
+import io.schism.api.spi.client.ClientWorkloads;
+import io.schism.api.spi.system.Documented;
+import io.schism.api.system.Binaries;
+import io.schism.api.system.BuildFiles;
+import io.schism.api.system.Database;
+import io.schism.api.system.DatabaseProvider;
+import io.schism.api.system.SystemOptions;
+import io.schism.api.system.SystemWorkloads;
+import io.schism.api.system.TestDefaults;
+import io.schism.checkers.catalog.CheckerOptions;
+import io.schism.kraft.internal.node.KraftSettings;
+import io.schism.kraft.internal.release.KafkaRelease;
+import io.schism.nemesis.plan.Parameter;
+import io.schism.workloads.SessionWorkload;
+import io.schism.workloads.Workload;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** The {@code kraft} system: the controllers of Apache Kafka, without brokers. */
+public final class KraftProvider implements DatabaseProvider, SystemWorkloads, TestDefaults, Binaries, Documented {
+    /** Every controller reads from its own copy of the metadata, so Kafka allows a read to be stale. */
+    private static final ClientWorkloads WORKLOADS =
+            new ClientWorkloads(KraftSystem.CAPABILITIES, Guarantees.of("set", "eventual"));
+
+    @Override
+    public String name() {
+        return KraftSystem.NAME;
+    }
+
+    @Override
+    public Database create(SystemOptions options) {
+        KafkaRelease release = KafkaRelease.select(options.program(), options.progress());
+        return new KraftSystem(release, KraftSettings.of(options.settings(), release));
+    }
+
+    @Override
+    public List<Parameter<?>> parameters() {
+        return KraftSettings.ALL;
+    }
+
+    @Override
+    public List<SessionWorkload> workloads() {
+        return WORKLOADS.workloads();
+    }
+
+    @Override
+    public CheckerOptions checkerOptions(Workload workload, Map<String, String> settings) {
+        return WORKLOADS.checkerOptions(workload, Map.of());
+    }
+
+    @Override
+    public int defaultNodeCount() {
+        return 3;
+    }
+
+    /** A campaign that names no system should not download Kafka. */
+    @Override
+    public boolean inDefaultCampaign() {
+        return false;
+    }
+
+    @Override
+    public Optional<String> unsupportedReason(String program) {
+        return KafkaRelease.unsupportedReason(program);
+    }
+
+    /** A snapshot is named after a future release, so the newest one is taken as its base. */
+    @Override
+    public Optional<String> releaseOf(Optional<String> program) {
+        String version = KafkaRelease.select(program, line -> {}).version();
+        return Optional.of(version.endsWith("-SNAPSHOT") ? KafkaRelease.NEWEST : version.replaceFirst("-.*", ""));
+    }
+
+    @Override
+    public Optional<BuildFiles> filesOf(String program) {
+        return unsupportedReason(program).isPresent()
+                ? Optional.empty()
+                : Optional.of(
+                        KafkaRelease.select(Optional.of(program), line -> {}).files());
+    }
+
+    @Override
+    public String summary() {
+        return "A quorum of [Apache Kafka](https://kafka.apache.org)'s KRaft controllers, from 3.9 on, without brokers."
+                + " Kafka " + KafkaRelease.NEWEST + " is downloaded once, unless `--binary` names another release or a"
+                + " directory. See [Test Kafka](../how-to/test-kafka.md).";
+    }
+
+    @Override
+    public Set<Class<?>> defaultCapabilities() {
+        return KraftSystem.CAPABILITIES;
+    }
+}

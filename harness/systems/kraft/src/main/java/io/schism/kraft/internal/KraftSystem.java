@@ -1,0 +1,130 @@
+package io.schism.kraft.internal;
+
+import io.schism.api.cluster.ClusterClient;
+import io.schism.api.environment.Environment;
+import io.schism.api.environment.EnvironmentException;
+import io.schism.api.environment.LaunchSpec;
+import io.schism.api.environment.NodeConfig;
+import io.schism.api.spi.admin.NodePoll;
+import io.schism.api.spi.bugs.KnownBugs;
+import io.schism.api.spi.client.UserCalls;
+import io.schism.api.system.ClientContext;
+import io.schism.api.system.DataFiles;
+import io.schism.api.system.DataLayout;
+import io.schism.api.system.Database;
+import io.schism.api.system.ElectionTimeout;
+import io.schism.api.system.Leadership;
+import io.schism.api.system.NodeRequirements;
+import io.schism.api.system.Packaged;
+import io.schism.api.system.Packaging;
+import io.schism.base.spi.file.Sha256;
+import io.schism.base.spi.secret.Secrets;
+import io.schism.kraft.internal.client.Connection;
+import io.schism.kraft.internal.client.ControllerApi;
+import io.schism.kraft.internal.client.SubscriptionSets;
+import io.schism.kraft.internal.node.ControllerLauncher;
+import io.schism.kraft.internal.node.KraftSettings;
+import io.schism.kraft.internal.release.KafkaRelease;
+import io.schism.nemesis.control.Node;
+import io.schism.workloads.client.Session;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** A quorum of unmodified Kafka controllers in one run. Thread-safe. */
+final class KraftSystem implements Database, Leadership, ElectionTimeout, NodeRequirements, DataLayout, Packaged {
+    static final String NAME = "kraft";
+    static final Set<Class<?>> CAPABILITIES = Set.of(ClusterClient.class);
+
+    private final KafkaRelease release;
+    private final KraftSettings settings;
+    private final ControllerLauncher launcher;
+    private final ControllerApi api;
+    private final SubscriptionSets sets;
+
+    KraftSystem(KafkaRelease release, KraftSettings settings) {
+        this.release = release;
+        this.settings = settings;
+        launcher = new ControllerLauncher(release, settings);
+        api = release.bind(ControllerApi.class, ControllerApi.BINDING);
+        sets = new SubscriptionSets(api);
+    }
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    @Override
+    public Map<String, String> description() {
+        Map<String, String> description = new LinkedHashMap<>();
+        description.put("software", "Apache Kafka");
+        description.put("version", release.version());
+        try {
+            description.put("sha256", Sha256.of(release.ownJars()));
+        } catch (IOException e) {
+            throw new EnvironmentException("cannot read the jars in " + release.directory() + " (" + e + ")", e);
+        }
+        description.put(KnownBugs.BUILD, release.isDownloaded() ? KnownBugs.RELEASE : KnownBugs.CUSTOM);
+        description.put("java", System.getProperty("java.version"));
+        settings.properties().forEach((name, value) -> description.put(name, Secrets.seal(name, value)));
+        return description;
+    }
+
+    @Override
+    public LaunchSpec launch(NodeConfig node, List<NodeConfig> cluster) {
+        return launcher.launch(node, cluster);
+    }
+
+    @Override
+    public Packaging packaging() {
+        return Packaging.ofJava(launcher.classPath());
+    }
+
+    /** Peers use the client port, which is proxied only together with a peer port. */
+    @Override
+    public int tcpPeerPorts() {
+        return 1;
+    }
+
+    @Override
+    public boolean ready(ClientContext context) {
+        return Connection.once(context.address(), api.knowsLeader(), context.timeout());
+    }
+
+    /** Only a leader answers DescribeQuorum. A stale one does too, so the highest epoch counts. */
+    @Override
+    public Optional<Node> leader(Environment environment, Duration timeout) {
+        Map<Node, Integer> epochs = NodePoll.query(
+                environment.nodes(),
+                node -> Connection.once(environment.clientAddress(node), api.leaderEpoch(), timeout).stream()
+                        .boxed()
+                        .findFirst());
+        return epochs.entrySet().stream().max(Map.Entry.comparingByValue()).map(Map.Entry::getKey);
+    }
+
+    @Override
+    public Duration electionTimeout() {
+        return settings.timeout(KraftSettings.FETCH_TIMEOUT);
+    }
+
+    @Override
+    public DataFiles dataFiles() {
+        return new DataFiles(
+                List.of("glob:__cluster_metadata-0/*.log"), List.of("glob:__cluster_metadata-0/*.checkpoint"));
+    }
+
+    @Override
+    public Session connect(ClientContext context) {
+        return UserCalls.session(sets.client(context.address(), context.timeout()), context, List.of());
+    }
+
+    @Override
+    public Set<Class<?>> capabilities() {
+        return CAPABILITIES;
+    }
+}

@@ -1,0 +1,115 @@
+package io.schism.kraft.internal.node;
+
+import io.schism.api.spi.system.Settings;
+import io.schism.base.spi.input.Spelling;
+import io.schism.checkers.UsageException;
+import io.schism.kraft.internal.release.KafkaRelease;
+import io.schism.nemesis.plan.Parameter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The values of {@code --set}, which are Kafka's own server properties. Immutable. */
+public final class KraftSettings {
+    public static final Parameter<Long> FETCH_TIMEOUT = Parameter.number(
+            "controller.quorum.fetch.timeout.ms",
+            2_000,
+            1,
+            Integer.MAX_VALUE,
+            "how long a follower waits for the leader before it seeks an election; Kafka's default");
+    public static final Parameter<Long> ELECTION_TIMEOUT = Parameter.number(
+            "controller.quorum.election.timeout.ms",
+            1_000,
+            1,
+            Integer.MAX_VALUE,
+            "how long a candidate waits for votes before it tries again; Kafka's default");
+
+    private static final Parameter<String> OTHER =
+            Parameter.text("*", "", "any other server property of the release, except its addresses and directories");
+
+    public static final List<Parameter<?>> ALL = List.of(
+            FETCH_TIMEOUT,
+            ELECTION_TIMEOUT,
+            Parameter.text(
+                    "metadata.log.max.record.bytes.between.snapshots",
+                    "16384",
+                    "the growth of the log that causes a snapshot; with Kafka's 20 MB, a run would see none"),
+            Parameter.text(
+                    "metadata.max.retention.bytes",
+                    "1",
+                    "the size above which log that a snapshot covers is deleted, so that a follower that lags must"
+                            + " fetch the snapshot; Kafka's default is 100 MB"),
+            Parameter.text(
+                    "metadata.log.segment.ms", "10000", "the age at which the log rolls; Kafka's default is 7 days"),
+            OTHER);
+
+    /** The properties that {@link ControllerLauncher} sets, and those that would override them. */
+    private static final Set<String> MANAGED = Set.of(
+            "process.roles",
+            "node.id",
+            "broker.id",
+            "listeners",
+            "advertised.listeners",
+            "listener.security.protocol.map",
+            "controller.listener.names",
+            "controller.quorum.voters",
+            "controller.quorum.bootstrap.servers",
+            "log.dir",
+            "log.dirs",
+            "metadata.log.dir");
+
+    private final Map<String, String> properties;
+
+    private KraftSettings(Map<String, String> properties) {
+        this.properties = properties;
+    }
+
+    /**
+     * Adds the defaults to the user's values.
+     *
+     * @throws UsageException if Schism must choose one of them, or a timeout is invalid
+     */
+    public static KraftSettings of(Map<String, String> overrides) {
+        overrides.keySet().stream().filter(MANAGED::contains).findFirst().ifPresent(name -> {
+            throw new UsageException("the setting " + name + " is managed by Schism; remove it");
+        });
+        return new KraftSettings(Settings.of(ALL, overrides).all());
+    }
+
+    /**
+     * Like {@link #of(Map)}, and checks the user's values against a release, since Kafka ignores a misspelled property.
+     *
+     * @throws UsageException if the release lacks a property, or rejects its value
+     */
+    public static KraftSettings of(Map<String, String> overrides, KafkaRelease release) {
+        KraftSettings settings = of(overrides);
+        if (overrides.isEmpty()) {
+            return settings;
+        }
+        PropertyDefinitions defined = release.bind(PropertyDefinitions.class, "ServerProperties");
+        overrides.forEach((name, value) -> {
+            if (!defined.names().contains(name)) {
+                throw new UsageException("the setting " + name + " is not a server property of Kafka "
+                        + release.version()
+                        + Spelling.nearest(name, List.copyOf(defined.names()))
+                                .map(nearest -> "; did you mean " + nearest + "?")
+                                .orElse(""));
+            }
+            defined.invalidReason(name, value).ifPresent(reason -> {
+                throw new UsageException("Kafka " + release.version() + " rejects the setting " + name + ": " + reason);
+            });
+        });
+        return settings;
+    }
+
+    /** Returns the value of {@link #FETCH_TIMEOUT} or {@link #ELECTION_TIMEOUT}. */
+    public Duration timeout(Parameter<Long> setting) {
+        return Duration.ofMillis(setting.parse(properties.getOrDefault(setting.name(), setting.defaultValue())));
+    }
+
+    /** Returns the properties that every controller gets. */
+    public Map<String, String> properties() {
+        return properties;
+    }
+}
