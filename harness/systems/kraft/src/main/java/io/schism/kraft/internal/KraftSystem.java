@@ -93,7 +93,7 @@ final class KraftSystem implements Database, Leadership, ElectionTimeout, NodeRe
 
     @Override
     public boolean ready(ClientContext context) {
-        return Connection.once(context.address(), api.knowsLeader(), context.timeout());
+        return Connection.isReady(context.address(), api, context.timeout());
     }
 
     /** Only a leader answers DescribeQuorum. A stale one does too, so the highest epoch counts. */

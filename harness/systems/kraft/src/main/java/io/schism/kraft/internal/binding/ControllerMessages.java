@@ -14,6 +14,8 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.EndpointType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.ApiMessageType;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -39,6 +41,16 @@ public final class ControllerMessages implements ControllerApi {
     private static final byte SUBSCRIPTION = ConfigResource.Type.CLIENT_METRICS.id();
     private static final String MATCH = "match";
     private static final String NO_CLIENT = "client_id=schism-nobody";
+
+    @Override
+    public Call<Boolean> hasMetadata() {
+        var request =
+                new ApiVersionsRequestData().setClientSoftwareName("schism").setClientSoftwareVersion("1");
+        return call(request, 3, ApiVersionsResponseData::new, response -> {
+            check(response.errorCode(), null);
+            return response.finalizedFeaturesEpoch() >= 0;
+        });
+    }
 
     @Override
     public Call<Boolean> knowsLeader() {

@@ -28,6 +28,14 @@ public final class Connection implements AutoCloseable {
         this.address = address;
     }
 
+    /** Returns whether a controller has loaded the metadata, and knows the active controller. */
+    public static boolean isReady(InetSocketAddress address, ControllerApi api, Duration timeout) {
+        Deadline deadline = Deadline.after(timeout);
+        try (Connection connection = new Connection(address)) {
+            return connection.call(api.hasMetadata(), deadline) && connection.call(api.knowsLeader(), deadline);
+        }
+    }
+
     /** Makes one call on a connection of its own; see {@link #call}. */
     public static <T> T once(InetSocketAddress address, Call<T> call, Duration timeout) {
         try (Connection connection = new Connection(address)) {

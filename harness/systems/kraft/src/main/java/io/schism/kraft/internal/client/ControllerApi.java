@@ -11,7 +11,10 @@ public interface ControllerApi {
     /** The class of the binding that implements this. */
     String BINDING = "ControllerMessages";
 
-    /** Asks whether the controller has loaded the metadata, and knows the active controller. */
+    /** Asks whether the controller has loaded the metadata since its start. */
+    Call<Boolean> hasMetadata();
+
+    /** Asks whether the controller knows the active one. Until it {@link #hasMetadata}, it logs this as an error. */
     Call<Boolean> knowsLeader();
 
     /** Asks for the epoch in which the controller leads; empty if it does not. */

@@ -72,7 +72,7 @@ final class Rehearsal {
 
     private static boolean serves(ControllerApi api, InetSocketAddress address) {
         try {
-            return Connection.once(address, api.knowsLeader(), CALL_TIMEOUT)
+            return Connection.isReady(address, api, CALL_TIMEOUT)
                     && Connection.once(address, api.leaderEpoch(), CALL_TIMEOUT).isPresent()
                     && Connection.once(address, api.createSubscription("rehearsal"), CALL_TIMEOUT)
                     && !Connection.once(address, api.findSubscriptions(List.of("rehearsal")), CALL_TIMEOUT)
