@@ -2,7 +2,10 @@ package io.schism.kraft.internal;
 
 import io.schism.api.cluster.Guarantees;
 import io.schism.api.spi.client.ClientWorkloads;
+import io.schism.api.spi.system.ComposeServers;
+import io.schism.api.spi.system.ComposeSettings;
 import io.schism.api.spi.system.Documented;
+import io.schism.api.spi.system.TimeoutProperties;
 import io.schism.api.system.Binaries;
 import io.schism.api.system.BuildFiles;
 import io.schism.api.system.Database;
@@ -10,8 +13,12 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
+import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.catalog.CheckerOptions;
+import io.schism.kraft.internal.compose.ImageVersion;
+import io.schism.kraft.internal.compose.ServiceVariables;
 import io.schism.kraft.internal.node.KraftSettings;
+import io.schism.kraft.internal.node.QuorumTimeouts;
 import io.schism.kraft.internal.release.KafkaRelease;
 import io.schism.nemesis.plan.Parameter;
 import io.schism.workloads.SessionWorkload;
@@ -22,7 +29,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The {@code kraft} system: the controllers of Apache Kafka, without brokers. */
-public final class KraftProvider implements DatabaseProvider, SystemWorkloads, TestDefaults, Binaries, Documented {
+public final class KraftProvider
+        implements DatabaseProvider,
+                SystemWorkloads,
+                TestDefaults,
+                Binaries,
+                Documented,
+                ComposeServers,
+                ComposeSettings,
+                TimeoutProperties {
     /** Every controller reads from its own copy of the metadata, so Kafka allows a read to be stale. */
     private static final ClientWorkloads WORKLOADS =
             new ClientWorkloads(KraftSystem.CAPABILITIES, Guarantees.of("set", "eventual"));
@@ -35,7 +50,44 @@ public final class KraftProvider implements DatabaseProvider, SystemWorkloads, T
     @Override
     public Database create(SystemOptions options) {
         KafkaRelease release = KafkaRelease.select(options.program(), options.progress());
-        return new KraftSystem(release, KraftSettings.of(options.settings(), release));
+        return new KraftSystem(release, KraftSettings.of(options.settings(), release), Optional.empty());
+    }
+
+    /** The client and the decoder take their classes from the release that the image has. */
+    @Override
+    public Database createForCompose(SystemOptions options) {
+        if (options.image().isEmpty() || options.containers().isEmpty()) {
+            return create(options);
+        }
+        ImageVersion image =
+                ImageVersion.of(options.containers().get(), options.image().get());
+        KafkaRelease release = KafkaRelease.ofImage(image.image(), image.release(), options.progress());
+        KraftSettings settings = KraftSettings.of(options.settings(), release);
+        return new KraftSystem(release, settings.only(options.settings().keySet()), Optional.of(image));
+    }
+
+    @Override
+    public Optional<Server> serverOf(Map<String, String> variables) {
+        return new ServiceVariables(variables).controller(QuorumTimeouts.NAMES);
+    }
+
+    @Override
+    public List<ServerOption> serverOptions(Map<String, String> explicit) {
+        return explicit.entrySet().stream()
+                .map(setting -> ServiceVariables.option(setting.getKey(), Secrets.reveal(setting.getValue())))
+                .toList();
+    }
+
+    @Override
+    public String timeoutName() {
+        return "fetch timeout";
+    }
+
+    @Override
+    public List<String> timeoutProperties(Map<String, String> settings) {
+        return QuorumTimeouts.NAMES.stream()
+                .map(name -> name + "=" + settings.get(name))
+                .toList();
     }
 
     @Override

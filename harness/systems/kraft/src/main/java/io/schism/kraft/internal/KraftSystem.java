@@ -22,8 +22,10 @@ import io.schism.base.spi.secret.Secrets;
 import io.schism.kraft.internal.client.Connection;
 import io.schism.kraft.internal.client.ControllerApi;
 import io.schism.kraft.internal.client.SubscriptionSets;
+import io.schism.kraft.internal.compose.ImageVersion;
 import io.schism.kraft.internal.node.ControllerLauncher;
 import io.schism.kraft.internal.node.KraftSettings;
+import io.schism.kraft.internal.node.QuorumTimeouts;
 import io.schism.kraft.internal.release.KafkaRelease;
 import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.Session;
@@ -42,11 +44,14 @@ final class KraftSystem implements Database, Leadership, ElectionTimeout, NodeRe
 
     private final KafkaRelease release;
     private final KraftSettings settings;
+    private final Optional<ImageVersion> image;
     private final ControllerLauncher launcher;
     private final ControllerApi api;
     private final SubscriptionSets sets;
 
-    KraftSystem(KafkaRelease release, KraftSettings settings) {
+    /** Takes the image if the controllers are the user's containers; the release then only supplies the clients. */
+    KraftSystem(KafkaRelease release, KraftSettings settings, Optional<ImageVersion> image) {
+        this.image = image;
         this.release = release;
         this.settings = settings;
         launcher = new ControllerLauncher(release, settings);
@@ -63,6 +68,18 @@ final class KraftSystem implements Database, Leadership, ElectionTimeout, NodeRe
     public Map<String, String> description() {
         Map<String, String> description = new LinkedHashMap<>();
         description.put("software", "Apache Kafka");
+        if (image.isPresent()) {
+            description.put("version", image.get().version());
+            description.put("image", image.get().image());
+            description.put(KnownBugs.BUILD, KnownBugs.CUSTOM);
+        } else {
+            describeJars(description);
+        }
+        settings.properties().forEach((name, value) -> description.put(name, Secrets.seal(name, value)));
+        return description;
+    }
+
+    private void describeJars(Map<String, String> description) {
         description.put("version", release.version());
         try {
             description.put("sha256", Sha256.of(release.ownJars()));
@@ -71,8 +88,6 @@ final class KraftSystem implements Database, Leadership, ElectionTimeout, NodeRe
         }
         description.put(KnownBugs.BUILD, release.isDownloaded() ? KnownBugs.RELEASE : KnownBugs.CUSTOM);
         description.put("java", System.getProperty("java.version"));
-        settings.properties().forEach((name, value) -> description.put(name, Secrets.seal(name, value)));
-        return description;
     }
 
     @Override
@@ -110,6 +125,11 @@ final class KraftSystem implements Database, Leadership, ElectionTimeout, NodeRe
     @Override
     public Duration electionTimeout() {
         return settings.timeout(KraftSettings.FETCH_TIMEOUT);
+    }
+
+    @Override
+    public Map<String, String> timeoutSettings(Duration timeout) {
+        return QuorumTimeouts.of(settings).withFetch(timeout).properties();
     }
 
     @Override

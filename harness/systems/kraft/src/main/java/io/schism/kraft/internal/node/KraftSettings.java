@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** The values of {@code --set}, which are Kafka's own server properties. Immutable. */
 public final class KraftSettings {
@@ -101,6 +102,13 @@ public final class KraftSettings {
             });
         });
         return settings;
+    }
+
+    /** Returns only the named properties, for controllers that do not get Schism's defaults. */
+    public KraftSettings only(Set<String> names) {
+        Map<String, String> kept = new TreeMap<>(properties);
+        kept.keySet().retainAll(names);
+        return new KraftSettings(kept);
     }
 
     /** Returns the value of {@link #FETCH_TIMEOUT} or {@link #ELECTION_TIMEOUT}. */

@@ -50,7 +50,7 @@ public final class KafkaFetcher implements ReleaseFetcher {
         } catch (IOException e) {
             throw new EnvironmentException(
                     "Kafka " + version + " cannot be downloaded (" + e.getMessage()
-                            + "); check the version and ~/.m2/settings.xml, or give --binary an unpacked Kafka",
+                            + "); check the version and ~/.m2/settings.xml, or, without --compose, give --binary an unpacked Kafka",
                     e);
         }
     }

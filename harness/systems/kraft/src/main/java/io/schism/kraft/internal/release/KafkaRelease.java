@@ -58,6 +58,14 @@ public record KafkaRelease(String version, Path directory, List<Path> jars) {
                         : Path.of(named).toAbsolutePath().normalize());
     }
 
+    /** Like {@link #select}, for the release that a container image has. */
+    public static KafkaRelease ofImage(String image, String version, Consumer<String> progress) {
+        tooOld(version).ifPresent(reason -> {
+            throw new UsageException("image " + image + ": " + reason);
+        });
+        return select(Optional.of(version), progress);
+    }
+
     /** Returns why a value of {@code --binary} names neither a directory nor a supported release. */
     public static Optional<String> unsupportedReason(String program) {
         if (isVersion(program)) {

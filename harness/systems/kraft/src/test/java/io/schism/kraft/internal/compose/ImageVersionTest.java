@@ -23,7 +23,7 @@ class ImageVersionTest {
             apache/kafka-native:4.1.0 | /*/libs/kafka_2.*.jar                                      | 4.1.0     | 4.1.0
             """)
     void prefersJarToTag(String image, String jars, String version, String release) {
-        assertThat(ImageVersion.of(new Listing(jars), image)).isEqualTo(new ImageVersion(version, release));
+        assertThat(ImageVersion.of(new Listing(jars), image)).isEqualTo(new ImageVersion(image, version, release));
     }
 
     @Test
