@@ -114,6 +114,10 @@ public record KafkaRelease(String version, Path directory, List<Path> jars) {
      */
     public <T> T bind(Class<T> type, String simpleName) {
         ClassLoader loader = LOADERS.computeIfAbsent(this, release -> new BindingLoader(version, jars));
+        // Kafka's static initializers load the default classes of their properties through the context loader.
+        Thread thread = Thread.currentThread();
+        ClassLoader previous = thread.getContextClassLoader();
+        thread.setContextClassLoader(loader);
         try {
             return loader.loadClass(BindingLoader.BINDING + simpleName)
                     .asSubclass(type)
@@ -124,6 +128,8 @@ public record KafkaRelease(String version, Path directory, List<Path> jars) {
                     "Kafka " + version + " in " + directory + " cannot be loaded (" + CauseChain.root(e)
                             + "); name all jars of a release from 3.9 to " + NEWEST,
                     e);
+        } finally {
+            thread.setContextClassLoader(previous);
         }
     }
 
