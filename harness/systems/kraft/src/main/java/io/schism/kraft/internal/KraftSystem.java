@@ -8,6 +8,8 @@ import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.admin.NodePoll;
 import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.spi.client.UserCalls;
+import io.schism.api.spi.tap.WireProtocol;
+import io.schism.api.spi.tap.WireProtocolSource;
 import io.schism.api.system.ClientContext;
 import io.schism.api.system.DataFiles;
 import io.schism.api.system.DataLayout;
@@ -17,6 +19,7 @@ import io.schism.api.system.Leadership;
 import io.schism.api.system.NodeRequirements;
 import io.schism.api.system.Packaged;
 import io.schism.api.system.Packaging;
+import io.schism.api.system.RaftProtocol;
 import io.schism.base.spi.file.Sha256;
 import io.schism.base.spi.secret.Secrets;
 import io.schism.kraft.internal.client.Connection;
@@ -27,6 +30,8 @@ import io.schism.kraft.internal.node.ControllerLauncher;
 import io.schism.kraft.internal.node.KraftSettings;
 import io.schism.kraft.internal.node.QuorumTimeouts;
 import io.schism.kraft.internal.release.KafkaRelease;
+import io.schism.kraft.internal.wire.KraftProtocol;
+import io.schism.kraft.internal.wire.QuorumCodec;
 import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.Session;
 import java.io.IOException;
@@ -38,7 +43,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /** A quorum of unmodified Kafka controllers in one run. Thread-safe. */
-final class KraftSystem implements Database, Leadership, ElectionTimeout, NodeRequirements, DataLayout, Packaged {
+final class KraftSystem
+        implements Database,
+                Leadership,
+                ElectionTimeout,
+                NodeRequirements,
+                DataLayout,
+                Packaged,
+                RaftProtocol,
+                WireProtocolSource {
     static final String NAME = "kraft";
     static final Set<Class<?>> CAPABILITIES = Set.of(ClusterClient.class);
 
@@ -136,6 +149,11 @@ final class KraftSystem implements Database, Leadership, ElectionTimeout, NodeRe
     public DataFiles dataFiles() {
         return new DataFiles(
                 List.of("glob:__cluster_metadata-0/*.log"), List.of("glob:__cluster_metadata-0/*.checkpoint"));
+    }
+
+    @Override
+    public WireProtocol wireProtocol() {
+        return new KraftProtocol(() -> release.bind(QuorumCodec.class, QuorumCodec.BINDING));
     }
 
     @Override

@@ -10,6 +10,9 @@ import java.util.Optional;
  * {@link IOException} for bytes that the release cannot read.
  */
 public interface QuorumCodec {
+    /** The implementation in the binding package. */
+    String BINDING = "KafkaQuorumCodec";
+
     /** Returns a replica's request about the metadata log, or empty for any other request. */
     Optional<Request> request(ByteBuffer frame) throws IOException;
 
