@@ -1,5 +1,6 @@
 package io.schism.docker;
 
+import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -27,9 +28,18 @@ public final class StandInImages {
 
     /** Returns the image of a program, given by name or path. */
     public static String of(String program) throws IOException {
+        return build(program, "");
+    }
+
+    /** Returns an image like {@code apache/kafka} with the jars in a directory. */
+    public static String ofKafka(Path jars) throws IOException {
+        return build(Path.of(System.getProperty("java.home"), "bin", "java").toString(), jars.toString());
+    }
+
+    private static String build(String program, String jars) throws IOException {
         Subprocess.Result result = Subprocess.run(
                 Duration.ofMinutes(5),
-                new ProcessBuilder("src/test/engine/stand-in-image.sh", program)
+                new ProcessBuilder("src/test/engine/stand-in-image.sh", program, jars)
                         .redirectError(ProcessBuilder.Redirect.INHERIT));
         assertThat(result.exitCode()).isZero();
         return result.output().strip();

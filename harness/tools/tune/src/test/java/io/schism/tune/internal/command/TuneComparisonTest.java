@@ -3,6 +3,12 @@ package io.schism.tune.internal.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.api.spi.system.TimeoutProperties;
+import io.schism.tune.internal.Measurement;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 import io.schism.base.InputException;
 import io.schism.checkers.Verdict;
 import io.schism.tune.internal.Conditions;
@@ -70,6 +76,46 @@ class TuneComparisonTest {
 
         assertThat(comparison.text().strip()).isEqualTo("UNKNOWN  It was interrupted.");
         assertThat(comparison.json()).contains("\"verdict\":\"unknown\"", "\"reason\":\"It was interrupted.\"");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            2s | CHANGE  Change the session timeout from 4 s to 2 s. | session.s=2 | beat.ms=200
+            8s | KEEP  Keep the session timeout of 4 s.              | session.s=4 | beat.ms=400
+            """)
+    void statesDecisionInPropertiesOfTheSystem(String tried, String decision, String first, String second) {
+        Conditions conditions = SampleProduct.conditions(new ProductWithProperties());
+        MeasuredComparison comparison = new MeasuredComparison(SampleDeployments.evaluator(conditions, 500, 0), 2);
+        List<MeasuredComparison.Row> rows =
+                TuneComparison.settings(comparison, TuneComparison.current(conditions, null), tried).stream()
+                        .map(setting -> healthy(comparison, setting))
+                        .toList();
+
+        String text = new TuneComparison(comparison.evaluator().deployment(), rows, comparison.decide(rows), "").text();
+
+        assertThat(text)
+                .contains(decision, "\n  " + first + "\n  " + second + "\n", "4 s is session.s=4, beat.ms=400")
+                .doesNotContain("--set");
+    }
+
+    private static MeasuredComparison.Row healthy(MeasuredComparison comparison, TimeoutSetting setting) {
+        int millis = (int) setting.election().toMillis();
+        Measurement measured =
+                SampleDeployments.measured(setting.timeouts(), IntStream.range(millis, millis + 12), 0, Verdict.VALID);
+        return new MeasuredComparison.Row(
+                setting, measured, SampleDeployments.evaluate(comparison.evaluator(), measured));
+    }
+
+    private static final class ProductWithProperties extends SampleProduct implements TimeoutProperties {
+        @Override
+        public String timeoutName() {
+            return "session timeout";
+        }
+
+        @Override
+        public List<String> timeoutProperties(Map<String, String> settings) {
+            return List.of("session.s=" + settings.get("election-s"), "beat.ms=" + settings.get("heartbeat-ms"));
+        }
     }
 
     private List<TimeoutSetting> settings(String listed) {
