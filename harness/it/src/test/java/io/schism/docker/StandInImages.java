@@ -1,6 +1,5 @@
 package io.schism.docker;
 
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -8,6 +7,7 @@ import io.schism.base.spi.process.Subprocess;
 import io.schism.docker.internal.RequiresDocker;
 import io.schism.linux.Requires;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 
 /** Builds stand-ins for the published images that the examples name. */

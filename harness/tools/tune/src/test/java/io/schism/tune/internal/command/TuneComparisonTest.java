@@ -4,22 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.api.spi.system.TimeoutProperties;
-import io.schism.tune.internal.Measurement;
-import java.util.stream.IntStream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-
 import io.schism.base.InputException;
 import io.schism.checkers.Verdict;
 import io.schism.tune.internal.Conditions;
 import io.schism.tune.internal.MeasuredComparison;
+import io.schism.tune.internal.Measurement;
 import io.schism.tune.internal.SampleDeployments;
 import io.schism.tune.internal.SampleProduct;
 import io.schism.tune.internal.TimeoutSetting;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TuneComparisonTest {
     private final Conditions product = SampleProduct.conditions(new SampleProduct());
