@@ -135,7 +135,9 @@ class ArchitectureTest {
         ONLY_MAIN_EXITS(() -> noClasses()
                 .that(not(named("io.schism.cli.Main")))
                 .and()
-                // This is the main class of a node.
+                // These are the main classes of nodes.
+                .doNotHaveFullyQualifiedName("io.schism.kraft.internal.node.ControllerMain")
+                .and()
                 .doNotHaveFullyQualifiedName("io.schism.sofajraft.spi.JraftLauncher")
                 .should()
                 .callMethod(System.class, "exit", int.class)),
@@ -148,6 +150,8 @@ class ArchitectureTest {
                 .and()
                 // The standard streams of a node are its log.
                 .doNotHaveFullyQualifiedName("io.schism.ratis.spi.node.NodeLogging")
+                .and()
+                .doNotHaveFullyQualifiedName("io.schism.kraft.internal.node.ControllerMain")
                 .and()
                 .doNotHaveFullyQualifiedName("io.schism.sofajraft.spi.ObservedStateMachine")
                 .and()

@@ -19,6 +19,14 @@ public interface Binaries {
     }
 
     /**
+     * Returns the name and version of the default binary if {@link DatabaseProvider#create} would first download it, so
+     * that {@code doctor} need not. Empty by default.
+     */
+    default Optional<String> pendingDownload() {
+        return Optional.empty();
+    }
+
+    /**
      * Returns a one-line reason if a value of {@code --binary} is unsupported. Returns empty if it is supported, or if
      * {@link DatabaseProvider#create} will report the problem. Must not run the program.
      */

@@ -248,7 +248,10 @@ public final class Doctor {
     private List<DoctorCheck> system(DatabaseProvider provider) {
         List<DoctorCheck> findings = new ArrayList<>();
         Binaries binaries = Binaries.of(provider);
-        if (!binaries.needsProgram()) {
+        Optional<String> download = program.isEmpty() ? binaries.pendingDownload() : Optional.empty();
+        if (download.isPresent()) {
+            findings.add(new DoctorCheck(provider.name(), true, download.get() + ", which the first run downloads"));
+        } else if (!binaries.needsProgram()) {
             try {
                 Map<String, String> description =
                         provider.create(SystemOptions.local(Map.of(), program)).description();

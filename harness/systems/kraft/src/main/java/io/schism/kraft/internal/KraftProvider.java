@@ -15,6 +15,7 @@ import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
 import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.catalog.CheckerOptions;
+import io.schism.kraft.internal.client.SubscriptionWorkload;
 import io.schism.kraft.internal.compose.ImageVersion;
 import io.schism.kraft.internal.compose.ServiceVariables;
 import io.schism.kraft.internal.node.KraftSettings;
@@ -97,7 +98,9 @@ public final class KraftProvider
 
     @Override
     public List<SessionWorkload> workloads() {
-        return WORKLOADS.workloads();
+        return WORKLOADS.workloads().stream()
+                .<SessionWorkload>map(SubscriptionWorkload::new)
+                .toList();
     }
 
     @Override
@@ -119,6 +122,13 @@ public final class KraftProvider
     @Override
     public Optional<String> unsupportedReason(String program) {
         return KafkaRelease.unsupportedReason(program);
+    }
+
+    @Override
+    public Optional<String> pendingDownload() {
+        return KafkaRelease.isInstalled(KafkaRelease.NEWEST)
+                ? Optional.empty()
+                : Optional.of(KraftSystem.SOFTWARE + " " + KafkaRelease.NEWEST);
     }
 
     /** A snapshot is named after a future release, so the newest one is taken as its base. */

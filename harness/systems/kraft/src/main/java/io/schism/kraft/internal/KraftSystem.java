@@ -22,8 +22,8 @@ import io.schism.api.system.Packaging;
 import io.schism.api.system.RaftProtocol;
 import io.schism.base.spi.file.Sha256;
 import io.schism.base.spi.secret.Secrets;
-import io.schism.kraft.internal.client.Connection;
 import io.schism.kraft.internal.client.ControllerApi;
+import io.schism.kraft.internal.client.ControllerConnection;
 import io.schism.kraft.internal.client.SubscriptionSets;
 import io.schism.kraft.internal.compose.ImageVersion;
 import io.schism.kraft.internal.node.ControllerLauncher;
@@ -53,6 +53,7 @@ final class KraftSystem
                 RaftProtocol,
                 WireProtocolSource {
     static final String NAME = "kraft";
+    static final String SOFTWARE = "Apache Kafka";
     static final Set<Class<?>> CAPABILITIES = Set.of(ClusterClient.class);
 
     private final KafkaRelease release;
@@ -80,7 +81,7 @@ final class KraftSystem
     @Override
     public Map<String, String> description() {
         Map<String, String> description = new LinkedHashMap<>();
-        description.put("software", "Apache Kafka");
+        description.put("software", SOFTWARE);
         if (image.isPresent()) {
             description.put("version", image.get().version());
             description.put("image", image.get().image());
@@ -121,7 +122,7 @@ final class KraftSystem
 
     @Override
     public boolean ready(ClientContext context) {
-        return Connection.isReady(context.address(), api, context.timeout());
+        return ControllerConnection.isReady(context.address(), api, context.timeout());
     }
 
     /** Only a leader answers DescribeQuorum. A stale one does too, so the highest epoch counts. */
@@ -129,7 +130,7 @@ final class KraftSystem
     public Optional<Node> leader(Environment environment, Duration timeout) {
         Map<Node, Integer> epochs = NodePoll.query(
                 environment.nodes(),
-                node -> Connection.once(environment.clientAddress(node), api.leaderEpoch(), timeout).stream()
+                node -> ControllerConnection.once(environment.clientAddress(node), api.leaderEpoch(), timeout).stream()
                         .boxed()
                         .findFirst());
         return epochs.entrySet().stream().max(Map.Entry.comparingByValue()).map(Map.Entry::getKey);

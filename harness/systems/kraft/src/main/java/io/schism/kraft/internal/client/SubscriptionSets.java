@@ -29,17 +29,17 @@ public final class SubscriptionSets {
 
     /** Returns a client of one controller. */
     public ClusterClient client(InetSocketAddress address, Duration timeout) {
-        return new Client(new Connection(address), timeout);
+        return new Client(new ControllerConnection(address), timeout);
     }
 
     private final class Client implements ClusterClient {
-        private final Connection connection;
+        private final ControllerConnection connection;
         private final Duration timeout;
 
         /** Whether the controller was the leader in the last call. */
         private boolean leads;
 
-        Client(Connection connection, Duration timeout) {
+        Client(ControllerConnection connection, Duration timeout) {
             this.connection = connection;
             this.timeout = timeout;
         }

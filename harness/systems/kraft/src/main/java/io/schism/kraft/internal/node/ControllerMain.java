@@ -11,7 +11,7 @@ import java.nio.file.Path;
  */
 public final class ControllerMain {
     /** Makes the controller shut down at the end of its standard input. */
-    static final String REHEARSAL = "schism.rehearsal";
+    static final String TRIAL = "schism.trialStart";
 
     private static final String CLUSTER_ID = "c2NoaXNtLWtyYWZ0LXRlcw";
 
@@ -20,7 +20,7 @@ public final class ControllerMain {
     /** Takes the file of properties, and the data directory that it names. */
     public static void main(String[] arguments) throws ReflectiveOperationException {
         String properties = arguments[0];
-        if (Boolean.getBoolean(REHEARSAL)) {
+        if (Boolean.getBoolean(TRIAL)) {
             Thread watch = new Thread(ControllerMain::exitAtEndOfInput);
             watch.setDaemon(true);
             watch.start();

@@ -38,7 +38,7 @@ final class StartFiles {
     private final KafkaRelease release;
     private final Path mainJar;
     private final Path archive;
-    private boolean rehearsed;
+    private boolean tried;
 
     private StartFiles(KafkaRelease release) {
         this.release = release;
@@ -69,12 +69,12 @@ final class StartFiles {
         return mainJar;
     }
 
-    /** Returns the options that make a JVM use the archive, which a {@link Rehearsal} creates if it is missing. */
+    /** Returns the options that make a JVM use the archive, which a {@link TrialStart} creates if it is missing. */
     synchronized List<String> classDataOptions() {
-        if (!rehearsed) {
-            rehearsed = true;
+        if (!tried) {
+            tried = true;
             try {
-                createUnlessPresent(archive, staged -> Rehearsal.archiveClasses(release, staged));
+                createUnlessPresent(archive, staged -> TrialStart.archiveClasses(release, staged));
             } catch (IOException e) {
                 // The nodes start without an archive. If they cannot start at all, the run shows why.
             }

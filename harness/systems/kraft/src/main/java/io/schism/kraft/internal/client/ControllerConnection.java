@@ -18,27 +18,27 @@ import org.jspecify.annotations.Nullable;
  * A plaintext connection to one controller, which opens on demand. It is dropped after a call without a response, so
  * that a late one cannot answer the next call. One thread may call, while another closes.
  */
-public final class Connection implements AutoCloseable {
+public final class ControllerConnection implements AutoCloseable {
     private static final int MAX_RESPONSE_BYTES = 64 << 20;
 
     private final InetSocketAddress address;
     private volatile @Nullable Socket socket;
 
-    public Connection(InetSocketAddress address) {
+    public ControllerConnection(InetSocketAddress address) {
         this.address = address;
     }
 
     /** Returns whether a controller has loaded the metadata, and knows the active controller. */
     public static boolean isReady(InetSocketAddress address, ControllerApi api, Duration timeout) {
         Deadline deadline = Deadline.after(timeout);
-        try (Connection connection = new Connection(address)) {
+        try (ControllerConnection connection = new ControllerConnection(address)) {
             return connection.call(api.hasMetadata(), deadline) && connection.call(api.knowsLeader(), deadline);
         }
     }
 
     /** Makes one call on a connection of its own; see {@link #call}. */
     public static <T> T once(InetSocketAddress address, Call<T> call, Duration timeout) {
-        try (Connection connection = new Connection(address)) {
+        try (ControllerConnection connection = new ControllerConnection(address)) {
             return connection.call(call, Deadline.after(timeout));
         }
     }

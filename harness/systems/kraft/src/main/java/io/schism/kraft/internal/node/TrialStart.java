@@ -5,8 +5,8 @@ import io.schism.api.environment.NodeConfig;
 import io.schism.api.spi.file.ScratchFiles;
 import io.schism.base.spi.process.JvmOptions;
 import io.schism.base.spi.thread.Deadline;
-import io.schism.kraft.internal.client.Connection;
 import io.schism.kraft.internal.client.ControllerApi;
+import io.schism.kraft.internal.client.ControllerConnection;
 import io.schism.kraft.internal.release.KafkaRelease;
 import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.StoreException;
@@ -21,13 +21,13 @@ import java.util.Map;
 import java.util.OptionalInt;
 
 /** Runs a quorum of one controller for a few requests, so that its JVM can archive the classes that it has loaded. */
-final class Rehearsal {
+final class TrialStart {
     private static final String HOST = "127.0.0.1";
     private static final Duration TIME_LIMIT = Duration.ofMinutes(2);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    private Rehearsal() {}
+    private TrialStart() {}
 
     /**
      * Writes a class-data archive.
@@ -42,7 +42,7 @@ final class Rehearsal {
             var node = new NodeConfig(
                     new Node("n1"), HOST, port, port, HOST, directory, directory, OptionalInt.empty(), List.of());
             List<String> options =
-                    List.of("-XX:ArchiveClassesAtExit=" + archive, "-D" + ControllerMain.REHEARSAL + "=true");
+                    List.of("-XX:ArchiveClassesAtExit=" + archive, "-D" + ControllerMain.TRIAL + "=true");
             run(
                     new ControllerLauncher(release, KraftSettings.of(Map.of())).launch(node, List.of(node), options),
                     release.bind(ControllerApi.class, ControllerApi.BINDING),
@@ -63,7 +63,7 @@ final class Rehearsal {
             boolean served = end.await(() -> !process.isAlive() || serves(api, address), POLL_INTERVAL);
             process.getOutputStream().close();
             if (!served || !end.await(() -> !process.isAlive(), POLL_INTERVAL) || process.exitValue() != 0) {
-                throw new IOException("the rehearsal failed");
+                throw new IOException("the trial start failed");
             }
         } finally {
             process.destroyForcibly();
@@ -72,10 +72,11 @@ final class Rehearsal {
 
     private static boolean serves(ControllerApi api, InetSocketAddress address) {
         try {
-            return Connection.isReady(address, api, CALL_TIMEOUT)
-                    && Connection.once(address, api.leaderEpoch(), CALL_TIMEOUT).isPresent()
-                    && Connection.once(address, api.createSubscription("rehearsal"), CALL_TIMEOUT)
-                    && !Connection.once(address, api.findSubscriptions(List.of("rehearsal")), CALL_TIMEOUT)
+            return ControllerConnection.isReady(address, api, CALL_TIMEOUT)
+                    && ControllerConnection.once(address, api.leaderEpoch(), CALL_TIMEOUT)
+                            .isPresent()
+                    && ControllerConnection.once(address, api.createSubscription("trial"), CALL_TIMEOUT)
+                    && !ControllerConnection.once(address, api.findSubscriptions(List.of("trial")), CALL_TIMEOUT)
                             .isEmpty();
         } catch (StoreException e) {
             return false;
