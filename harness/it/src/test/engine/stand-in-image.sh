@@ -20,6 +20,8 @@ chmod 755 "$root"
 mkdir -m 1777 "$root/tmp"
 mkdir "$root/etc" "$root/bin"
 printf 'root:x:0:0::/:\npostgres:x:999:999::/tmp:\n' >"$root/etc/passwd"
+# Libraries keep their paths, and the loader finds those outside its default directories only through this cache.
+[ ! -f /etc/ld.so.cache ] || cp /etc/ld.so.cache "$root/etc"
 
 add() { # programs with their libraries
   local file
