@@ -231,7 +231,7 @@ public abstract class SystemContract {
                         CheckerOptions.ofDefaults(),
                         PROBE_TIMEOUT,
                         START_TIMEOUT,
-                        Optional::empty)
+                        start -> Optional.empty())
                 .check(result -> {});
 
         assertThat(report.with(ContractReport.Status.OK)).as(report.toString()).isEqualTo(report.results());

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -31,7 +31,8 @@ import java.util.stream.Stream;
  * @param guarantee what the system declares for that workload
  * @param callTimeout the time limit of each call
  * @param readyTimeout how long the cluster may take to become ready, and to serve a request despite retries
- * @param unreportedLeader waits for the leader of ready nodes that do not report it; empty if it cannot be known
+ * @param unreportedLeader given how long the nodes took to become ready, waits for a leader that they do not report;
+ *     empty if it cannot be known
  */
 public record Contract(
         Environment environment,
@@ -40,7 +41,7 @@ public record Contract(
         CheckerOptions guarantee,
         Duration callTimeout,
         Duration readyTimeout,
-        Supplier<Optional<Node>> unreportedLeader) {
+        Function<Duration, Optional<Node>> unreportedLeader) {
     /** The workloads of a {@code ClusterClient} that support the later checks, starting with those that support most. */
     public static final List<String> WORKLOADS = List.of("register", "set", "append", "counter");
 

@@ -58,8 +58,11 @@ final class Probe {
 
     /** Waits for the new cluster, and sets it up as a run does. */
     void start() {
+        long launched = System.nanoTime();
         Node ready = Readiness.await(contract.environment(), contract.database(), contract.readyTimeout());
-        Node leader = contract.unreportedLeader().get().orElse(ready);
+        Node leader = contract.unreportedLeader()
+                .apply(Duration.ofNanos(System.nanoTime() - launched))
+                .orElse(ready);
         Lifecycle.of(contract.database()).setUp(contract.environment(), leader, contract.readyTimeout());
     }
 

@@ -29,7 +29,14 @@ class ContractTest {
         CheckerOptions guarantee = workloads.checkerOptions(workload, Map.of());
         Duration readyTimeout =
                 mistake == FakeCluster.Mistake.STALE_AFTER_RESTART ? Duration.ofMinutes(1) : Duration.ofMillis(300);
-        return new Contract(cluster, cluster, workload, guarantee, Duration.ofMillis(10), readyTimeout, Optional::empty)
+        return new Contract(
+                        cluster,
+                        cluster,
+                        workload,
+                        guarantee,
+                        Duration.ofMillis(10),
+                        readyTimeout,
+                        start -> Optional.empty())
                 .check(result -> {});
     }
 

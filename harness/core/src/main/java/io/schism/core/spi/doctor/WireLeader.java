@@ -9,6 +9,7 @@ import io.schism.core.spi.options.RunConfiguration;
 import io.schism.core.spi.protocol.ProtocolExtension;
 import io.schism.nemesis.control.Node;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 
 /** Reads the leader from the Raft messages outside of a run, for nodes that do not report it. Not thread-safe. */
@@ -30,8 +31,8 @@ final class WireLeader implements AutoCloseable {
     }
 
     /** See {@link ProtocolExtension#awaitUnreportedLeader}. */
-    Optional<Node> await() {
-        return protocol.flatMap(ProtocolExtension::awaitUnreportedLeader);
+    Optional<Node> await(Duration start) {
+        return protocol.flatMap(it -> it.awaitUnreportedLeader(start));
     }
 
     @Override

@@ -54,7 +54,7 @@ public final class ProtocolExtension implements RunExtension {
     private static final Duration INTERVAL = Duration.ofMillis(100);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /** How long ready nodes may take to send their first Raft message, unless their election timeout is longer. */
+    /** How long started nodes may take to send their first Raft message, unless their election timeout is longer. */
     private static final Duration RECOGNITION_TIMEOUT = Duration.ofSeconds(5);
 
     private final RunConfiguration configuration;
@@ -330,9 +330,10 @@ public final class ProtocolExtension implements RunExtension {
      * Waits until the messages of ready nodes show their library and their leader. If they show no library, the
      * {@link #gate} becomes unsupported. Does not wait for a system whose library is known.
      *
+     * @param start how long the nodes took to become ready
      * @return the leader, if the messages show it
      */
-    public Optional<Node> awaitRecognition(Consumer<String> progress) {
+    public Optional<Node> awaitRecognition(Duration start, Consumer<String> progress) {
         if (gate.unsupportedReason().isPresent()) {
             return Optional.empty();
         }
@@ -345,7 +346,7 @@ public final class ProtocolExtension implements RunExtension {
             }
             return Optional.empty();
         }
-        Optional<WireProtocol> library = awaitLibrary();
+        Optional<WireProtocol> library = awaitLibrary(start);
         if (library.isEmpty()) {
             gate.withdraw(whyUnrecognized());
             return Optional.empty();
@@ -361,21 +362,29 @@ public final class ProtocolExtension implements RunExtension {
      * Waits for the leader of ready nodes that do not report it. Leaves the {@link #gate} as it is, because some nodes
      * connect to each other only after their set-up.
      *
+     * @param start how long the nodes took to become ready
      * @return empty if the nodes report their leader, or if the messages show none
      */
-    public Optional<Node> awaitUnreportedLeader() {
+    public Optional<Node> awaitUnreportedLeader(Duration start) {
         return gate.unsupportedReason().isPresent() || Leadership.of(system).findsLeader()
                 ? Optional.empty()
-                : awaitLibrary().flatMap(library -> awaitElection());
+                : awaitLibrary(start).flatMap(library -> awaitElection());
     }
 
-    private Optional<WireProtocol> awaitLibrary() {
-        // Followers send nothing before their first election timeout.
-        Duration silence = ElectionTimeout.of(system)
+    private Optional<WireProtocol> awaitLibrary(Duration start) {
+        Duration silence = longestSilence(start, ElectionTimeout.of(system));
+        return Polling.until(found -> found.isPresent() || traffic.isOpaque(), traffic::library, INTERVAL, silence);
+    }
+
+    /**
+     * Returns how long ready nodes may take to send their first Raft message. A product that opens its client port first
+     * may need as long again to start Raft, and followers send nothing before their first election timeout.
+     */
+    static Duration longestSilence(Duration start, Optional<Duration> electionTimeout) {
+        return start.plus(electionTimeout
                 .map(timeout -> timeout.multipliedBy(3))
                 .filter(timeouts -> timeouts.compareTo(RECOGNITION_TIMEOUT) > 0)
-                .orElse(RECOGNITION_TIMEOUT);
-        return Polling.until(found -> found.isPresent() || traffic.isOpaque(), traffic::library, INTERVAL, silence);
+                .orElse(RECOGNITION_TIMEOUT));
     }
 
     private Optional<Node> awaitElection() {

@@ -149,13 +149,13 @@ final class Deployment implements AutoCloseable {
         Lifecycle.of(system)
                 .setUp(
                         environment,
-                        timed(protocol()::awaitUnreportedLeader).orElse(leader),
+                        timed(() -> protocol().awaitUnreportedLeader(startTime)).orElse(leader),
                         configuration.readyTimeout());
         if (!knewLeader && Leadership.of(system).knowsLeader()) {
             // The set-up has created what has a leader, such as a stream.
             leader = Readiness.await(environment, system, configuration.readyTimeout());
         }
-        Optional<Node> onWire = timed(() -> protocol().awaitRecognition(progressLog));
+        Optional<Node> onWire = timed(() -> protocol().awaitRecognition(startTime, progressLog));
         Optional<Node> known = Leadership.of(system).knowsLeader() ? Optional.of(leader) : onWire;
         progressLog.accept(known.map(node -> "ready, leader is " + node).orElse("ready"));
         Lifecycle.of(system).warmUp(environment);

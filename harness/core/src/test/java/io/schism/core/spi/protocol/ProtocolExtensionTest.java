@@ -30,6 +30,16 @@ class ProtocolExtensionTest {
     private final List<Tappable.Tap> taps = new ArrayList<>();
 
     @Test
+    void waitsLongerForTheFirstMessageOfNodesThatStartSlowly() {
+        assertThat(ProtocolExtension.longestSilence(Duration.ZERO, Optional.empty()))
+                .hasSeconds(5);
+        assertThat(ProtocolExtension.longestSilence(Duration.ofSeconds(20), Optional.empty()))
+                .hasSeconds(25);
+        assertThat(ProtocolExtension.longestSilence(Duration.ofSeconds(6), Optional.of(Duration.ofSeconds(2))))
+                .hasSeconds(12);
+    }
+
+    @Test
     void offersNoMessageFaultsIfAKnownLibraryTurnsOutToUseTls(@TempDir Path directory) {
         Environment environment = (Environment) fake(Environment.class, Tappable.class);
         Database system = (Database) fake(Database.class, RaftProtocol.class);
@@ -43,7 +53,7 @@ class ProtocolExtensionTest {
         }
 
         assertThat(protocol.gate().unsupportedReason()).isEmpty();
-        assertThat(protocol.awaitRecognition(line -> {})).isEmpty();
+        assertThat(protocol.awaitRecognition(Duration.ZERO, line -> {})).isEmpty();
         assertThat(protocol.gate().unsupportedReason()).get().asString().contains("encrypted");
     }
 
@@ -56,7 +66,7 @@ class ProtocolExtensionTest {
         try (EventBus events = new EventBus(Duration.ofMinutes(1))) {
             events.start();
             protocol.attach(new RunExtension.Run(events, environment, system, directory));
-            assertThat(protocol.awaitRecognition(line -> {})).isEmpty();
+            assertThat(protocol.awaitRecognition(Duration.ZERO, line -> {})).isEmpty();
             protocol.detach();
         }
 
