@@ -5,6 +5,7 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.spi.admin.Readiness;
 import io.schism.api.spi.client.AdapterException;
+import io.schism.api.spi.environment.AwaitsNodes;
 import io.schism.api.spi.environment.Placement;
 import io.schism.api.spi.event.EventStream;
 import io.schism.api.spi.event.RunEvent.ProcessExited;
@@ -144,6 +145,7 @@ final class Deployment implements AutoCloseable {
         boolean assumedMessages = messages().unsupportedReason().isEmpty();
         List<Optional<String>> assumedAdmin = adminObstacles();
         environment.start(system);
+        startTime = environment instanceof AwaitsNodes waited ? waited.awaitedStart() : Duration.ZERO;
         Node leader = timed(() -> Optional.of(awaitReady())).orElseThrow();
         boolean knewLeader = Leadership.of(system).knowsLeader();
         Lifecycle.of(system)

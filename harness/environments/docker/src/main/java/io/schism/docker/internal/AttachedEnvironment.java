@@ -8,6 +8,7 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.api.environment.Launcher;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.environment.provider.EnvironmentRequest;
+import io.schism.api.spi.environment.AwaitsNodes;
 import io.schism.api.system.DataFiles;
 import io.schism.api.system.DataLayout;
 import io.schism.api.system.NodeRequirements;
@@ -43,7 +44,7 @@ import java.util.stream.Stream;
  * owns its namespace, so each restart needs a new sidecar. Restart policies are suspended during the run, because they
  * would end kills and hide crashes.
  */
-public final class AttachedEnvironment extends ContainerEnvironment {
+public final class AttachedEnvironment extends ContainerEnvironment implements AwaitsNodes {
     private static final Duration LISTEN_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
@@ -67,6 +68,8 @@ public final class AttachedEnvironment extends ContainerEnvironment {
 
     /** The number of containers on each network, by network ID. */
     private final Map<String, Integer> networkSizes = new ConcurrentHashMap<>();
+
+    private volatile Duration awaitedStart = Duration.ZERO;
 
     private AttachedEnvironment(
             DockerEngine engine,
@@ -201,6 +204,7 @@ public final class AttachedEnvironment extends ContainerEnvironment {
         try {
             nodes().forEach(node -> changed(node, NodeChange.STARTING));
             Map<Node, String> ids = containers.start(new Prepared());
+            long launched = System.nanoTime();
             ids.forEach(this::adopt);
             nodes().forEach(this::awaitListening);
             countNetworks(ids.values());
@@ -212,6 +216,7 @@ public final class AttachedEnvironment extends ContainerEnvironment {
                     onFirstStart(node);
                 }
             });
+            awaitedStart = Duration.ofNanos(System.nanoTime() - launched);
             containers.awaitSetUp();
         } catch (DockerException | FaultException e) {
             throw new EnvironmentException(
@@ -219,6 +224,11 @@ public final class AttachedEnvironment extends ContainerEnvironment {
                             + String.valueOf(e.getMessage()).strip(),
                     e);
         }
+    }
+
+    @Override
+    public Duration awaitedStart() {
+        return awaitedStart;
     }
 
     private void countNetworks(Collection<String> ids) {
