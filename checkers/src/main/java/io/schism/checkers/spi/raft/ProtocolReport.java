@@ -308,7 +308,7 @@ public record ProtocolReport(
         } else if (elections > 0) {
             parts.add("no violation in " + checked);
         }
-        notApplicable.ifPresent(rules -> parts.add("not applicable: " + String.join(", ", rules)));
+        notApplicable.ifPresent(rules -> parts.add(Formats.count(rules.size(), "rule") + " not applicable"));
         gaps(mode).stream().findFirst().ifPresent(gap -> parts.add("not checked: " + gap));
         return String.join("; ", parts);
     }

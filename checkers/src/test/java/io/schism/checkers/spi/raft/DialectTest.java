@@ -30,7 +30,7 @@ class DialectTest {
                 script(PULLING).firstTerm().send(heartbeat("a", "c", 1, 0)).report();
 
         assertThat(report.cases()).doesNotContainKey("heartbeat-commit-matched");
-        assertThat(report.result(ProtocolMode.AUTO).reason()).endsWith("; not applicable: heartbeat-commit-matched");
+        assertThat(report.result(ProtocolMode.AUTO).reason()).endsWith("; 1 rule not applicable");
         assertThat(report.result(ProtocolMode.AUTO)
                         .details(ProtocolReport.class)
                         .orElseThrow()

@@ -82,10 +82,7 @@ public final class RunScope {
                     report.notApplicable()
                             .orElse(List.of())
                             .forEach(rule -> items.add(ScopeItem.leftOut(
-                                    Kind.RULE,
-                                    rule,
-                                    Omission.Cause.TARGET,
-                                    "it does not apply to the system's protocol")));
+                                    Kind.RULE, rule, Omission.Cause.TARGET, "not applicable to this protocol")));
                 });
         return new Scope(items);
     }
