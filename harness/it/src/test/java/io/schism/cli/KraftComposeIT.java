@@ -40,10 +40,10 @@ class KraftComposeIT {
         assertThat(result.output())
                 .contains(
                         "n1 is controller-a:9093, n2 is controller-b:9093, n3 is controller-c:9093",
-                        "broker is another service",
-                        "Apache Kafka 3.9.2")
+                        "broker is another service")
                 .doesNotContain("not available");
         assertThat(result.exit()).as(result.output()).isZero();
+        assertThat(directory.resolve("set/latest/run.json")).content().contains("\"version\" : \"3.9.2\"");
     }
 
     /** A pause of 4 s deposes the leader at the file's fetch timeout of 1.5 s, but not at 7 s. */
