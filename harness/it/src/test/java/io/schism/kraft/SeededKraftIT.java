@@ -32,14 +32,18 @@ import shaded.schism.org.objectweb.asm.tree.VarInsnNode;
 /** Checks Raft's rules on builds of Kafka that have a seeded bug, and on the release. */
 @Timeout(600)
 class SeededKraftIT {
-    /** Both followers miss their leader at once, and slow requests make both of them candidates in the next epoch. */
+    /**
+     * Both followers miss their leader at once, and grant each other a pre-vote if their logs are equal. Slow vote
+     * requests then make both of them candidates in the next epoch.
+     */
     private static final String SPLIT_VOTES = """
             plan:
-            - {at: 0s, fault: message:delay, hold: 24s, parameters: {target: all, type: "pre-vote,vote", delay: 400ms}}
+            - {fault: message:delay, hold: 28s, parameters: {target: all, type: pre-vote-response, delay: 200ms}}
+            - {fault: message:delay, hold: 28s, parameters: {target: all, type: vote, delay: 800ms}}
             - {at: 1s, fault: partition@leader, hold: 4s}
-            - {at: 7s, fault: partition@leader, hold: 4s}
-            - {at: 13s, fault: partition@leader, hold: 4s}
-            - {at: 19s, fault: partition@leader, hold: 4s}
+            - {at: 8s, fault: partition@leader, hold: 4s}
+            - {at: 15s, fault: partition@leader, hold: 4s}
+            - {at: 22s, fault: partition@leader, hold: 4s}
             """;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -52,7 +56,8 @@ class SeededKraftIT {
             code.add(new VarInsnNode(Opcodes.ILOAD, 2)); // whether the rival's log is up to date
             code.add(new InsnNode(Opcodes.IRETURN));
         });
-        String options = "--time-limit 25s --plan " + Files.writeString(directory.resolve("plan.yaml"), SPLIT_VOTES);
+        String options =
+                "--rate 10 --time-limit 29s --plan " + Files.writeString(directory.resolve("plan.yaml"), SPLIT_VOTES);
 
         assertDetected("one-vote-per-term", options, build);
     }

@@ -38,6 +38,7 @@ public final class FoundBugsPage {
             "grpc", "etcd gRPC proxy",
             "jgroups", "jgroups-raft",
             "jraft", "SOFAJRaft",
+            "kraft", "Kafka",
             "microraft", "MicroRaft",
             "ratis", "Ratis");
 
