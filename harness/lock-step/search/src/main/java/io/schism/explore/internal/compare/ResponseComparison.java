@@ -94,11 +94,16 @@ public final class ResponseComparison {
             }
             served.addAll(now);
             served.addAll(ofOther);
+            boolean raced = callsRace(steps, ofBuild.endedIn(number), number)
+                    || callsRace(steps, ofReference.endedIn(number), number);
             for (Request request : List.copyOf(served)) {
                 Received build = ofBuild.of(request, number);
                 Received reference = ofReference.of(request, number);
                 boolean inBoth = sameCause && now.contains(request) && ofOther.contains(request);
                 for (String part : build.partsDifferingFrom(reference)) {
+                    if (raced) {
+                        return number;
+                    }
                     // A request may change the situation itself, as a transfer of the leadership does.
                     boolean ownOutcome = request.step() > quiet && part.equals(Responses.STATUS);
                     boolean early = part.equals(Responses.ITEMS)
@@ -124,6 +129,15 @@ public final class ResponseComparison {
             }
         }
         return alignments.size();
+    }
+
+    /** Returns whether a step has released several waiting calls. The server's threads then decide their order. */
+    static boolean callsRace(List<ScheduleStep> steps, List<Request> ended, int number) {
+        return ended.stream()
+                        .filter(request -> request.step() > 0 && request.step() < number)
+                        .filter(request -> steps.get(request.step() - 1).kind() == StepKind.CALL)
+                        .count()
+                > 1;
     }
 
     private static boolean isFine(StepKind kind) {

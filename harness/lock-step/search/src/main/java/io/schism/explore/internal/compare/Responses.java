@@ -111,6 +111,13 @@ final class Responses {
                 .toList();
     }
 
+    /** Returns the requests that have received their status in a step. */
+    List<Request> endedIn(int step) {
+        return servedIn(step).stream()
+                .filter(request -> !of(request, step).status.isEmpty())
+                .toList();
+    }
+
     /** Returns whether any request for a method has ended with a status. */
     boolean has(String method, String status) {
         return items.keySet().stream()
