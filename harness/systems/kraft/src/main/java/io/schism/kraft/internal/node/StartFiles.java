@@ -69,12 +69,12 @@ final class StartFiles {
         return mainJar;
     }
 
-    /** Returns the options that make a JVM use the archive, which a {@link TrialStart} creates if it is missing. */
+    /** Returns the options that make a JVM use the archive, which a {@link ArchivingRun} creates if it is missing. */
     synchronized List<String> classDataOptions() {
         if (!tried) {
             tried = true;
             try {
-                createUnlessPresent(archive, staged -> TrialStart.archiveClasses(release, staged));
+                createUnlessPresent(archive, staged -> ArchivingRun.archiveClasses(release, staged));
             } catch (IOException e) {
                 // The nodes start without an archive. If they cannot start at all, the run shows why.
             }

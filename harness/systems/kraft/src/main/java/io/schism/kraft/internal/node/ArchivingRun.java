@@ -21,13 +21,13 @@ import java.util.Map;
 import java.util.OptionalInt;
 
 /** Runs a quorum of one controller for a few requests, so that its JVM can archive the classes that it has loaded. */
-final class TrialStart {
+final class ArchivingRun {
     private static final String HOST = "127.0.0.1";
     private static final Duration TIME_LIMIT = Duration.ofMinutes(2);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    private TrialStart() {}
+    private ArchivingRun() {}
 
     /**
      * Writes a class-data archive.
