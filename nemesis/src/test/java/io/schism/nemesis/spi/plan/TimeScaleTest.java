@@ -9,6 +9,17 @@ import org.junit.jupiter.api.Test;
 
 class TimeScaleTest {
     @Test
+    void stretchesForASlowClusterAsFarAsTheRunHasRoom() {
+        assertThat(TimeScale.NONE.atLeast(1, ofSeconds(30))).isEqualTo(TimeScale.NONE);
+        assertThat(TimeScale.NONE.atLeast(5, ofSeconds(150)).factor()).isEqualTo(5);
+        assertThat(TimeScale.NONE.atLeast(5, ofSeconds(20)).factor()).isEqualTo(2);
+        assertThat(TimeScale.of(ofSeconds(4), ofSeconds(60))
+                        .atLeast(2, ofSeconds(60))
+                        .factor())
+                .isEqualTo(4);
+    }
+
+    @Test
     void makesEveryFaultOutlastTheElectionTimeout() {
         TimeScale scale = TimeScale.of(ofSeconds(10), ofSeconds(300));
 

@@ -76,8 +76,12 @@ class SlowProductIT {
     void reportsANodeThatNeverBecomesReadyAgain() {
         Product product = new Product(SLOW_START, Duration.ZERO, true);
 
-        RunOutcome outcome = execute(
-                options(product).faults("kill@one").readyTimeout(ofSeconds(30)).timeLimit(ofSeconds(5)));
+        // One early fault, because a busy machine could explain why a node is not ready within a minute of its restart.
+        RunOutcome outcome = execute(options(product)
+                .faults("kill@one")
+                .faultInterval(ofSeconds(600))
+                .readyTimeout(ofSeconds(30))
+                .timeLimit(ofSeconds(50)));
 
         assertThat(progress).anyMatch(line -> line.contains("--time-scale is 2"));
         assertThat(outcome.verdict().verdict()).as(outcome.verdict().reason()).isEqualTo(Verdict.INVALID);
