@@ -12,6 +12,7 @@ import io.schism.api.spi.environment.AwaitsNodes;
 import io.schism.api.system.DataFiles;
 import io.schism.api.system.DataLayout;
 import io.schism.api.system.NodeRequirements;
+import io.schism.base.spi.thread.DaemonThread;
 import io.schism.docker.internal.owned.OwnedResources;
 import io.schism.docker.internal.sidecar.Sidecar;
 import io.schism.nemesis.FaultException;
@@ -47,6 +48,7 @@ import java.util.stream.Stream;
 public final class AttachedEnvironment extends ContainerEnvironment implements AwaitsNodes {
     private static final Duration LISTEN_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+    private static final Duration ROUTE_INTERVAL = Duration.ofMillis(100);
 
     private static final String RUNNING =
             "the containers were running already; let Schism start them, such as from a field that is not static";
@@ -64,6 +66,10 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
 
     private final Map<Node, UserContainers.DiskVolume> volumes = new HashMap<>();
     private final Set<Node> down = ConcurrentHashMap.newKeySet();
+
+    /** The restarted nodes that do not listen yet, each with a token for that start. */
+    private final Map<Node, Object> starting = new ConcurrentHashMap<>();
+
     private final Map<String, RestartPolicy> suspendedPolicies = new ConcurrentHashMap<>();
 
     /** The number of containers on each network, by network ID. */
@@ -331,11 +337,16 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
         }
         OptionalInt port = containers.clientPort(node);
         return port.isEmpty()
-                || (proxy.isEmpty() ? clients : sidecar)
-                        .shell()
-                        .run("timeout 1 bash -c ': </dev/tcp/"
-                                + addresses.values().iterator().next() + "/" + port.getAsInt() + "' || echo closed")
-                        .isEmpty();
+                || accepts(
+                        proxy.isEmpty() ? clients : sidecar,
+                        addresses.values().iterator().next(),
+                        port.getAsInt());
+    }
+
+    private static boolean accepts(Sidecar from, String address, int port) {
+        return from.shell()
+                .run("timeout 1 bash -c ': </dev/tcp/" + address + "/" + port + "' || echo closed")
+                .isEmpty();
     }
 
     private List<String> addresses(String container) {
@@ -386,8 +397,39 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
 
     private void started(Node node) {
         synchronized (down) {
-            down.remove(node);
-            route(node);
+            OptionalInt port = containers.clientPort(node);
+            if (down.remove(node) && held.contains(node) && port.isPresent()) {
+                Object start = new Object();
+                starting.put(node, start);
+                var unused = DaemonThread.start(
+                        "schism-route-" + node, () -> routeOnceListening(node, port.getAsInt(), start));
+            } else {
+                route(node);
+            }
+        }
+    }
+
+    /**
+     * Lets clients through to a restarted node once it listens. Before that, the proxy would accept and reset their
+     * connections, which makes a call indeterminate that the node itself would have refused.
+     */
+    private void routeOnceListening(Node node, int port, Object start) {
+        Sidecar holder = sidecar(node);
+        try {
+            var unused = Polling.until(
+                    done -> done,
+                    () -> !start.equals(starting.get(node))
+                            || accepts(holder, holder.addresses().get(0), port),
+                    ROUTE_INTERVAL,
+                    LISTEN_TIMEOUT);
+        } catch (FaultException e) {
+            // A node that cannot be probed must not stay hidden from its clients.
+        } finally {
+            synchronized (down) {
+                if (starting.remove(node, start)) {
+                    route(node);
+                }
+            }
         }
     }
 
@@ -438,8 +480,11 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
 
     @Override
     public void stopped(Node node) {
-        down.add(node);
-        removeRoute(node);
+        synchronized (down) {
+            down.add(node);
+            starting.remove(node);
+            removeRoute(node);
+        }
     }
 
     @Override
@@ -462,6 +507,9 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
 
     @Override
     public void close() {
+        synchronized (down) {
+            starting.clear();
+        }
         try {
             volumes.forEach(this::reportIfUnused);
             super.close();
