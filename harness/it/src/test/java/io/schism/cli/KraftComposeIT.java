@@ -34,6 +34,7 @@ class KraftComposeIT {
                 "test",
                 "--compose=../../examples/compose/kafka.yaml",
                 "--faults=kill@leader",
+                "--baseline=builtin:known-bugs", // the restart may expose kraft-unsynced-recovery
                 "--time-limit=15s",
                 "--protocol=enforce");
 
