@@ -22,6 +22,11 @@ public interface ClusterView {
         return Optional.empty();
     }
 
+    /** Returns how long the run's first failover took; empty before it, or if the nodes' roles are not reported. */
+    default Optional<Duration> firstFailover() {
+        return Optional.empty();
+    }
+
     /** Returns how many times slower the cluster is than the built-in timings assume; at least 1. */
     default int timeScale() {
         return 1;

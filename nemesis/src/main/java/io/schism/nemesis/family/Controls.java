@@ -14,6 +14,7 @@ import io.schism.nemesis.control.ProcessControl;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.plan.Target;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -242,12 +243,14 @@ public final class Controls {
     }
 
     /**
-     * Returns how long a fault waits for a leader: 2 s times the {@link ClusterView#timeScale}, or two election timeouts
-     * if that is longer, but at most 20 s.
+     * Returns how long a fault waits for a leader: the longest of 2 s times the {@link ClusterView#timeScale}, two
+     * election timeouts and twice the {@link ClusterView#firstFailover}, but at most 20 s.
      */
     public Duration leaderTimeout() {
-        Duration failover = cluster.electionTimeout().orElse(Duration.ZERO).multipliedBy(2);
-        Duration needed = Collections.max(List.of(LEADER_TIMEOUT.multipliedBy(cluster.timeScale()), failover));
+        Duration needed = Collections.max(List.of(
+                LEADER_TIMEOUT.multipliedBy(cluster.timeScale()),
+                cluster.electionTimeout().orElse(Duration.ZERO).multipliedBy(2),
+                cluster.firstFailover().orElse(Duration.ZERO).multipliedBy(2).truncatedTo(ChronoUnit.SECONDS)));
         return Collections.min(List.of(needed, LONGEST_LEADER_TIMEOUT));
     }
 

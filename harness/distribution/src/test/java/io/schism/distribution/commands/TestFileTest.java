@@ -49,6 +49,7 @@ class TestFileTest {
             confine: true
             arg: [--verbose, "a,b", "@file"]
             ready-timeout: 1m30s
+            time-scale: 3
             workload: store
             time-limit: 90
             rate: 0.5

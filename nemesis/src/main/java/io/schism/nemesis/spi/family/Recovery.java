@@ -6,8 +6,6 @@ import io.schism.nemesis.control.Node;
 import io.schism.nemesis.control.ProcessControl.State;
 import io.schism.nemesis.family.Controls;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -21,23 +19,9 @@ public final class Recovery {
 
     private Recovery() {}
 
-    /** Returns how long a healed fault waits for the nodes that it has restarted; zero unless the cluster is slow. */
+    /** Returns how long a restarted node that is not ready counts as starting. */
     public static Duration restartTimeout(int timeScale) {
-        return timeScale > 1 ? RESTART_TIMEOUT.multipliedBy(timeScale) : Duration.ZERO;
-    }
-
-    /** Waits until each node has been healthy or has stopped again, for at most the {@link #restartTimeout}. */
-    public static void awaitRestarted(Controls controls, List<Node> nodes) {
-        List<Node> starting = new ArrayList<>(nodes);
-        var unused = Polling.until(
-                Boolean::booleanValue,
-                () -> {
-                    starting.removeIf(node -> controls.processes().stopped(node)
-                            || controls.cluster().healthy(node).orElse(true));
-                    return starting.isEmpty() || controls.cluster().lost().isPresent();
-                },
-                POLL_INTERVAL,
-                restartTimeout(controls.cluster().timeScale()));
+        return RESTART_TIMEOUT.multipliedBy(timeScale);
     }
 
     /**

@@ -23,6 +23,9 @@ final class ActiveFaults {
     /** The faults that are due and still choosing their targets, in the order of their start. */
     private final List<Integer> choosing = new ArrayList<>();
 
+    /** The faults that only wait for the nodes that they have restarted. */
+    private final Set<Integer> restarting = new HashSet<>();
+
     private long removals;
     private Duration longestExtraTimeout = Duration.ZERO;
 
@@ -70,7 +73,9 @@ final class ActiveFaults {
             cut.addAll(other.cut());
             dataAtRisk.addAll(other.dataAtRisk());
         });
-        if (masked(impact, down, cut) && !(mayStartMasked && cutsLinksUnmaskedAt(end, impact))) {
+        // A starting node is missing from the quorum, but a plan may mean to hit it again.
+        if (maskedBy(other -> !restarting.contains(other), impact)
+                && !(mayStartMasked && cutsLinksUnmaskedAt(end, impact))) {
             return Admission.MASKED;
         }
         if (!impact.dataAtRisk().isEmpty() && !majorityIntact(dataAtRisk, impact.dataAtRisk(), nodes.size())) {
@@ -85,6 +90,11 @@ final class ActiveFaults {
         ends.put(id, end);
         choosing.remove(Integer.valueOf(id));
         return Admission.ADMITTED;
+    }
+
+    /** Records that a fault has been undone, except that the nodes that it has restarted are not ready yet. */
+    synchronized void restarted(int id) {
+        restarting.add(id);
     }
 
     /**
@@ -142,6 +152,7 @@ final class ActiveFaults {
             removals++;
         }
         ends.remove(id);
+        restarting.remove(id);
         choosing.remove(Integer.valueOf(id));
     }
 

@@ -7,14 +7,12 @@ import io.schism.nemesis.Polling;
 import io.schism.nemesis.control.Node;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.plan.PlannedFault;
-import io.schism.nemesis.spi.family.Recovery;
 import io.schism.nemesis.spi.lifecycle.FaultEvent.Healed;
 import io.schism.nemesis.spi.lifecycle.Problem;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** Heals the faults of a run, and keeps those that could not be healed for a later retry. Thread-safe. */
 final class FaultHealer {
@@ -24,8 +22,8 @@ final class FaultHealer {
     private final NemesisOptions options;
     private final ActiveFaults activeFaults;
     private final FaultEvents events;
+    private final StartingNodes starting;
     private final List<Unhealed> unhealed = new ArrayList<>();
-    private final AtomicInteger restarting = new AtomicInteger();
 
     /**
      * An injected fault, with the name and the targets under which its events are recorded.
@@ -43,11 +41,17 @@ final class FaultHealer {
     /** A fault whose healing failed; {@code obstructed} is whether another fault was active meanwhile. */
     record Unhealed(Injected fault, boolean obstructed) {}
 
-    FaultHealer(Controls controls, NemesisOptions options, ActiveFaults activeFaults, FaultEvents events) {
+    FaultHealer(
+            Controls controls,
+            NemesisOptions options,
+            ActiveFaults activeFaults,
+            FaultEvents events,
+            StartingNodes starting) {
         this.controls = controls;
         this.options = options;
         this.activeFaults = activeFaults;
         this.events = events;
+        this.starting = starting;
     }
 
     /** Heals a fault or records a problem, and returns whether it was healed. */
@@ -125,31 +129,22 @@ final class FaultHealer {
         }
     }
 
-    /** Returns whether a fault is waiting for the nodes that it has restarted. */
-    boolean awaitsRestart() {
-        return restarting.get() > 0;
-    }
-
     /**
-     * Keeps a fault on a slow cluster active until the nodes that it has restarted are ready. It ends anyway after a
-     * timeout, so that it does not excuse a node that never recovers.
+     * Keeps a fault on a slow cluster active until the nodes that it has restarted are ready. On any other, the few
+     * seconds of a start count as the system's recovery, which limits and deadlines should cover.
      */
     private void awaitRestarted(Injected fault) {
         List<Node> restarted = fault.targets().stream()
                 .filter(controls.nodes()::contains)
                 .filter(node -> controls.processes().restartedAfter(node, fault.since()))
                 .toList();
-        Duration timeout = Recovery.restartTimeout(controls.cluster().timeScale());
-        if (restarted.isEmpty() || timeout.isZero()) {
+        if (restarted.isEmpty() || controls.cluster().timeScale() == 1) {
             return;
         }
-        activeFaults.allowFor(timeout.plus(fault.extraTimeout()));
-        restarting.incrementAndGet();
-        try {
-            Recovery.awaitRestarted(controls, restarted);
-        } finally {
-            restarting.decrementAndGet();
-        }
+        activeFaults.allowFor(starting.timeout().plus(fault.extraTimeout()));
+        activeFaults.restarted(fault.planned().id());
+        var unused = Polling.until(
+                Boolean::booleanValue, () -> !starting.anyOf(restarted), RETRY_INTERVAL, starting.timeout());
     }
 
     private static boolean closed(ActiveFault handle) {

@@ -22,6 +22,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -38,6 +39,11 @@ public final class Nemesis implements AutoCloseable {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
+    private static final Duration PROBE_INTERVAL = Duration.ofMillis(100);
+
+    /** How much of its delay a schedule makes up with each fault. */
+    private static final Duration CATCH_UP = Duration.ofSeconds(1);
+
     /** The hold time of a fault that lasts until it is healed on request. */
     static final Duration INDEFINITELY = Duration.ofDays(365);
 
@@ -45,6 +51,7 @@ public final class Nemesis implements AutoCloseable {
     private final Controls controls;
     private final NemesisOptions options;
     private final FaultEvents events;
+    private final StartingNodes starting;
     private final FaultHealer healer;
     private final ActiveFaults activeFaults = new ActiveFaults();
     private final CountDownLatch stopping = new CountDownLatch(1);
@@ -80,7 +87,8 @@ public final class Nemesis implements AutoCloseable {
         this.controls = controls;
         this.options = options;
         this.events = new FaultEvents(clock, listener);
-        this.healer = new FaultHealer(controls, options, activeFaults, events);
+        this.starting = new StartingNodes(controls, options.injectTimeout());
+        this.healer = new FaultHealer(controls, options, activeFaults, events, starting);
     }
 
     /**
@@ -91,19 +99,41 @@ public final class Nemesis implements AutoCloseable {
      *     case
      */
     public void start(Plan plan) {
-        start(plan, Optional::empty);
+        start(plan, Optional::empty, fault -> Duration.ZERO);
     }
 
     /**
-     * Like {@link #start(Plan)}, but may skip faults.
+     * Like {@link #start(Plan)}, but may skip or delay faults.
      *
      * @param obstacle called when a fault is due; returns the reason to skip it, if any
+     * @param longestDelay by how much a fault may be delayed to wait for restarted nodes to become ready
      */
-    public synchronized void start(Plan plan, Supplier<Optional<String>> obstacle) {
+    public synchronized void start(
+            Plan plan, Supplier<Optional<String>> obstacle, Function<PlannedFault, Duration> longestDelay) {
         catalog.check(plan, controls);
         lastId = plan.faults().stream().mapToInt(PlannedFault::id).max().orElse(lastId);
         announce(plan);
-        launch("nemesis", () -> plan.faults().forEach(fault -> dispatch(fault, options, obstacle)));
+        launch("nemesis", () -> {
+            Duration delay = Duration.ZERO;
+            for (PlannedFault fault : plan.faults()) {
+                // Later faults move too, or those that have become due meanwhile would all strike at once.
+                awaitTurn(
+                        fault.at(),
+                        fault.at().plus(delay).minus(CATCH_UP),
+                        fault.at().plus(longestDelay.apply(fault)));
+                delay = now().minus(fault.at());
+                var unused = dispatch(fault, options, obstacle);
+            }
+        });
+    }
+
+    private void awaitTurn(Duration planned, Duration moved, Duration latest) {
+        Duration next = planned;
+        while (!stoppedBefore(next)
+                && now().compareTo(latest) < 0
+                && (now().compareTo(moved) < 0 || starting.anyOf(controls.nodes()))) {
+            next = now().plus(PROBE_INTERVAL);
+        }
     }
 
     /**
@@ -301,14 +331,10 @@ public final class Nemesis implements AutoCloseable {
         return events.summary();
     }
 
-    /** Starts a fault's thread at its planned time, or once the restarted nodes are ready. Returns empty if it was skipped. */
+    /** Starts a fault's thread at its planned time. Returns empty if it was skipped. */
     private Optional<FaultRun> dispatch(
             PlannedFault fault, NemesisOptions timeouts, Supplier<Optional<String>> obstacle) {
-        // A fault with a trigger may be meant for a node that is starting.
-        if (!stoppedBefore(fault.at()) && fault.on().isEmpty()) {
-            awaitUnlessStopped(() -> !healer.awaitsRestart());
-        }
-        Optional<String> skipped = stopped() ? Optional.of(ENDED_FIRST) : obstacle.get();
+        Optional<String> skipped = stoppedBefore(fault.at()) ? Optional.of(ENDED_FIRST) : obstacle.get();
         if (skipped.isPresent()) {
             events.skipped(fault, fault.label(), List.of(), skipped.get());
             return Optional.empty();

@@ -86,7 +86,8 @@ class NemesisTest {
         try (Nemesis nemesis = nemesis(catalog())) {
             nemesis.start(
                     plan(planned(1, "scripted", SHORT), planned(2, "other", SHORT)),
-                    () -> due.incrementAndGet() == 1 ? Optional.of("an outage") : Optional.empty());
+                    () -> due.incrementAndGet() == 1 ? Optional.of("an outage") : Optional.empty(),
+                    fault -> Duration.ZERO);
             assertThat(nemesis.await(LONG)).isTrue();
 
             assertThat(nemesis.summary().missedReason(missed -> missed.id() == 1))

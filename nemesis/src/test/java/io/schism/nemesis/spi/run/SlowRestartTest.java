@@ -16,42 +16,96 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests what the faults of a slow cluster wait for. */
+/** Tests which faults wait for a restarted node, and how long a fault waits for a leader. */
 @Timeout(120)
 class SlowRestartTest {
     private final SimulatedCluster cluster = new SimulatedCluster(3);
     private final List<String> events = new CopyOnWriteArrayList<>();
     private final AtomicBoolean ready = new AtomicBoolean();
     private final AtomicInteger probes = new AtomicInteger();
+    /** The nanoseconds by which the clock of the run has jumped. */
+    private final AtomicLong skipped = new AtomicLong();
 
-    @Test
-    void holdsTheNextFaultUntilTheRestartedNodeIsReady() {
-        try (Nemesis nemesis = nemesis(2)) {
-            nemesis.start(new Plan(List.of(kill(1, "n1"))));
-            nemesis.awaitUnlessStopped(() -> probes.get() > 0);
-            nemesis.drive(() -> {
-                var unused = nemesis.execute(kill(2, "n2"));
-            });
-            nemesis.awaitUnlessStopped(() -> events.contains("2 planned"));
+    private volatile boolean probeThrows;
+    private Optional<Duration> failover = Optional.empty();
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "2, false", "1, true"})
+    void holdsTheNextFaultUntilTheRestartedNodeIsReady(int timeScale, boolean throwing) {
+        probeThrows = throwing;
+        try (Nemesis nemesis = nemesis(timeScale)) {
+            restart(nemesis, "n1");
+            nemesis.start(new Plan(List.of(kill(2, "n2"))), Optional::empty, fault -> Duration.ofDays(1));
             int probed = probes.get();
-            nemesis.awaitUnlessStopped(() -> probes.get() > probed + 3);
+            nemesis.awaitUnlessStopped(() -> probes.get() > probed + 4);
 
-            assertThat(events).doesNotContain("1 healed", "2 begun");
-            assertThat(nemesis.disturbs(cluster.node(1))).isTrue();
+            assertThat(events).doesNotContain("2 begun");
+            assertThat(events.contains("1 healed")).isEqualTo(timeScale == 1);
 
+            probeThrows = false;
             ready.set(true);
             assertThat(nemesis.await(Duration.ofMinutes(1))).isTrue();
             assertThat(events).contains("1 healed", "2 begun", "2 healed");
+            assertThat(nemesis.summary().problems()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"n1, false, begun", "n2, false, begun", "n2, true, skipped"})
+    void letsAPlanStrikeWhileANodeStartsUnlessItKeepsTheQuorum(String node, boolean keepQuorum, String outcome) {
+        try (Nemesis nemesis = nemesis(10)) {
+            restart(nemesis, "n1");
+            nemesis.awaitUnlessStopped(() -> probes.get() > 0);
+            nemesis.start(new Plan(List.of(kill(2, node).with(PlannedFault.KEEP_QUORUM, String.valueOf(keepQuorum)))));
+            nemesis.awaitUnlessStopped(() -> events.contains("2 begun") || events.contains("2 skipped"));
+
+            assertThat(events).contains("2 " + outcome);
+            ready.set(true);
         }
     }
 
     @Test
-    void doesNotWaitOnAnOrdinaryCluster() {
+    void spacesTheFaultsThatHaveBecomeDueDuringAWait() {
+        try (Nemesis nemesis = nemesis(1)) {
+            restart(nemesis, "n1");
+            PlannedFault later = kill(3, "n3").delayedBy(Duration.ofHours(1));
+            nemesis.start(new Plan(List.of(kill(2, "n2"), later)), Optional::empty, fault -> Duration.ofDays(1));
+            skipped.set(Duration.ofHours(2).toNanos());
+            ready.set(true);
+            nemesis.awaitUnlessStopped(() -> events.contains("2 healed"));
+
+            assertThat(events).doesNotContain("3 begun");
+
+            skipped.set(Duration.ofHours(3).toNanos());
+            assertThat(nemesis.await(Duration.ofMinutes(1))).isTrue();
+            assertThat(events).contains("3 healed");
+        }
+    }
+
+    @Test
+    void stopsWaitingForANodeThatNeverBecomesReady() {
+        try (Nemesis nemesis = nemesis(1)) {
+            restart(nemesis, "n1");
+            nemesis.start(new Plan(List.of(kill(2, "n2"))), Optional::empty, fault -> Duration.ofDays(1));
+
+            assertThat(nemesis.await(Duration.ofMinutes(1))).isTrue();
+            assertThat(events).contains("2 healed");
+        }
+    }
+
+    private void restart(Nemesis nemesis, String node) {
+        nemesis.start(new Plan(List.of(kill(1, node))));
+        nemesis.awaitUnlessStopped(() -> events.contains("1 healed") || probes.get() > 0);
+    }
+
+    @Test
+    void healsWithoutAProbeOnAnOrdinaryCluster() {
         try (Nemesis nemesis = nemesis(1)) {
             nemesis.start(new Plan(List.of(kill(1, "n1"))));
 
@@ -68,6 +122,14 @@ class SlowRestartTest {
                 .hasSeconds(seconds);
     }
 
+    @ParameterizedTest
+    @CsvSource({"400, 2", "4200, 8", "60000, 20"})
+    void waitsForALeaderTwiceAsLongAsTheFirstFailoverTook(long failoverMs, long seconds) {
+        failover = Optional.of(Duration.ofMillis(failoverMs));
+
+        assertThat(controls(1, Duration.ofSeconds(1)).leaderTimeout()).hasSeconds(seconds);
+    }
+
     private static PlannedFault kill(int id, String node) {
         return new PlannedFault(id, Duration.ZERO, Duration.ofMillis(1), "kill", "one", 1, Map.of("nodes", node));
     }
@@ -77,7 +139,7 @@ class SlowRestartTest {
         return new Nemesis(
                 FaultCatalog.standard(),
                 controls(timeScale, Duration.ofSeconds(1)),
-                () -> System.nanoTime() - start,
+                () -> System.nanoTime() - start + skipped.get(),
                 event -> events.add(event.id() + " " + event.event()));
     }
 
@@ -99,6 +161,11 @@ class SlowRestartTest {
             }
 
             @Override
+            public Optional<Duration> firstFailover() {
+                return failover;
+            }
+
+            @Override
             public int timeScale() {
                 return timeScale;
             }
@@ -106,6 +173,9 @@ class SlowRestartTest {
             @Override
             public Optional<Boolean> healthy(Node node) {
                 probes.incrementAndGet();
+                if (probeThrows) {
+                    throw new IllegalStateException("the client is not connected");
+                }
                 return Optional.of(ready.get());
             }
         };

@@ -16,6 +16,7 @@ import io.schism.api.system.Database;
 import io.schism.api.system.ElectionTimeout;
 import io.schism.api.system.Leadership;
 import io.schism.api.system.Membership;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.UsageException;
 import io.schism.core.internal.progress.IdleControl;
 import io.schism.core.spi.options.RunConfiguration;
@@ -259,6 +260,17 @@ public final class FaultPlanning {
                 .strip();
     }
 
+    /** Reports the first failover of the run if it takes longer than a fault would have waited for it. */
+    public void reportSlowFailover(Controls controls, Consumer<String> progress) {
+        Duration assumed = controls.leaderTimeout();
+        var unused = reportedLeader.firstFailover().thenAccept(failover -> {
+            if (failover.compareTo(assumed) > 0) {
+                progress.accept("the first failover took " + Formats.duration(failover.toNanos()) + ", so faults wait "
+                        + Formats.duration(controls.leaderTimeout().toNanos()) + " for a leader");
+            }
+        });
+    }
+
     private Consumer<String> once(Consumer<String> sink) {
         return line -> {
             if (reported.add(line)) {
@@ -341,6 +353,11 @@ public final class FaultPlanning {
         @Override
         public Optional<Duration> electionTimeout() {
             return ElectionTimeout.of(system);
+        }
+
+        @Override
+        public Optional<Duration> firstFailover() {
+            return Optional.ofNullable(reported.firstFailover().getNow(null));
         }
 
         @Override

@@ -6,6 +6,7 @@ import io.schism.checkers.spi.history.FaultPeriod.Family;
 import io.schism.core.spi.options.RunConfiguration;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.family.Controls;
+import io.schism.nemesis.plan.Intensity;
 import io.schism.nemesis.plan.PlannedFault;
 import io.schism.nemesis.plan.Target;
 import io.schism.nemesis.spi.catalog.FaultCatalog;
@@ -21,6 +22,7 @@ import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.nemesis.spi.run.NemesisSummary;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +53,12 @@ final class RandomFaults implements FaultSource {
     private Optional<Duration> interval = Optional.empty();
     private Duration maxOutage = MAX_OUTAGE;
     private boolean noneSupported;
+    private boolean awaitsRestarts;
+    /** When the fault-free end of the run begins. */
+    private Duration quietFrom = Duration.ZERO;
+
+    private Duration timeLimit = Duration.ZERO;
+
     private ExtraTurns turns = new ExtraTurns(Plan.NONE, Duration.ZERO);
 
     /**
@@ -106,6 +114,10 @@ final class RandomFaults implements FaultSource {
         return PlanFile.describe(plan);
     }
 
+    Plan plan() {
+        return plan;
+    }
+
     /** Returns the mean time between the prepared faults; empty if there are none. */
     Optional<Duration> interval() {
         return interval;
@@ -135,6 +147,10 @@ final class RandomFaults implements FaultSource {
                 : options.withRoomFor(repertoire.families().size());
         options = configuration.keepQuorum() ? options.keepingQuorum() : options;
         interval = Optional.of(options.interval()).filter(any -> !repertoire.isEmpty());
+        timeLimit = options.timeLimit();
+        quietFrom = timeLimit.minus(options.quietAfter());
+        // A high intensity is meant to hit nodes that are starting, but a slow cluster would never be up.
+        awaitsRestarts = configuration.profile() != Intensity.HIGH || slowness > 1;
         Plan drawn = plan(repertoire, options);
         return addsSkew() && options.overlaps() ? withClockSkew(drawn, controls, skipped) : drawn;
     }
@@ -237,10 +253,25 @@ final class RandomFaults implements FaultSource {
                 plan,
                 () -> faultsOptional() && feedback.writeOutage().compareTo(maxOutage) > 0
                         ? Optional.of("no write had succeeded for " + maxOutage.toSeconds() + " s")
-                        : Optional.empty());
+                        : Optional.empty(),
+                this::longestDelay);
         if (!faultsOptional() && configuration.profile().overlaps()) {
             selection.items().forEach(item -> turns.require(nemesis, item::matches));
         }
+    }
+
+    /** Returns by how much a fault may be delayed, so that each required item still gets its first turn in time. */
+    Duration longestDelay(PlannedFault fault) {
+        if (!awaitsRestarts) {
+            return Duration.ZERO;
+        }
+        return selection.items().stream()
+                .filter(item -> !faultsOptional())
+                .flatMap(item -> plan.faults().stream().filter(item::matches).limit(1))
+                .filter(first -> first.at().compareTo(fault.at()) >= 0)
+                .map(first -> quietFrom.minus(first.at()))
+                .min(Comparator.naturalOrder())
+                .orElse(timeLimit);
     }
 
     /** Each item of the selection must be exercised. If faults are optional, any one of them suffices. */

@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * How slow a cluster has turned out to be before its first fault. The built-in timings assume a start within 5 s, and
  * calls within a fifth of their timeout. A slower cluster gets the smallest whole {@link TestKey#TIME_SCALE} at which
- * both assumptions hold. Nothing is measured after a fault, so no failure can lengthen its own deadline.
+ * both assumptions hold. It is fixed before the first fault, so no failure can lengthen its own deadline.
  *
  * @param start the time from the launch of the nodes until they were ready, had a leader and served a call
  * @param latency the median latency of the slowest operation; empty if none was tried

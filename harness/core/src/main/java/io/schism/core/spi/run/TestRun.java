@@ -191,6 +191,7 @@ public final class TestRun {
             recovery.watch(run.system(), environment, clients);
             progress().enter(Phase.RUNNING);
             failFast.workloadStarted();
+            run.planning().reportSlowFailover(deployment.controls(), run.progressLog());
             run.planning()
                     .start(
                             nemesis,

@@ -112,6 +112,36 @@ class MissingFaultsTest {
     }
 
     @Test
+    void delaysNoFaultSoFarThatANamedOneMissesTheRun() {
+        RandomFaults faults = prepared(run().faults("kill,pause,restart").seed(1));
+        List<PlannedFault> plan = faults.plan().faults();
+
+        assertThat(plan.subList(0, 3)).extracting(PlannedFault::fault).doesNotHaveDuplicates();
+        assertThat(plan.subList(0, 3))
+                .allSatisfy(fault -> assertThat(plan.get(2).at().plus(faults.longestDelay(fault)))
+                        .isGreaterThan(plan.get(2).at())
+                        .isLessThan(Duration.ofSeconds(30)));
+        assertThat(faults.longestDelay(plan.get(3))).hasSeconds(30);
+    }
+
+    @Test
+    void delaysNoFaultAtHighIntensity() {
+        RandomFaults faults = prepared(run().faults("kill").with(TestKey.INTENSITY, "high"));
+
+        assertThat(faults.plan().faults()).extracting(faults::longestDelay).containsOnly(Duration.ZERO);
+    }
+
+    private RandomFaults prepared(RunOptions options) {
+        RunConfiguration configuration = options.build();
+        RandomFaults faults = new RandomFaults(configuration);
+        Controls controls = Controls.builder(new ThreeNodes(), idle(ProcessControl.class), idle(NetworkControl.class))
+                .build();
+        faults.prepare(new FaultSource.Context(
+                controls, configuration.timeLimit(), Duration.ZERO, 1, directory, line -> {}, line -> {}));
+        return faults;
+    }
+
+    @Test
     void requiresEachLineOfAPlan() throws IOException {
         RunOptions options = run().plan(plan(KILL.formatted(1, 5, "") + KILL.formatted(2, 9, "")));
 

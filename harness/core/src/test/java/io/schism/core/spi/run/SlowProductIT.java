@@ -73,6 +73,20 @@ class SlowProductIT {
     }
 
     @Test
+    void waitsForRestartsAtAnyTimeScale() {
+        Product product = new Product(ofSeconds(4), Duration.ZERO, false);
+
+        RunOutcome outcome = execute(options(product)
+                .faults("kill@all")
+                .faultInterval(ofSeconds(7))
+                .with(TestKey.TIME_SCALE, 1)
+                .timeLimit(ofSeconds(30)));
+
+        assertThat(outcome.record().faults()).filteredOn(FaultPeriod::verified).hasSizeGreaterThan(1);
+        assertThat(product.killedWhileStarting).isFalse();
+    }
+
+    @Test
     void reportsANodeThatNeverBecomesReadyAgain() {
         Product product = new Product(SLOW_START, Duration.ZERO, true);
 
