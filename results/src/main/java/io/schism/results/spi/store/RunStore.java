@@ -223,4 +223,9 @@ public final class RunStore {
     public static boolean isFaultLog(Path file) {
         return file.endsWith("faults.jsonl") && Files.isRegularFile(file.resolveSibling("run.json"));
     }
+
+    /** Returns the parameters of the run whose {@linkplain #isFaultLog fault log} a file is; empty for any other. */
+    public static Optional<RunInfo> infoOfFaultLog(Path file) {
+        return isFaultLog(file) ? open(file.toAbsolutePath().resolveSibling("")).readInfo() : Optional.empty();
+    }
 }

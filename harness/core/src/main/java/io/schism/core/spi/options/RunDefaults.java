@@ -16,11 +16,13 @@ import io.schism.results.spi.spec.FaultPlan;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.workloads.SessionWorkload;
+import io.schism.results.spi.store.RunStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -48,10 +50,12 @@ record RunDefaults(
 
     /** Returns the test with every default but the {@linkplain #impliedSettings implied settings}. */
     TestSpec applied() {
-        int scale = test.find(TestKey.TIME_SCALE).orElse(1);
+        Optional<Integer> recorded = recordedTimeScale();
+        Optional<Integer> chosen = test.find(TestKey.TIME_SCALE).or(() -> recorded);
+        int scale = chosen.orElse(1);
         Duration usualReadyTimeout = TestSpec.EMPTY.get(TestKey.READY_TIMEOUT);
-        // Only generated faults are stretched, so only they need a longer run.
-        boolean stretched = !test.has(TestKey.PLAN) && !faultsAre("none") && !test.has(TestKey.ENDPOINTS);
+        // Only generated faults are stretched, so only they and their replay need a longer run.
+        boolean stretched = (!test.has(TestKey.PLAN) || recorded.isPresent()) && !faultsAre("none") && !test.has(TestKey.ENDPOINTS);
         TestDefaults defaults = TestDefaults.of(system);
         boolean external = test.has(TestKey.ENDPOINTS);
         int perNode = external ? workload.defaultProcessesPerNode() : defaults.defaultProcessesPerNode(workload);
@@ -59,6 +63,7 @@ record RunDefaults(
         String faults = targeted() ? Scenarios.ID : external ? ExternalCluster.FAULTS : defaults.defaultFaults();
         return test.with(TestKey.ENV, environment.name())
                 .with(TestKey.NODES, nodes())
+                .withOptional(TestKey.TIME_SCALE, chosen)
                 .withOptional(TestKey.COMPOSE_NODES, containers.compose().map(Compose::services))
                 .withDefault(TestKey.FAULTS, faults)
                 .with(TestKey.OPTIONAL_FAULTS, test.get(TestKey.OPTIONAL_FAULTS) || !test.has(TestKey.FAULTS))
@@ -76,6 +81,15 @@ record RunDefaults(
                 .withSettings(programSettings(test))
                 .without(TestKey.CLIENT, TestKey.ARG)
                 .withDefaults();
+    }
+
+    /** Returns the time scale of the slow run whose {@code faults.jsonl} is the plan. */
+    private Optional<Integer> recordedTimeScale() {
+        return test.find(TestKey.PLAN)
+                .map(plan -> plan instanceof FaultPlan.Reference file ? Path.of(file.location()) : null)
+                .flatMap(RunStore::infoOfFaultLog)
+                .map(info -> info.configuration().get(TestKey.TIME_SCALE.name()) instanceof Number scale ? scale.intValue() : null)
+                .filter(scale -> scale > 1 && scale <= Calibration.MAX_SCALE);
     }
 
     private int nodes() {

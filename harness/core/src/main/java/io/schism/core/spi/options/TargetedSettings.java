@@ -48,12 +48,7 @@ final class TargetedSettings {
      * Returns the settings that the faults of a stored run were timed for, or none if the plan is not of such a run.
      */
     static Map<String, String> ofReplay(DatabaseProvider system, Path plan, Map<String, String> explicit) {
-        if (!RunStore.isFaultLog(plan)) {
-            return Map.of();
-        }
-        Map<String, String> recorded = new HashMap<>(RunStore.open(
-                        plan.toAbsolutePath().resolveSibling(""))
-                .readInfo()
+        Map<String, String> recorded = new HashMap<>(RunStore.infoOfFaultLog(plan)
                 .filter(info -> system.name().equals(info.configuration().get("system")))
                 .map(RunInfo::settings)
                 .orElse(Map.of()));

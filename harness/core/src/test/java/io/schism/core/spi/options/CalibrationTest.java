@@ -9,7 +9,16 @@ import io.schism.api.cluster.Cluster;
 import io.schism.api.cluster.ClusterClient;
 import io.schism.core.spi.plugin.ClusterProvider;
 import io.schism.results.spi.spec.TestKey;
+import io.schism.results.spi.spec.TestSpec;
+import io.schism.results.spi.store.RunStore;
+import io.schism.results.spi.run.RunInfo;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -91,6 +100,20 @@ class CalibrationTest {
                 .hasValue(usual);
         assertThat(run().plan(Path.of("plan.yaml")).build().calibrated(SLOW).map(RunConfiguration::timeLimit))
                 .hasValue(usual);
+    }
+
+    @Test
+    void replaysTheFaultLogOfASlowRunForAsLongAsThatRun(@TempDir Path runs) throws IOException {
+        RunConfiguration slow = run().build().calibrated(SLOW).orElseThrow();
+        RunInfo info = new RunInfo("register", "product", "local", List.of("n1"), 1, 1, Instant.EPOCH, null, null,
+                List.of(), RunInfo.configurationOf(slow.effective(), TestSpec.EMPTY), Map.of());
+        Path log = Files.writeString(RunStore.at(runs).create(info).faultsFile(), "");
+
+        RunConfiguration replay = run().plan(log).build();
+
+        assertThat(replay.timeScale()).isEqualTo(5);
+        assertThat(replay.timeLimit()).isEqualTo(slow.timeLimit());
+        assertThat(replay.callTimeout()).isEqualTo(slow.callTimeout());
     }
 
     @ParameterizedTest
