@@ -15,14 +15,13 @@ import io.schism.nemesis.spi.run.Scenarios;
 import io.schism.results.spi.spec.FaultPlan;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
-import io.schism.workloads.SessionWorkload;
 import io.schism.results.spi.store.RunStore;
+import io.schism.workloads.SessionWorkload;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -55,7 +54,8 @@ record RunDefaults(
         int scale = chosen.orElse(1);
         Duration usualReadyTimeout = TestSpec.EMPTY.get(TestKey.READY_TIMEOUT);
         // Only generated faults are stretched, so only they and their replay need a longer run.
-        boolean stretched = (!test.has(TestKey.PLAN) || recorded.isPresent()) && !faultsAre("none") && !test.has(TestKey.ENDPOINTS);
+        boolean stretched =
+                (!test.has(TestKey.PLAN) || recorded.isPresent()) && !faultsAre("none") && !test.has(TestKey.ENDPOINTS);
         TestDefaults defaults = TestDefaults.of(system);
         boolean external = test.has(TestKey.ENDPOINTS);
         int perNode = external ? workload.defaultProcessesPerNode() : defaults.defaultProcessesPerNode(workload);
@@ -88,7 +88,9 @@ record RunDefaults(
         return test.find(TestKey.PLAN)
                 .map(plan -> plan instanceof FaultPlan.Reference file ? Path.of(file.location()) : null)
                 .flatMap(RunStore::infoOfFaultLog)
-                .map(info -> info.configuration().get(TestKey.TIME_SCALE.name()) instanceof Number scale ? scale.intValue() : null)
+                .map(info -> info.configuration().get(TestKey.TIME_SCALE.name()) instanceof Number scale
+                        ? scale.intValue()
+                        : null)
                 .filter(scale -> scale > 1 && scale <= Calibration.MAX_SCALE);
     }
 

@@ -8,20 +8,20 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.schism.api.cluster.Cluster;
 import io.schism.api.cluster.ClusterClient;
 import io.schism.core.spi.plugin.ClusterProvider;
+import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.RunStore;
-import io.schism.results.spi.run.RunInfo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.io.TempDir;
-import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -105,8 +105,19 @@ class CalibrationTest {
     @Test
     void replaysTheFaultLogOfASlowRunForAsLongAsThatRun(@TempDir Path runs) throws IOException {
         RunConfiguration slow = run().build().calibrated(SLOW).orElseThrow();
-        RunInfo info = new RunInfo("register", "product", "local", List.of("n1"), 1, 1, Instant.EPOCH, null, null,
-                List.of(), RunInfo.configurationOf(slow.effective(), TestSpec.EMPTY), Map.of());
+        RunInfo info = new RunInfo(
+                "register",
+                "product",
+                "local",
+                List.of("n1"),
+                1,
+                1,
+                Instant.EPOCH,
+                null,
+                null,
+                List.of(),
+                RunInfo.configurationOf(slow.effective(), TestSpec.EMPTY),
+                Map.of());
         Path log = Files.writeString(RunStore.at(runs).create(info).faultsFile(), "");
 
         RunConfiguration replay = run().plan(log).build();
