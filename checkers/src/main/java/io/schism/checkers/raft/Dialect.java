@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * How an implementation's messages differ from those of the Raft paper. Immutable.
  *
- * @param pulls whether followers fetch entries from the leader, as in Kafka's KRaft. The response to a fetch is then an
+ * @param pulls whether followers fetch entries from the leader. The response to a fetch is then an
  *     {@code APPEND}. The fetch itself has the index and log term of its sender's last entry, and is an {@code
  *     APPEND_RESPONSE} if that entry is known to match the leader's log, or else a {@code HEARTBEAT_RESPONSE}. Members
  *     that are no voters may fetch without syncing.

@@ -5,11 +5,14 @@ import static io.schism.checkers.spi.raft.RaftScript.append;
 import static io.schism.checkers.spi.raft.RaftScript.entry;
 import static io.schism.checkers.spi.raft.RaftScript.heartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
+import io.schism.checkers.CheckResult;
 import io.schism.checkers.raft.Dialect;
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.raft.RaftMessage.MessageType;
+import io.schism.checkers.spi.raft.ProtocolReport.Finding;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +39,35 @@ class DialectTest {
                         .orElseThrow()
                         .notApplicable())
                 .contains(List.of("heartbeat-commit-matched"));
+    }
+
+    @Test
+    void storesTheResultOfTheStandardDialectWithoutInapplicableRules() {
+        ProtocolReport report = script(Dialect.STANDARD).firstTerm().report();
+        CheckResult result = report.result(ProtocolMode.AUTO);
+
+        assertThat(result.details()).doesNotContainKey("notApplicable");
+        assertThat(result.details(ProtocolReport.class)).contains(report);
+    }
+
+    @Test
+    void tellsARecoveredEntryFromALaterOneThatWasNotSynced() {
+        ProtocolReport report = script(PULLING)
+                .firstTerm()
+                .write("c", 1, "a", 0)
+                .sync("c")
+                .pass(append("a", "c", 1, entry(1, 1)))
+                .write("c", entry(1, 1))
+                .start("c")
+                .send(ack("c", "a", 1, 1).at(1, 1))
+                .pass(append("a", "c", 1, entry(1, 2)))
+                .write("c", entry(1, 2))
+                .send(ack("c", "a", 1, 2).at(1, 2))
+                .report();
+
+        assertThat(report.findings())
+                .extracting(Finding::rule, finding -> finding.facts().contains("recovered"))
+                .containsExactly(tuple("ack-synced", true), tuple("ack-synced", false));
     }
 
     @Test

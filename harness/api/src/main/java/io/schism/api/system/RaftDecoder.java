@@ -1,6 +1,5 @@
 package io.schism.api.system;
 
-import io.schism.checkers.raft.Dialect;
 import io.schism.checkers.raft.Quorums;
 import io.schism.checkers.raft.RaftEvent.HardState;
 import io.schism.checkers.raft.RaftMessage.LogEntry;
@@ -18,11 +17,6 @@ public interface RaftDecoder {
 
     /** Returns how the members form quorums and change the voters. */
     Quorums quorums();
-
-    /** Returns how the messages differ from those of the Raft paper; by default, they do not. */
-    default Dialect dialect() {
-        return Dialect.STANDARD;
-    }
 
     /** Returns the name of the member that last ran on a node. Each initial member is named after its node. */
     default String member(Node node) {

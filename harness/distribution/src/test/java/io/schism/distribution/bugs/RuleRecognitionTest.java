@@ -58,6 +58,37 @@ final class RuleRecognitionTest extends RecognitionFixture {
 
     @ParameterizedTest
     @CsvSource({
+        "release, 3.9.2, ack-synced,           recovered,           kraft-unsynced-recovery",
+        "release, 4.2.2, ack-synced,           recovered,           kraft-unsynced-recovery",
+        "custom,  4.4.0, ack-synced,           recovered,           ''",
+        "release, 4.4.0, ack-synced,           replacedEntry,       ''",
+        "release, 4.4.0, term-synced,          recovered,           ''",
+        "release, 4.4.0, election-restriction, recovered powerLost, ''"
+    })
+    void excusesOnlyKafkasAcknowledgementOfRecoveredRecords(
+            String build, String version, String rule, String fact, String bug) {
+        ApplicableBugs bugs =
+                ApplicableBugs.excusable(PLUGINS.system("kraft"), Map.of("build", build, "version", version));
+
+        assertThat(excuses(bugs, finding(rule, fact, 1))).containsExactly(bug);
+    }
+
+    @Test
+    void failsKafkaForAMissingSyncBesideItsKnownBug() {
+        ApplicableBugs bugs =
+                ApplicableBugs.excusable(PLUGINS.system("kraft"), Map.of("build", "release", "version", "4.4.0"));
+        Finding known = finding("ack-synced", "recovered", 1);
+
+        assertThat(bugs.excuse(reportOf(known)).result(ProtocolMode.AUTO).verdict())
+                .isEqualTo(Verdict.VALID);
+        assertThat(bugs.excuse(reportOf(known, finding("ack-synced", "", 1)))
+                        .result(ProtocolMode.AUTO)
+                        .verdict())
+                .isEqualTo(Verdict.INVALID);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
         "ack-synced,           resentEntry,  ratis-resent-append, VALID",
         "ack-synced,           neverSynced,  '',                  INVALID",
         "one-vote-per-term,    ownVote,      ratis-double-vote,   VALID",

@@ -7,9 +7,6 @@
   match:
     - anomaly: ack-synced
       evidence: {recovered: true}
-    # A power failure then loses those records.
-    - anomaly: election-restriction
-      evidence: {recovered: true, powerLost: true, votedFirst: absent}
   reproducer: {nodes: 3, protocol: strict, time-limit: 15s, plan: builtin:kill-fetcher-before-sync}
   control: {plan: builtin:kill-fetcher-after-sync}
   reproduced: 1 of 1

@@ -1,6 +1,7 @@
 package io.schism.api.spi.tap;
 
 import io.schism.api.system.RaftDecoder;
+import io.schism.checkers.raft.Dialect;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.nemesis.control.Node;
 import java.io.IOException;
@@ -44,6 +45,11 @@ public interface WireProtocol {
     interface Decoder extends RaftDecoder {
         /** Returns a decoder for a new TCP connection, which passes on each message as soon as it is complete. */
         ConnectionDecoder connection(Node client, Node server, Sink sink);
+
+        /** Returns how the messages differ from those of the Raft paper; by default, they do not. */
+        default Dialect dialect() {
+            return Dialect.STANDARD;
+        }
 
         /** Returns the group that owns one of the {@link #files}. */
         default String group(String path) {

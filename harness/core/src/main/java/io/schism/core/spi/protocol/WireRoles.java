@@ -37,6 +37,9 @@ final class WireRoles {
         /** When each node last sent a message as the leader. */
         final Map<Node, Long> lastLed = new HashMap<>();
 
+        /** The latest term from which each node has resigned. */
+        final Map<Node, Long> resigned = new HashMap<>();
+
         Group(String name) {
             this.name = name;
         }
@@ -57,7 +60,10 @@ final class WireRoles {
     /** Clears the role of a node whose process is about to start. */
     synchronized void starting(Node node, long incarnation) {
         incarnations.put(node, incarnation);
-        groups.values().forEach(group -> group.roles.remove(node));
+        groups.values().forEach(group -> {
+            group.roles.remove(node);
+            group.resigned.remove(node); // a restore starts the terms again
+        });
     }
 
     synchronized void sent(String name, Node sender, Sent sent) {
@@ -77,6 +83,11 @@ final class WireRoles {
             return;
         }
         Role role = proven.get();
+        if (message.type() == RaftMessage.MessageType.HEARTBEAT && message.rejected()) {
+            group.resigned.merge(sender, message.term(), Math::max);
+        } else if (role == Role.LEADER && message.term() <= group.resigned.getOrDefault(sender, -1L)) {
+            return; // the resignation overtook this message on another connection
+        }
         // A pre-vote carries a term that its sender may not have reached.
         long term =
                 message.type() == RaftMessage.MessageType.PRE_VOTE && before != null ? before.term() : message.term();

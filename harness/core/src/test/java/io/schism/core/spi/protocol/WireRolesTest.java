@@ -20,4 +20,19 @@ class WireRolesTest {
         roles.sent("", node, new Sent(2, heartbeat.withRejected(true), 1));
         assertThat(roles.leader()).isEmpty();
     }
+
+    @Test
+    void letsAResignedLeaderLeadOnlyALaterTerm() {
+        WireRoles roles = new WireRoles();
+        Node node = new Node("a");
+        RaftMessage resignation =
+                RaftMessage.of(RaftMessage.MessageType.HEARTBEAT, "a", "b", 1).withRejected(true);
+        roles.sent("", node, new Sent(1, resignation, 1));
+
+        roles.sent("", node, new Sent(2, RaftMessage.of(RaftMessage.MessageType.APPEND, "a", "c", 1), 1));
+        assertThat(roles.leader()).isEmpty();
+
+        roles.sent("", node, new Sent(3, RaftMessage.of(RaftMessage.MessageType.APPEND, "a", "c", 2), 1));
+        assertThat(roles.leader()).contains(node);
+    }
 }
