@@ -2,8 +2,10 @@ package io.schism.checkers.spi.raft;
 
 import static io.schism.checkers.spi.raft.RaftScript.ack;
 import static io.schism.checkers.spi.raft.RaftScript.append;
+import static io.schism.checkers.spi.raft.RaftScript.campaign;
 import static io.schism.checkers.spi.raft.RaftScript.entry;
 import static io.schism.checkers.spi.raft.RaftScript.heartbeat;
+import static io.schism.checkers.spi.raft.RaftScript.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -25,6 +27,20 @@ class DialectTest {
 
     private static RaftScript restartedAfterAcknowledging() {
         return script(PULLING).firstTerm().replicate("a", "b", 1, entry(1, 2)).start("b");
+    }
+
+    /** Lets b acknowledge entry 2 of term 1, which c, the leader of term 2, lacks. */
+    private static RaftScript deposedBeforeCommitting() {
+        return new RaftScript(Quorums.majorities(Quorums.Changes.ON_APPEND), PULLING, "a", "b", "c", "d", "e")
+                .pass(campaign("a", "c", 1, 0, 0))
+                .pass(vote("c", "a", 1))
+                .elect("a", "b", 1, 0, 0)
+                .pass(append("a", "b", 1, entry(1, 1), entry(1, 2)))
+                .pass(ack("b", "a", 1, 2).at(1, 2))
+                .pass(append("a", "c", 1, entry(1, 1)))
+                .pass(campaign("c", "d", 2, 1, 1))
+                .pass(vote("d", "c", 2))
+                .elect("c", "e", 2, 1, 1);
     }
 
     @Test
@@ -85,6 +101,21 @@ class DialectTest {
 
         assertThat(restartedAfterAcknowledging().send(fetch.at(1, 1)).broken()).containsExactly("ack-survives-restart");
         restartedAfterAcknowledging().send(fetch.at(1, 2)).send(fetch).assertClean();
+    }
+
+    @Test
+    void letsOnlyADivergingEpochTruncateAnAcknowledgedEntry() {
+        RaftMessage diverging = RaftMessage.of(MessageType.APPEND, "c", "b", 2).at(0, 1);
+        RaftMessage truncated =
+                RaftMessage.of(MessageType.HEARTBEAT_RESPONSE, "b", "c", 2).at(1, 1);
+
+        deposedBeforeCommitting().pass(diverging).start("b").send(truncated).assertClean();
+        assertThat(deposedBeforeCommitting()
+                        .send(diverging)
+                        .start("b")
+                        .send(truncated)
+                        .broken())
+                .containsExactly("ack-survives-restart");
     }
 
     @Test

@@ -34,8 +34,12 @@ final class RaftScript {
     }
 
     RaftScript(Quorums quorums, Dialect dialect) {
-        add(new Bootstrapped(0, 0, List.of("a", "b", "c"), quorums, dialect));
-        start("a").start("b").start("c");
+        this(quorums, dialect, "a", "b", "c");
+    }
+
+    RaftScript(Quorums quorums, Dialect dialect, String... voters) {
+        add(new Bootstrapped(0, 0, List.of(voters), quorums, dialect));
+        List.of(voters).forEach(this::start);
     }
 
     static RaftMessage campaign(String from, String to, long term, long logTerm, long index) {
