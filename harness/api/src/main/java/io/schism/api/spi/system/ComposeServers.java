@@ -19,6 +19,7 @@ public interface ComposeServers {
      * @param clusterSize the number of voting members, if the variables list them
      * @param port its client port, if the variables state it
      * @param settings the system's settings to which the variables amount
+     * @param takesOptions whether it reads the variables that {@link ComposeSettings} sets
      * @param unsupportedReason why it cannot be tested, with a hint; continues a sentence that starts with its name
      */
     record Server(
@@ -26,6 +27,7 @@ public interface ComposeServers {
             OptionalInt clusterSize,
             OptionalInt port,
             Map<String, String> settings,
+            boolean takesOptions,
             Optional<String> unsupportedReason) {
         public Server {
             settings = Map.copyOf(settings);

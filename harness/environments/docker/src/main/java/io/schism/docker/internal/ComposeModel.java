@@ -271,7 +271,8 @@ final class ComposeModel {
         return first.matches("[a-zA-Z./][\\w./-]*") ? first : "";
     }
 
-    private String commandLine(String name) {
+    /** Returns the entrypoint and the command that the file gives a service. */
+    String commandLine(String name) {
         return Stream.of("entrypoint", "command")
                 .flatMap(key -> words(service(name), key).stream())
                 .collect(Collectors.joining(" "));

@@ -51,13 +51,15 @@ record DeclaredNodes(List<String> named, Map<String, String> settings) {
                             + " change their own configuration instead");
             return new DeclaredNodes(option, Map.of());
         }
+        Map<String, Server> all = new LinkedHashMap<>(servers);
         servers.keySet().retainAll(chosen.keySet());
         List<String> named = new ArrayList<>();
         chosen.forEach((service, port) -> {
             model.refuseIf(!servers.containsKey(service), "service " + service + " is no node; do not name it");
             named.add(service + ":" + port(model, service, Objects.requireNonNull(servers.get(service)), port));
         });
-        requireOneCluster(model, servers);
+        requireOneCluster(model, servers, all);
+        servers.forEach((service, server) -> options.forEach(each -> requireEffect(model, service, server, each)));
         return new DeclaredNodes(named, servers.values().iterator().next().settings());
     }
 
@@ -85,7 +87,19 @@ record DeclaredNodes(List<String> named, Map<String, String> settings) {
         return port.orElseThrow();
     }
 
-    private static void requireOneCluster(ComposeModel model, Map<String, Server> servers) {
+    /** Otherwise the run would report a setting that the node does not have. */
+    private static void requireEffect(ComposeModel model, String service, Server server, ServerOption option) {
+        model.refuseIf(
+                !server.takesOptions(),
+                "service " + service + " has variables of a kind that Schism cannot set; put " + option.flag()
+                        + " in the file instead");
+        model.refuseIf(
+                model.commandLine(service).contains(option.flag()),
+                "the command of service " + service + " sets " + option.flag() + "; move it to the variable "
+                        + option.variable());
+    }
+
+    private static void requireOneCluster(ComposeModel model, Map<String, Server> servers, Map<String, Server> all) {
         Collection<List<String>> clusters = servers.entrySet().stream()
                 .collect(Collectors.groupingBy(
                         server -> server.getValue().cluster(),
@@ -97,7 +111,12 @@ record DeclaredNodes(List<String> named, Map<String, String> settings) {
                 clusters.stream().map(List::toString).collect(Collectors.joining(" and "))
                         + " are separate clusters; name the members of one with --compose-nodes");
         // The votes of the other members would be invisible, so a correct leader would seem to lack a quorum.
-        int size = servers.values().iterator().next().clusterSize().orElse(0);
+        Server first = servers.values().iterator().next();
+        int size = first.clusterSize()
+                .orElseGet(() -> model.containers(all.entrySet().stream()
+                        .filter(server -> server.getValue().cluster().equals(first.cluster()))
+                        .map(Map.Entry::getKey)
+                        .toList()));
         model.refuseIf(
                 model.containers(servers.keySet()) < size,
                 "the cluster has " + size + " members, but only " + servers.keySet()

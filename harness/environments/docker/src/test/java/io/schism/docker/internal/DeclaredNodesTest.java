@@ -45,11 +45,24 @@ class DeclaredNodesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+            a=fixed b=fixed   | service a has variables of a kind that Schism cannot set
+            a=x b=x=timeout=5 | the command of service b sets timeout; move it to the variable TIMEOUT
+            """)
+    void refusesOnlySettingThatNodeWouldIgnore(String services, String error) {
+        assertThat(declare(services, "", List.of()).named()).containsExactly("a:7000", "b:7000");
+        assertThatThrownBy(() -> declare(services, "", TIMEOUT))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContaining(error);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
             a b               | ''         | no service has the variables of a node of store
             a=x b=x c=y d=y   | ''         | [a, b] and [c, d] are separate clusters
             a=secure b=secure | ''         | service a is secure
             a=x               | ''         | the cluster has 2 members, but only [a]
             a=x b=x           | b          | the cluster has 2 members, but only [b]
+            a=open b=open     | b          | the cluster has 2 members, but only [b]
             a=x b=x worker    | worker     | [worker] are no nodes; choose from [a, b]
             a=x b=x worker    | a b worker | service worker is no node
             a=x b=x           | a:1 b:1    | service a is a node on port 7000
@@ -61,15 +74,17 @@ class DeclaredNodesTest {
                 .hasMessageContaining(error);
     }
 
-    /** Takes each service as {@code NAME} or {@code NAME=CLUSTER}. */
+    /** Takes each service as {@code NAME}, {@code NAME=CLUSTER} or {@code NAME=CLUSTER=ARGUMENT}. */
     private static DeclaredNodes declare(String services, String named, List<ServerOption> options) {
         ObjectNode file = JsonNodeFactory.instance.objectNode();
         for (String service : services.split(" ", -1)) {
-            String[] parts = service.split("=", 2);
-            ObjectNode variables =
-                    file.withObjectProperty("services").putObject(parts[0]).putObject("environment");
-            if (parts.length == 2) {
-                variables.put("CLUSTER", parts[1]);
+            String[] parts = service.split("=", 3);
+            ObjectNode defined = file.withObjectProperty("services").putObject(parts[0]);
+            if (parts.length > 1) {
+                defined.putObject("environment").put("CLUSTER", parts[1]);
+            }
+            if (parts.length > 2) {
+                defined.putArray("command").add("--override").add(parts[2]);
             }
         }
         return DeclaredNodes.of(
@@ -95,9 +110,10 @@ class DeclaredNodesTest {
             return Optional.ofNullable(variables.get("CLUSTER"))
                     .map(cluster -> new Server(
                             cluster,
-                            OptionalInt.of(2),
+                            cluster.equals("open") ? OptionalInt.empty() : OptionalInt.of(2),
                             OptionalInt.of(7000),
                             Map.of("cluster", cluster),
+                            !cluster.equals("fixed"),
                             Optional.of("is secure").filter(any -> cluster.equals("secure"))));
         }
     }

@@ -13,9 +13,11 @@ import java.util.stream.Stream;
 
 /**
  * The configuration of a Kafka container, as the image {@code apache/kafka} takes it: {@code KAFKA_NODE_ID} is the
- * property {@code node.id}.
+ * property {@code node.id}. Bitnami's {@code KAFKA_CFG_NODE_ID} is read too, but never written.
  */
 public record ServiceVariables(Map<String, String> variables) {
+    private static final String PREFIX = "KAFKA_";
+    private static final String BITNAMI_PREFIX = "KAFKA_CFG_";
     private static final String PLAINTEXT = "PLAINTEXT";
     private static final List<String> SECURE_PROTOCOLS = List.of("SSL", "SASL_PLAINTEXT", "SASL_SSL");
 
@@ -25,11 +27,11 @@ public record ServiceVariables(Map<String, String> variables) {
 
     /** Returns the option that gives a container a property. */
     public static ServerOption option(String property, String value) {
-        return new ServerOption(property, variable(property), value);
+        return new ServerOption(property, variable(PREFIX, property), value);
     }
 
-    private static String variable(String property) {
-        return "KAFKA_"
+    private static String variable(String prefix, String property) {
+        return prefix
                 + property.replace("_", "__")
                         .replace("-", "___")
                         .replace('.', '_')
@@ -60,7 +62,12 @@ public record ServiceVariables(Map<String, String> variables) {
                         .mapToInt(Integer::parseInt)
                         .findFirst(),
                 settings,
+                !isBitnami(),
                 listener.flatMap(this::unsupportedReason)));
+    }
+
+    private boolean isBitnami() {
+        return variables.keySet().stream().anyMatch(name -> name.startsWith(BITNAMI_PREFIX));
     }
 
     private Optional<String> unsupportedReason(String listener) {
@@ -72,7 +79,7 @@ public record ServiceVariables(Map<String, String> variables) {
                 .map(secure ->
                         "has " + secure + " on its controller listener, which Schism can neither call nor decode;"
                                 + " test a copy with " + listener + ":" + PLAINTEXT + " in "
-                                + variable("listener.security.protocol.map"));
+                                + variable(isBitnami() ? BITNAMI_PREFIX : PREFIX, "listener.security.protocol.map"));
     }
 
     /** Returns what follows a listener's name and a colon in a list. Kafka ignores the case of these names. */
@@ -85,7 +92,8 @@ public record ServiceVariables(Map<String, String> variables) {
     }
 
     private List<String> list(String property) {
-        return Stream.of(variables.getOrDefault(variable(property), "").split(",", -1))
+        String plain = variables.getOrDefault(variable(PREFIX, property), "");
+        return Stream.of(variables.getOrDefault(variable(BITNAMI_PREFIX, property), plain).split(",", -1))
                 .map(String::strip)
                 .filter(item -> !item.isEmpty())
                 .toList();
