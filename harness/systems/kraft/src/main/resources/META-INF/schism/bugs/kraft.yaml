@@ -10,3 +10,12 @@
   reproducer: {nodes: 3, protocol: strict, time-limit: 15s, plan: builtin:kill-fetcher-before-sync}
   control: {plan: builtin:kill-fetcher-after-sync}
   reproduced: 1 of 1
+
+- id: kraft-idle-leader
+  reason: The active controller stays in office, but acknowledges no change
+  leads-to: no-progress
+  versions: [4.4.0]
+  match:
+    - anomaly: no-progress (no write was served)
+      settings: {build: release}
+      matcher: idle-leader

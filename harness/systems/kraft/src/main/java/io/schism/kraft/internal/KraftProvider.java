@@ -1,6 +1,8 @@
 package io.schism.kraft.internal;
 
 import io.schism.api.cluster.Guarantees;
+import io.schism.api.spi.bugs.KnownBugs;
+import io.schism.api.spi.bugs.Violation;
 import io.schism.api.spi.client.ClientWorkloads;
 import io.schism.api.spi.system.ComposeServers;
 import io.schism.api.spi.system.ComposeSettings;
@@ -28,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** The {@code kraft} system: the controllers of Apache Kafka, without brokers. */
 public final class KraftProvider
@@ -36,6 +39,7 @@ public final class KraftProvider
                 TestDefaults,
                 Binaries,
                 Documented,
+                KnownBugs,
                 ComposeServers,
                 ComposeSettings,
                 TimeoutProperties {
@@ -94,6 +98,17 @@ public final class KraftProvider
     @Override
     public List<Parameter<?>> parameters() {
         return KraftSettings.ALL;
+    }
+
+    /** Kafka treats these as passwords, although their names do not say so. */
+    @Override
+    public Set<String> secretSettings() {
+        return Set.of("sasl.jaas.config", "ssl.keystore.key");
+    }
+
+    @Override
+    public Map<String, Predicate<Violation>> matchers() {
+        return Map.of("idle-leader", IdleLeader::explains);
     }
 
     @Override

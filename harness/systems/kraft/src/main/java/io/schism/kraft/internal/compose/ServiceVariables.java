@@ -93,7 +93,9 @@ public record ServiceVariables(Map<String, String> variables) {
 
     private List<String> list(String property) {
         String plain = variables.getOrDefault(variable(PREFIX, property), "");
-        return Stream.of(variables.getOrDefault(variable(BITNAMI_PREFIX, property), plain).split(",", -1))
+        return Stream.of(variables
+                        .getOrDefault(variable(BITNAMI_PREFIX, property), plain)
+                        .split(",", -1))
                 .map(String::strip)
                 .filter(item -> !item.isEmpty())
                 .toList();

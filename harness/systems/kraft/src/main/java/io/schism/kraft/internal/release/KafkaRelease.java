@@ -29,7 +29,6 @@ public record KafkaRelease(String version, Path directory, List<Path> jars) {
 
     private static final Pattern SERVER_JAR = Pattern.compile("kafka_2\\.\\d+-(\\d+\\.\\d+\\.\\d.*?)\\.jar");
     private static final Pattern NO_CODE = Pattern.compile(".*-(tests?|sources|javadoc|scaladoc)\\.jar");
-    private static final Pattern MINOR = Pattern.compile("(\\d{1,6})\\.(\\d{1,6})");
 
     /** A campaign's runs share the classes of a release, instead of loading and compiling them for each. */
     private static final Map<KafkaRelease, ClassLoader> LOADERS = new ConcurrentHashMap<>();
@@ -80,11 +79,6 @@ public record KafkaRelease(String version, Path directory, List<Path> jars) {
     /** Returns whether a release can be selected without a download. */
     public static boolean isInstalled(String version) {
         return Files.isDirectory(KafkaFetcher.cache().resolve(version));
-    }
-
-    /** Returns whether this is the given minor release or a later one. */
-    public boolean isAtLeast(int major, int minor) {
-        return isAtLeast(version, major, minor);
     }
 
     /** Returns whether these are the jars of a release in Schism's cache, rather than a user's. */
@@ -138,18 +132,9 @@ public record KafkaRelease(String version, Path directory, List<Path> jars) {
     }
 
     static Optional<String> tooOld(String version) {
-        return isAtLeast(version, 3, 9)
+        return version.matches("(3\\.(9|\\d\\d+)|([4-9]|\\d\\d+)\\.\\d+)\\b.*")
                 ? Optional.empty()
                 : Optional.of("Kafka " + version + " is not supported; use 3.9 or later");
-    }
-
-    private static boolean isAtLeast(String version, int major, int minor) {
-        Matcher parts = MINOR.matcher(version);
-        if (!parts.lookingAt()) {
-            return false;
-        }
-        int ownMajor = Integer.parseInt(parts.group(1));
-        return ownMajor > major || (ownMajor == major && Integer.parseInt(parts.group(2)) >= minor);
     }
 
     /** Takes the jars in a directory, or in {@code libs} of an unpacked Kafka. */

@@ -33,13 +33,20 @@ class ServiceVariablesTest {
     @Test
     void readsBitnamisVariablesButCannotSetThem() {
         Server plain = controller().orElseThrow();
-        Map.copyOf(variables).keySet().forEach(name -> variables.put(name.replace("KAFKA_", "KAFKA_CFG_"), variables.remove(name)));
+        Map.copyOf(variables)
+                .keySet()
+                .forEach(name -> variables.put(name.replace("KAFKA_", "KAFKA_CFG_"), variables.remove(name)));
         variables.put("KAFKA_CFG_CONTROLLER_QUORUM_FETCH_TIMEOUT_MS", "5000");
 
         assertThat(plain.takesOptions()).isTrue();
         assertThat(controller())
                 .contains(new Server(
-                        plain.cluster(), plain.clusterSize(), plain.port(), Map.of(FETCH, "5000"), false, Optional.empty()));
+                        plain.cluster(),
+                        plain.clusterSize(),
+                        plain.port(),
+                        Map.of(FETCH, "5000"),
+                        false,
+                        Optional.empty()));
 
         variables.put("KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP", "QUORUM:SSL");
         assertThat(controller().orElseThrow().unsupportedReason().orElseThrow())

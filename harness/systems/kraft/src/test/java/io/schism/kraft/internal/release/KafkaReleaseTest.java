@@ -30,7 +30,6 @@ class KafkaReleaseTest {
         KafkaRelease release = select();
 
         assertThat(release.version()).isEqualTo("4.10.0-SNAPSHOT");
-        assertThat(release.isAtLeast(4, 9)).isTrue();
         assertThat(release.jars())
                 .containsExactly(libs.resolve("kafka_2.13-4.10.0-SNAPSHOT.jar"), libs.resolve("scala-library.jar"));
         assertThat(release.files().release()).isEmpty();
