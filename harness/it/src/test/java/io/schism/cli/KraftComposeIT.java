@@ -77,6 +77,18 @@ class KraftComposeIT {
         assertThat(result.exit()).isEqualTo(64);
     }
 
+    @Test
+    void refusesQuorumWithVoterThatIsNoNode() throws Exception {
+        ForkedJvm.Result result = run(
+                Map.of("KAFKA_IMAGE", image(KafkaRelease.NEWEST)),
+                "test",
+                "--compose=src/test/compose/kafka-hidden-voter.yaml",
+                "--compose-nodes=a:9093,b:9093");
+
+        assertThat(result.output()).contains("the quorum has 3 voters, but only 2 are nodes");
+        assertThat(result.exit()).as(result.output()).isEqualTo(64);
+    }
+
     private static String image(String version) throws IOException {
         return StandInImages.ofKafka(
                 KafkaRelease.select(Optional.of(version), line -> {}).directory());

@@ -16,13 +16,16 @@ import io.schism.api.system.DataLayout;
 import io.schism.api.system.Database;
 import io.schism.api.system.ElectionTimeout;
 import io.schism.api.system.Leadership;
+import io.schism.api.system.Lifecycle;
 import io.schism.api.system.NodeRequirements;
 import io.schism.api.system.Packaged;
 import io.schism.api.system.Packaging;
 import io.schism.api.system.RaftProtocol;
 import io.schism.base.spi.file.Sha256;
 import io.schism.base.spi.secret.Secrets;
+import io.schism.checkers.UsageException;
 import io.schism.kraft.internal.client.ControllerApi;
+import io.schism.kraft.internal.client.ControllerApi.Quorum;
 import io.schism.kraft.internal.client.ControllerConnection;
 import io.schism.kraft.internal.client.SubscriptionSets;
 import io.schism.kraft.internal.compose.ImageVersion;
@@ -36,6 +39,7 @@ import io.schism.nemesis.control.Node;
 import io.schism.workloads.client.Session;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +50,7 @@ import java.util.Set;
 final class KraftSystem
         implements Database,
                 Leadership,
+                Lifecycle,
                 ElectionTimeout,
                 NodeRequirements,
                 DataLayout,
@@ -128,12 +133,27 @@ final class KraftSystem
     /** Only a leader answers DescribeQuorum. A stale one does too, so the highest epoch counts. */
     @Override
     public Optional<Node> leader(Environment environment, Duration timeout) {
-        Map<Node, Integer> epochs = NodePoll.query(
+        return leaders(environment, timeout).entrySet().stream()
+                .max(Map.Entry.comparingByValue(Comparator.comparingInt(Quorum::epoch)))
+                .map(Map.Entry::getKey);
+    }
+
+    private Map<Node, Quorum> leaders(Environment environment, Duration timeout) {
+        return NodePoll.query(
                 environment.nodes(),
-                node -> ControllerConnection.once(environment.clientAddress(node), api.leaderEpoch(), timeout).stream()
-                        .boxed()
-                        .findFirst());
-        return epochs.entrySet().stream().max(Map.Entry.comparingByValue()).map(Map.Entry::getKey);
+                node -> ControllerConnection.once(environment.clientAddress(node), api.ledQuorum(), timeout));
+    }
+
+    /** A voter that is no node would escape the faults and the final reads, and its votes would be invisible. */
+    @Override
+    public void setUp(Environment environment, Node leader, Duration timeout) {
+        int nodes = environment.nodes().size();
+        for (Quorum quorum : leaders(environment, timeout).values()) {
+            if (quorum.voters() > nodes) {
+                throw new UsageException("the quorum has " + quorum.voters() + " voters, but only " + nodes
+                        + " are nodes; name them all with --compose-nodes");
+            }
+        }
     }
 
     @Override

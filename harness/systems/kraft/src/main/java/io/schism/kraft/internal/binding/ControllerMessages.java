@@ -6,7 +6,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.OptionalInt;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -62,7 +62,7 @@ public final class ControllerMessages implements ControllerApi {
     }
 
     @Override
-    public Call<OptionalInt> leaderEpoch() {
+    public Call<Optional<Quorum>> ledQuorum() {
         var request = new DescribeQuorumRequestData()
                 .setTopics(List.of(new DescribeQuorumRequestData.TopicData()
                         .setTopicName(METADATA_TOPIC)
@@ -71,10 +71,10 @@ public final class ControllerMessages implements ControllerApi {
             check(response.errorCode(), response.errorMessage());
             var log = response.topics().get(0).partitions().get(0);
             if (log.errorCode() == Errors.NOT_LEADER_OR_FOLLOWER.code()) {
-                return OptionalInt.empty();
+                return Optional.empty();
             }
             check(log.errorCode(), log.errorMessage());
-            return OptionalInt.of(log.leaderEpoch());
+            return Optional.of(new Quorum(log.leaderEpoch(), log.currentVoters().size()));
         });
     }
 

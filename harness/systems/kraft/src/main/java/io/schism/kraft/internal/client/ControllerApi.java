@@ -2,7 +2,7 @@ package io.schism.kraft.internal.client;
 
 import java.nio.ByteBuffer;
 import java.util.Collection;
-import java.util.OptionalInt;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -17,14 +17,17 @@ public interface ControllerApi {
     /** Asks whether the controller knows the active one. Until it {@link #hasMetadata}, it logs this as an error. */
     Call<Boolean> knowsLeader();
 
-    /** Asks for the epoch in which the controller leads; empty if it does not. */
-    Call<OptionalInt> leaderEpoch();
+    /** Asks for the quorum that the controller leads; empty if it does not lead. */
+    Call<Optional<Quorum>> ledQuorum();
 
     /** Creates a client metrics subscription that matches no client. */
     Call<Boolean> createSubscription(String name);
 
     /** Asks which of some subscriptions exist in the controller's own copy of the metadata. */
     Call<Set<String>> findSubscriptions(Collection<String> names);
+
+    /** The epoch of a leader, and its number of voters. */
+    record Quorum(int epoch, int voters) {}
 
     /**
      * One request.

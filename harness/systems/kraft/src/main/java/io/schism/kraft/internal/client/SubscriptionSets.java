@@ -54,7 +54,7 @@ public final class SubscriptionSets {
                 return found.stream().map(elements::get).sorted().toList();
             }
             // A standby's NOT_CONTROLLER looks like that of a deposed leader, so it would leave the add indeterminate.
-            if (!leads && withoutEffect(api.leaderEpoch(), deadline).isEmpty()) {
+            if (!leads && withoutEffect(api.ledQuorum(), deadline).isEmpty()) {
                 throw NotAppliedException.notLeader("not the active controller");
             }
             String name = set + "-" + arguments.get(1);

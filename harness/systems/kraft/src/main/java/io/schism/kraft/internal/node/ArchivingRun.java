@@ -73,7 +73,7 @@ final class ArchivingRun {
     private static boolean serves(ControllerApi api, InetSocketAddress address) {
         try {
             return ControllerConnection.isReady(address, api, CALL_TIMEOUT)
-                    && ControllerConnection.once(address, api.leaderEpoch(), CALL_TIMEOUT)
+                    && ControllerConnection.once(address, api.ledQuorum(), CALL_TIMEOUT)
                             .isPresent()
                     && ControllerConnection.once(address, api.createSubscription("trial"), CALL_TIMEOUT)
                     && !ControllerConnection.once(address, api.findSubscriptions(List.of("trial")), CALL_TIMEOUT)

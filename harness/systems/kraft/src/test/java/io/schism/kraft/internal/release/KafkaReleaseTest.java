@@ -73,8 +73,8 @@ class KafkaReleaseTest {
 
         assertThat(api.getClass().getClassLoader().loadClass(Uuid.class.getName()))
                 .isNotEqualTo(Uuid.class);
-        assertThat(api.leaderEpoch().request())
-                .isEqualTo(new ControllerMessages().leaderEpoch().request());
+        assertThat(api.ledQuorum().request())
+                .isEqualTo(new ControllerMessages().ledQuorum().request());
     }
 
     @Test
