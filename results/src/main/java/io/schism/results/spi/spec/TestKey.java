@@ -139,7 +139,9 @@ public final class TestKey<T> {
             .label("TIME")
             .byDefault(Duration.ofSeconds(30))
             .withTraits(Trait.COMMON)
-            .declare("Duration of the workload, such as 60 (seconds) or 5m (default: 30s, times --time-scale).");
+            .declare(
+                    "Duration of the workload, such as 60 (seconds) or 5m (default: 30s).",
+                    "The default is multiplied by --time-scale.");
 
     public static final TestKey<Double> RATE = key(Section.WORKLOAD, "rate", ValueTypes.NUMBER)
             .label("N")
