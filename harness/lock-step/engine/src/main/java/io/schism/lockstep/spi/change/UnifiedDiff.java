@@ -28,6 +28,8 @@ public final class UnifiedDiff {
     private static final Logger READER_LOG = Logger.getLogger(UnifiedDiffReader.class.getName());
 
     private static final Pattern NO_CODE = Pattern.compile("[\\s(){},]*(//.*)?", Pattern.DOTALL);
+    private static final Pattern OPENS_BLOCK = Pattern.compile(".*[{:]\\s*(//.*)?", Pattern.DOTALL);
+    private static final Pattern ENDS_BLOCK = Pattern.compile("\\s*(}|case\\b|default:).*", Pattern.DOTALL);
     private static final Pattern INDENT = Pattern.compile("^[\\s}]*");
 
     private final Path path;
@@ -150,9 +152,17 @@ public final class UnifiedDiff {
         return places;
     }
 
-    /** Prefers the end of the previous line, which is in the same block unless it closes one. */
+    /**
+     * Prefers the end of the previous line, which is in the same block unless it opens or closes one. Since Go 1.27, a
+     * block that has statements starts at the first of them, and not at its brace.
+     */
     private static Place neighborOf(List<Row> rows, int start, int end) {
-        if (start > 0 && rows.get(start - 1).isCode()) {
+        if (start > 0
+                && end < rows.size()
+                && OPENS_BLOCK.matcher(rows.get(start - 1).text()).matches()
+                && !ENDS_BLOCK.matcher(rows.get(end).text()).matches()) {
+            return rows.get(end).start();
+        } else if (start > 0 && rows.get(start - 1).isCode()) {
             return rows.get(start - 1).end();
         } else if (rows.get(start).start().column() == 1) {
             // The function after a deleted declaration has nothing to do with it, and no block has line 0.

@@ -85,28 +85,28 @@ class GoChangeIT {
 
         assertThat(coverage.lines()).isEqualTo(4);
         assertThat(coverage.missed())
-                .containsExactly(new ChangeCoverage.SourceLines("example.org/store/server/v3/main.go", List.of(7, 9)));
+                .containsExactly(new ChangeCoverage.SourceLines("example.org/store/server/v3/main.go", List.of(7, 10)));
         assertThat(coverage.note()).contains("tool/main.go", "1 line without a counter");
     }
 
     @Test
     @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void readsTheCountersOfAProgramThatExits() throws IOException {
-        assertThat(missedAtExit(List.of("argument"), process -> {})).containsExactly(9, 12);
+        assertThat(missedAtExit(List.of("argument"), process -> {})).containsExactly(10, 12);
     }
 
     @Tag("smoke")
     @Test
     @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void readsTheCountersOfAProgramThatASignalEnds() throws IOException {
-        assertThat(missedAtExit(List.of(), SteppedProcess::terminate)).containsExactly(7, 9);
+        assertThat(missedAtExit(List.of(), SteppedProcess::terminate)).containsExactly(7, 10);
     }
 
     /** A crash point kills its node in the middle of a step. */
     @Test
     @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void readsTheCountersOfAProgramThatIsKilled() throws IOException {
-        assertThat(missedAtExit(List.of(), SteppedProcess::signalKill)).containsExactly(7, 9);
+        assertThat(missedAtExit(List.of(), SteppedProcess::signalKill)).containsExactly(7, 10);
     }
 
     /** Runs the program, reads its coverage counters only at its exit, and returns the lines that never ran. */

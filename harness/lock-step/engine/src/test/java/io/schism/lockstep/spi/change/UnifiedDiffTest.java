@@ -67,6 +67,26 @@ class UnifiedDiffTest {
     }
 
     @Test
+    void placesTheDeletionOfAFirstStatementInsideItsBlock() throws IOException {
+        UnifiedDiff diff = read("""
+                --- a/log.go
+                +++ b/log.go
+                @@ -4,8 +4,6 @@ func commit() {
+                 if dirty {
+                -  sync()
+                   return
+                 }
+                 switch kind {
+                 case 1:
+                -  sync()
+                 default:
+                """);
+
+        assertThat(diff.files().get("log.go"))
+                .containsExactly(new UnifiedDiff.Place(5, 3), new UnifiedDiff.Place(8, 8));
+    }
+
+    @Test
     void acceptsAnEmptyDiff() throws IOException {
         assertThat(read("").files()).isEmpty();
     }
