@@ -414,7 +414,7 @@ class CampaignIT {
         assertThat(onFork("a", "", "").reason())
                 .startsWith("the default of --against is missing: there is no etcd 3.5.1");
         assertThatThrownBy(() -> onFork("a", ", against: /absent", ""))
-                .hasMessageStartingWith("--against (/absent) cannot be used");
+                .hasMessageContaining("nightly.yaml, line 1: --against (/absent) cannot be used");
 
         CampaignReport report = onFork(
                 "a",
