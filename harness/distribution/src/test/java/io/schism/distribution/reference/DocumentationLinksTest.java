@@ -25,7 +25,7 @@ class DocumentationLinksTest {
     private static final Set<String> SKIPPED_DIRECTORIES = Set.of("target", "runs", "node_modules");
     private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^ *```.*?^ *```");
     private static final Pattern CODE_SPAN = Pattern.compile("`[^`\n]*`");
-    private static final Pattern RELATIVE_LINK = Pattern.compile("]\\((?![a-z]+:)([^)\\s]+)\\)");
+    private static final Pattern RELATIVE_LINK = Pattern.compile("(?:]\\(|<img src=\")(?![a-z]+:)([^)\"\\s]+)[)\"]");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ +(.*)$");
     private static final Pattern TEST_NAME = Pattern.compile("`(\\w+(?:Test|IT)(?:#\\w+)?)`");
 
@@ -92,13 +92,13 @@ class DocumentationLinksTest {
         Path page = Files.writeString(directory.resolve("page.md"), """
                 # Use `--env ssh`, then wait
                 [a](#use---env-ssh-then-wait) [b](page.md) [c](https://example.com) `[d](code.md)`
-                [e](gone.md) [f](page.md#comment)
+                [e](gone.md) [f](page.md#comment) <img src="gone.png">
                 ```
                 # comment
                 ```
                 """);
 
-        assertThat(brokenLinks(page)).containsExactly("gone.md", "page.md#comment");
+        assertThat(brokenLinks(page)).containsExactly("gone.md", "page.md#comment", "gone.png");
     }
 
     /** Returns the names, each a class with an optional {@code #} and the start of a method, that match no test. */

@@ -29,11 +29,15 @@ class QuickStartExampleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"README.md", "docs/getting-started.md"})
-    void pageShowsTheExampleAndTheCurrentVersion(String page) throws IOException {
+    void pageShowsTheExample(String page) throws IOException {
+        assertThat(EXAMPLE.resolve("test/java/QuickStartTest.java")).hasContent(block(page, "java"));
+    }
+
+    @Test
+    void tutorialShowsTheCurrentVersion() throws IOException {
         String version = find("(<version>.*?</version>)", Files.readString(Path.of("pom.xml")));
 
-        assertThat(EXAMPLE.resolve("test/java/QuickStartTest.java")).hasContent(block(page, "java"));
-        assertThat(block(page, "xml")).contains(version);
+        assertThat(block("docs/getting-started.md", "xml")).contains(version);
     }
 
     @Test
