@@ -1,5 +1,7 @@
 package io.schism.distribution.commands;
 
+import static java.util.stream.Collectors.joining;
+
 import io.schism.cli.Main;
 import io.schism.cli.TestHelp;
 import io.schism.distribution.reference.ReferencePage;
@@ -17,6 +19,14 @@ import picocli.CommandLine.Help.Ansi;
 final class CommandsPage {
     /** Matches an option with its description, whose further lines are indented more deeply than any option. */
     private static final Pattern OPTION = Pattern.compile("(?m)^ {2,6}(?:-\\w, )?(--[\\w\\[\\]-]+).*\n(?: {8,}.*\n)*");
+
+    /** Matches a list of commands, each of which has its own section. */
+    private static final Pattern COMMANDS =
+            Pattern.compile("(?m)^\n?[A-Z][\\w ]+:\n(?: {2}[a-z]+ {2}.*\n(?: {4,}.*\n)*)+");
+
+    /** Matches a list of settings, workloads or faults, up to the name of the page that describes them. */
+    private static final Pattern NAMES =
+            Pattern.compile("(?s)\\s+(?:Settings|All\\s+workloads|All\\s+faults):.*?See\\s+(?=docs/)");
 
     private static final String INTRODUCTION = """
             # Commands
@@ -53,18 +63,29 @@ final class CommandsPage {
         page.append("\n## %s\n\n```\n%s\n```\n".formatted(name, help.stripTrailing()));
         shared.forEach((first, options) -> page.append("\nAs for [`%s`](#%s): %s.\n"
                 .formatted(first.replace("schism ", ""), first.replace(' ', '-'), String.join(", ", options))));
-        command.getSubcommands().values().stream()
+        List<CommandLine> subcommands = command.getSubcommands().values().stream()
                 .filter(subcommand ->
                         !subcommand.getCommandSpec().usageMessage().hidden())
-                .forEach(this::describe);
+                .toList();
+        if (!subcommands.isEmpty()) {
+            page.append(subcommands.stream().map(CommandsPage::link).collect(joining(", ", "\nCommands: ", ".\n")));
+        }
+        subcommands.forEach(this::describe);
     }
 
-    /** Returns the help of a command, without what the introduction says about all of them. */
+    private static String link(CommandLine command) {
+        return "[`%s`](#%s)"
+                .formatted(command.getCommandName(), command.getCommandSpec().qualifiedName("-"));
+    }
+
+    /** Returns the help of a command, without what the introduction, other sections and other pages say. */
     private static String help(CommandLine command) {
         command.getCommandSpec().usageMessage().abbreviateSynopsis(true);
         String help = command.getUsageMessage(Ansi.OFF)
                 .replace(System.lineSeparator(), "\n")
                 .replaceAll("(?m)^ +(-h, --help|-V, --version) .*\n", "");
+        help = COMMANDS.matcher(help).replaceAll("");
+        help = NAMES.matcher(help).replaceAll("\n" + " ".repeat(26) + "See ");
         String[] exitCodes = command.getCommandSpec().root().usageMessage().footer();
         return command.getParent() == null
                 ? help

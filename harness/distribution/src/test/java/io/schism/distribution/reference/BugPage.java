@@ -26,12 +26,12 @@ final class BugPage {
                 Each entry links to its report, if it has one, and ends with what Schism can do:
 
                 - **Recognized**: a run that fails with this bug names it.
-                - **Reproducer**: `./schism replay builtin:NAME` plays it, and exits with 1 if the bug recurs. The rates were measured on two busy cores; `--repeat 10` measures yours. A bug that crashes or hangs a server has none.
+                - **Reproducer**: `./schism replay builtin:NAME` plays it, and exits with 1 if the bug recurs. The share of runs that failed was measured on two busy cores; `--repeat 10` measures yours. A bug that crashes or hangs a server has none.
                 - **Control**: a second run follows, which lacks only the cause of the bug and must pass.
 
                 `./schism replay --list` lists the bugs, and with `builtin:NAME` shows the commands of one. Each system describes them in the [format of a baseline](baseline.md). An unfixed bug is [presumed in later versions](baseline.md#affected-versions) too. [Further reports](../found/README.md) describe those that only `explore` meets.
                 [Some known etcd bugs](../measurements/bug-detection.md#etcd-bugs-without-an-entry) are not listed, because they need rare conditions.
-                A plug-in can describe further bugs, as those for [SOFAJRaft](../../harness/systems/sofajraft/README.md) and [jgroups-raft](../../examples/jgroups-raft/README.md) do. `./schism --plugin PATH replay --list` shows them.
+                `./schism --plugin PATH replay --list` adds the bugs of a plug-in.
                 """);
         BUGS.all().stream().filter(bug -> !bug.documented()).forEach(bug -> page.append(section("##", bug)));
 
@@ -56,14 +56,14 @@ final class BugPage {
                 (reported ? "[" + bug.reason() + "](" + report + ")" : bug.reason()) + " (" + bug.software() + ").",
                 named.replaceAll("").strip(),
                 bug.issue().isEmpty() ? "" : "Upstream: <" + bug.issue() + ">.",
-                bug.workaround().isEmpty() ? "" : "To avoid it, " + bug.workaround() + ".",
+                bug.workaround().isEmpty() ? "" : "Workaround: " + bug.workaround() + ".",
                 bug.corrupts() ? "A run with it is at best *unknown*." : "",
                 support(bug));
         return "\n" + level + " " + bug.id() + "\n\n" + summary + "\n";
     }
 
     private static String support(KnownBug bug) {
-        String rate = bug.reproduced().isEmpty() ? "" : " (" + bug.reproduced() + " runs)";
+        String rate = bug.reproduced().isEmpty() ? "" : " (" + bug.reproduced() + ")";
         String support = join(
                 ", ",
                 bug.matches().isEmpty() ? "" : "Recognized",

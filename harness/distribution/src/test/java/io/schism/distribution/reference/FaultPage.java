@@ -64,7 +64,7 @@ final class FaultPage {
             - A fault that takes `nodes` also takes `leader`, the node that led when `nodes` were chosen. If another node leads when the fault is injected,
               the two swap names for the rest of the plan. [`play`](../how-to/play.md) writes such plans.
 
-            A run's `faults.jsonl` leaves most targets to chance again. To hit the same roles with the same settings, use [`schism replay`](../how-to/test-your-build.md#replay-the-failure).
+            A run's `faults.jsonl` leaves most targets to chance again. To hit the same Raft roles with the same settings, use [`schism replay`](../how-to/test-your-build.md#replay-the-failure).
 
             ## Triggers
 

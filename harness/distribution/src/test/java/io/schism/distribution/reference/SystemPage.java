@@ -7,9 +7,14 @@ import io.schism.core.spi.run.LockStepService;
 import io.schism.nemesis.plan.Parameter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Generates {@code systems.md}, which describes the built-in systems. */
 final class SystemPage {
+    /** Matches the words of a range that its values or the introduction already say. */
+    private static final Pattern IMPLIED =
+            Pattern.compile("^(one of|a duration from|a number from) | in whole milliseconds$");
+
     private SystemPage() {}
 
     /** Returns the systems that the reference describes, which excludes those of the tests. */
@@ -25,6 +30,7 @@ final class SystemPage {
                 # Systems
 
                 `--system NAME` selects the system under test; %s is the default. `--set KEY=VALUE` changes a setting, and may be repeated.
+                Durations are whole milliseconds.
                 Unsafe settings are real options of the software, not seeded bugs.
                 """.formatted(Plugins.installed().defaultSystem().name()));
         for (DatabaseProvider system : documented()) {
@@ -39,7 +45,7 @@ final class SystemPage {
                         .formatted(
                                 setting.name(),
                                 setting.defaultValue(),
-                                setting.range().replaceFirst("^(one of|a duration from|a number from) ", "")));
+                                IMPLIED.matcher(setting.range()).replaceAll("")));
                 page.append(setting.description()).append(" |\n");
             }
             if (!documented.notes().isEmpty()) {

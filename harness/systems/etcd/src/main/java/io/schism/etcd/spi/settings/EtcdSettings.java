@@ -69,12 +69,12 @@ public final class EtcdSettings {
     public static final Parameter<Boolean> AUTH = Parameter.onOff(
             "auth",
             false,
-            "Enable authentication. Clients act as a user without the root role. Three in four local targeted runs and sweeps turn it on, by their seed.");
+            "Enable authentication. Clients act as a user without the root role. Most local targeted runs and sweeps turn it on.");
     public static final Parameter<Tokens> TOKENS = Parameter.choice(
             "tokens",
             Tokens.JWT,
             "With `auth=on` in real time: JWTs that outlast the run, or etcd's default `simple` tokens with a TTL of 3 s, which expire under"
-                    + " open watches and keep-alive streams. Two in three local targeted runs and sweeps use `simple`, by their seed.");
+                    + " open watches and keep-alive streams. Most local targeted runs and sweeps use `simple`.");
     public static final Parameter<String> UPGRADE_TO = Parameter.text(
             "upgrade-to",
             NEWEST,
