@@ -24,7 +24,8 @@ public final class ClusterModel {
     /**
      * The fraction of Ratis leader failures after which the followers' logs differ. Estimated from 126 Ratis 3.3.0
      * elections: 32 started at the follower with the shorter log, and by symmetry as many must have started at the
-     * follower with the longer log.
+     * follower with the longer log. They differ because a leader sends to each follower from a thread of its own. If
+     * the one behind times out first, it cannot win, and withholds its vote until its round ends.
      */
     private static final double RATIS_DIFFERENT_LOGS = 0.5;
 

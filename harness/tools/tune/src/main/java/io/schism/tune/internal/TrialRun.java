@@ -51,6 +51,7 @@ import java.util.stream.Stream;
 
 /** An {@linkplain TestRun#interactive interactive} run under given conditions, driven by a script. Not thread-safe. */
 final class TrialRun {
+    /** The writes that a node gets per timeout even if none returns, so that blocked calls hide no recovery. */
     private static final int MAX_PENDING_WRITES_PER_NODE = 9;
 
     private static final Duration BUILT_IN_CALL_TIMEOUT = Duration.ofMillis(250);

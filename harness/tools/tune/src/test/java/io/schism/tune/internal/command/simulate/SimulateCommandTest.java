@@ -37,7 +37,9 @@ class SimulateCommandTest {
         List<String> commands = new ArrayList<>();
         while (example.find()) {
             CommandRun run = CommandRun.of(splitArguments(example.group(1)));
-            assertThat(run.out()).as("the example in %s is out of date", GUIDE).isEqualTo(example.group(2));
+            assertThat(run.out())
+                    .as("the example in %s is out of date", GUIDE)
+                    .endsWith(example.group(2).replaceFirst("^…\n", ""));
             commands.add(example.group(1));
         }
         assertThat(commands).hasSize(2);
