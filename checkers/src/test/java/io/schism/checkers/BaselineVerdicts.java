@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Compares verdicts on generated histories with those of commit a4e39289, the last one whose checkers saw each history
  * as a whole. {@code baseline-verdicts.properties} has a checksum of each family's histories and one letter for each
- * verdict. After changing a generator, renew the file with {@code checkers/bench/record-verdicts.sh}.
+ * verdict. After changing a generator, renew the file with {@code scripts/record-verdicts}.
  */
 public final class BaselineVerdicts {
     /** The directory to which the histories are written for that script, instead of being checked. */
@@ -57,7 +57,7 @@ public final class BaselineVerdicts {
         }
         String recorded = load().getProperty(model + "." + checksum.getValue(), "");
         assertThat(recorded)
-                .as("the verdicts of %s; if its generator has changed, run checkers/bench/record-verdicts.sh", model)
+                .as("the verdicts of %s; if its generator has changed, run scripts/record-verdicts", model)
                 .hasSize(count);
         Set<Verdict> seen = EnumSet.noneOf(Verdict.class);
         for (int seed = 0; seed < count; seed++) {

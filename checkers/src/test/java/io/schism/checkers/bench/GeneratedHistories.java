@@ -4,12 +4,6 @@ import io.schism.checkers.bench.Clients.Load;
 import io.schism.checkers.bench.Registers.Writes;
 import io.schism.checkers.bench.Transactions.Mode;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.history.OperationWriter;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -17,12 +11,9 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import shaded.schism.com.fasterxml.jackson.core.JsonEncoding;
-import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
-import shaded.schism.com.fasterxml.jackson.core.JsonGenerator;
 
 /**
- * Generates the histories of the benchmarks. A name such as {@code cas-1m-k1000-p20-stale} determines a history
+ * Generates long histories for tests. A name such as {@code cas-1m-k1000-p20-stale} determines a history
  * completely. It has these parts, of which only the first two are required:
  *
  * <ol>
@@ -44,37 +35,6 @@ public final class GeneratedHistories {
             + "(?:-info(?<info>[\\d.]+))?(?:-fail(?<fail>[\\d.]+))?(?:-(?<anomaly>[a-z]\\w*))?");
 
     private GeneratedHistories() {}
-
-    /** Writes {@code DIRECTORY/NAME.jsonl} for the arguments {@code DIRECTORY NAME...} and prints the paths. */
-    public static void main(String[] arguments) throws IOException {
-        for (int i = 1; i < arguments.length; i++) {
-            System.out.println(file(Path.of(arguments[0]), arguments[i]));
-        }
-    }
-
-    /** Returns the JSON Lines file of the named history in a directory. Generates it unless it exists. */
-    public static Path file(Path directory, String name) throws IOException {
-        Path file = directory.resolve(name + ".jsonl");
-        if (Files.exists(file)) {
-            return file;
-        }
-        Path partial = Files.createDirectories(directory).resolve(name + ".partial");
-        try (JsonGenerator json = new JsonFactory().createGenerator(partial.toFile(), JsonEncoding.UTF8)) {
-            json.setRootValueSeparator(null);
-            generate(name, operation -> {
-                try {
-                    OperationWriter.write(json, operation);
-                    json.writeRaw('\n');
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            });
-        } catch (RuntimeException e) {
-            Files.delete(partial);
-            throw e;
-        }
-        return Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
-    }
 
     /**
      * Passes each operation of the named history to a consumer.

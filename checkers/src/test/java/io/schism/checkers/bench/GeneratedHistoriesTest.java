@@ -9,25 +9,18 @@ import io.schism.checkers.Checker;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.Models;
 import io.schism.checkers.history.History;
-import io.schism.checkers.history.HistoryReader;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.linear.Linearizable;
 import io.schism.checkers.txn.ListAppend;
 import io.schism.checkers.txn.RwRegister;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class GeneratedHistoriesTest {
-    @TempDir
-    Path directory;
-
     private static History history(String name) {
         List<Operation> operations = new ArrayList<>();
         GeneratedHistories.generate(name, operations::add);
@@ -75,10 +68,9 @@ class GeneratedHistoriesTest {
     }
 
     @Test
-    void writesRequestedLoad() throws IOException {
-        History history = HistoryReader.read(GeneratedHistories.file(directory, "uniq-1k-k3-p4"));
+    void generatesRequestedLoad() {
+        History history = history("uniq-1k-k3-p4");
 
-        assertThat(history.operations()).isEqualTo(history("uniq-1k-k3-p4").operations());
         assertThat(history.invocations()).isEqualTo(1000);
         assertThat(history.operations().stream().map(Operation::key).distinct()).hasSize(3);
         assertThat(history.operations().stream().map(Operation::process).distinct())
@@ -87,8 +79,7 @@ class GeneratedHistoriesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"cas", "cas-1k-g2", "append-1k-k3", "append-1k-g9"})
-    void leavesNoFileWhenNameIsMalformed(String name) {
-        assertThatIllegalArgumentException().isThrownBy(() -> GeneratedHistories.file(directory, name));
-        assertThat(directory).isEmptyDirectory();
+    void rejectsMalformedName(String name) {
+        assertThatIllegalArgumentException().isThrownBy(() -> history(name));
     }
 }

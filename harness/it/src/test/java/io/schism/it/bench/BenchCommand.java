@@ -1,99 +1,175 @@
 package io.schism.it.bench;
 
+import io.schism.base.spi.file.TemporaryDirectory;
+import io.schism.base.spi.process.SearchPath;
+import io.schism.base.spi.process.Subprocess;
 import io.schism.checkers.UsageException;
 import io.schism.cli.Main;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.Subcommand;
+import io.schism.it.bench.Contender.Role;
+import io.schism.it.bench.Row.Trait;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** The entry point of {@code scripts/bench}: measures throughput. Runs {@code systems} if no subcommand is given. */
+/** The entry point of {@code scripts/bench}. */
 @Command(
         name = "scripts/bench",
-        description = "Measure the throughput of systems (the default) or of the engine alone.",
-        subcommands = {SystemBenchmarkCommand.class, BenchCommand.EngineCommand.class})
+        sortOptions = false,
+        description = {
+            "Time whole commands at their usual size and at ten times that, and print ratios, worst first.",
+            "Run it on an idle machine. It needs GNU time; a row that needs etcd, Docker or Go is skipped without it."
+        },
+        footer = {
+            "",
+            "A ratio is the worst of its row, or the range against another program. It is bold if it misses its",
+            "target, and the other build's figures are in parentheses. Exits with 1 after a wrong verdict or an error."
+        })
 public final class BenchCommand extends Subcommand {
-    public static void main(String[] arguments) {
-        System.exit(commandLine().execute(arguments));
+    /** The limit of a command that prepares a program, which may have to be built. */
+    private static final Duration BUILD_LIMIT = Duration.ofMinutes(10);
+
+    private final Path home;
+
+    @Parameters(paramLabel = "TEXT", description = "Run only the rows whose name contains one of these texts.")
+    private List<String> filters = List.of();
+
+    @Option(names = "--against", paramLabel = "LAUNCHER", description = "Also time this build, in turn.")
+    private @Nullable Path against;
+
+    @Option(names = "--seed", paramLabel = "N", description = "Seed of the inputs (default: 1).")
+    private long seed = 1;
+
+    @Option(names = "--repeat", paramLabel = "N", description = "Report the median of N runs (default: 1).")
+    private int repeat = 1;
+
+    @Option(
+            names = "--limit",
+            paramLabel = "TIME",
+            description = "Stop a command after this time (default: 5s for check, 30s to 90s for the others).")
+    private @Nullable Duration limit;
+
+    @Option(names = "--keep", description = "Keep the inputs, for example to profile a command.")
+    private boolean keep;
+
+    private BenchCommand(Path home) {
+        this.home = home;
     }
 
-    static CommandLine commandLine() {
-        return Main.withConventions(new CommandLine(new BenchCommand()));
+    public static void main(String[] arguments) {
+        System.exit(commandLine(Path.of(System.getProperty("schism.clone", "")).toAbsolutePath())
+                .execute(arguments));
+    }
+
+    static CommandLine commandLine(Path home) {
+        return Main.withConventions(new CommandLine(new BenchCommand(home)));
     }
 
     @Override
-    public Integer call() {
-        return Objects.requireNonNull(spec.subcommands().get("systems")).execute();
+    public Integer call() throws IOException, InterruptedException {
+        if (repeat < 1) {
+            throw new UsageException("--repeat (" + repeat + ") must be positive");
+        }
+        if (against != null && !(Files.isRegularFile(against) && Files.isExecutable(against))) {
+            throw new UsageException("--against (" + against + ") is not a program; name the schism of another build");
+        }
+        TemporaryDirectory work = TemporaryDirectory.create(Path.of(System.getProperty("java.io.tmpdir")), "bench");
+        try {
+            return run(selectRows(work.content()), work.content());
+        } finally {
+            if (keep) {
+                err().println("the inputs are in " + work.content());
+            } else {
+                work.delete();
+            }
+        }
     }
 
-    /** Measures the throughput and latency of the engine with a client that does nothing. */
-    @Command(
-            name = "engine",
-            sortOptions = false,
-            description = "Measure the throughput and latency of the engine with a no-op client, including writing the "
-                    + "history to disk.",
-            footer = {
-                "",
-                "For comparison: Jepsen's tests require 10,000 operations per second at concurrency 1,024; its authors report 18,000."
-            })
-    static final class EngineCommand extends Subcommand {
-        @Option(
-                names = "--concurrency",
-                split = ",",
-                paramLabel = "N",
-                description = "Client counts to measure (default: 1,10,100,1024).")
-        private List<Integer> concurrency = List.of(1, 10, 100, 1024);
-
-        @Option(names = "--time", paramLabel = "TIME", description = "Duration of each measurement (default: 3s).")
-        private Duration time = Duration.ofSeconds(3);
-
-        @Option(names = "--warm-up", paramLabel = "TIME", description = "Warm-up time (default: 3s).")
-        private Duration warmUp = Duration.ofSeconds(3);
-
-        @Option(
-                names = "--directory",
-                paramLabel = "DIR",
-                description = "Directory for the histories (default: the temporary directory).")
-        private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
-
-        @Override
-        public Integer call() throws IOException {
-            if (!Files.isWritable(directory)) {
-                throw new UsageException("--directory (" + directory + ") is not a writable directory");
+    private List<Row> selectRows(Path work) {
+        List<Row> all = Stream.concat(
+                        new CheckRows(work, seed).all().stream(), new CommandRows(home, work, seed).all().stream())
+                .toList();
+        for (String filter : filters) {
+            if (all.stream().noneMatch(row -> row.name().contains(filter))) {
+                throw new UsageException("no row's name contains '" + filter + "'; the rows are: "
+                        + String.join("; ", all.stream().map(Row::name).toList()));
             }
-            if (concurrency.stream().anyMatch(number -> number <= 0)) {
-                throw new UsageException("--concurrency (" + concurrency + ") must be positive numbers");
+        }
+        return all.stream()
+                .filter(row -> filters.isEmpty() || filters.stream().anyMatch(row.name()::contains))
+                .toList();
+    }
+
+    private int run(List<Row> rows, Path work) throws IOException, InterruptedException {
+        if (!Files.isExecutable(Path.of(Stopwatch.TIME))) {
+            throw new UsageException(Stopwatch.TIME + " is missing; install GNU time");
+        }
+        List<String> skipped = new ArrayList<>();
+        List<Contender> contenders = new ArrayList<>(List.of(schism(Role.THIS, home.resolve("schism"), work)));
+        if (against != null) {
+            contenders.add(schism(Role.OTHER, against.toAbsolutePath(), work));
+        }
+        if (rows.stream().anyMatch(row -> row.has(Trait.PEER))) {
+            if (SearchPath.find("go").isPresent()) {
+                contenders.add(porcupine(work));
+            } else {
+                skipped.add("Porcupine, which needs Go");
             }
-            if (time.isZero() || warmUp.isZero()) {
-                throw new UsageException("--time (" + time + ") and --warm-up (" + warmUp + ") must be positive");
+        }
+        List<RowResult> results = new ArrayList<>();
+        out().println(Tables.COMMANDS_HEADER);
+        for (Row row : rows) {
+            Optional<String> missing = row.missing().get();
+            if (missing.isPresent()) {
+                skipped.add(row.name() + ", which needs " + missing.get());
+                continue;
             }
-            PrintWriter out = out();
-            EngineBenchmark.run(10, warmUp, directory);
-            out.println("concurrency   operations   operations/s   median latency    p99 latency   history file");
-            for (int number : concurrency) {
-                System.gc();
-                EngineBenchmark.Row row = EngineBenchmark.run(number, time, directory);
-                out.println(String.format(
-                        Locale.ROOT,
-                        "%,11d %,12d %,14.0f %13.1f µs %11.1f µs %,11.0f MB",
-                        row.concurrency(),
-                        row.operations(),
-                        row.perSecond(),
-                        row.medianMicros(),
-                        row.p99Micros(),
-                        row.bytes() / 1e6));
-                out.flush();
-            }
-            return ExitCode.VALID.number();
+            Stopwatch stopwatch = new Stopwatch(work, Objects.requireNonNullElse(limit, row.limit()), err());
+            RowResult result = RowResult.measure(row, contenders, stopwatch, repeat);
+            results.add(result);
+            Tables.commands(result).forEach(out()::println);
+            out().flush();
+            err().flush();
+        }
+        out().println();
+        Tables.ratios(results).forEach(out()::println);
+        skipped.forEach(row -> out().printf("%nSkipped: %s.%n", row));
+        out().flush();
+        return (results.stream().anyMatch(RowResult::failed) ? ExitCode.INVALID : ExitCode.VALID).number();
+    }
+
+    /** Starts a launcher twice for each kind of command, because its second start creates a class-data archive. */
+    private static Contender schism(Role role, Path launcher, Path work) throws IOException {
+        Contender build = new Contender(role, launcher, Files.createDirectory(work.resolve(role.name())));
+        for (String command : List.of("check", "check", "test", "test")) {
+            prepare(build.command(command, "--help"));
+        }
+        return build;
+    }
+
+    private Contender porcupine(Path work) throws IOException {
+        Path program = work.resolve("porcupine");
+        prepare(new ProcessBuilder("go", "build", "-buildvcs=false", "-o", program.toString())
+                .directory(home.resolve("harness/it/src/test/go/porcupine").toFile()));
+        return new Contender(Role.PEER, program, work);
+    }
+
+    private static void prepare(ProcessBuilder command) throws IOException {
+        Subprocess.Result result = Subprocess.run(BUILD_LIMIT, command.redirectErrorStream(true));
+        if (result.exitCode() != 0) {
+            throw new IOException(String.join(" ", command.command()) + " failed: " + result.output());
         }
     }
 }

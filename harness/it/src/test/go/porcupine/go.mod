@@ -1,0 +1,5 @@
+module schism.example/porcupine
+
+go 1.27
+
+require github.com/anishathalye/porcupine v1.3.1
