@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -275,6 +276,16 @@ final class Calls {
             slot++;
         }
         return new Calls(actions, action, invoked, returned);
+    }
+
+    /** Returns a compacted copy that contains only the given calls, in time proportional to their number. */
+    Calls select(int[] ascending) {
+        return new Calls(
+                        Arrays.stream(ascending).mapToObj(this::actionOf).toList(),
+                        IntStream.range(0, ascending.length).toArray(),
+                        Arrays.stream(ascending).map(this::invoked).toArray(),
+                        Arrays.stream(ascending).map(this::returned).toArray())
+                .compacted();
     }
 
     /** Returns a copy whose action table has no unused or duplicate entries. */

@@ -297,10 +297,13 @@ final class HistoryCheck {
     private static @Nullable SearchResult trySpecializedChecks(Calls calls, Object initial, BudgetMeter meter) {
         SearchResult result = UniqueRegister.check(calls, initial);
         if (result == null) {
-            result = FifoMonitor.check(calls, initial);
+            result = QueueMonitor.check(calls, initial);
         }
         if (result == null) {
-            result = BagMonitor.check(calls, initial);
+            result = VersionMonitor.check(calls, initial, meter);
+        }
+        if (result == null) {
+            result = CounterMonitor.check(calls, initial, meter);
         }
         return result != null ? result : SetMonitor.check(calls, initial, meter);
     }

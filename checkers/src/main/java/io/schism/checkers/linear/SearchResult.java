@@ -36,6 +36,11 @@ record SearchResult(
         return new SearchResult(Verdict.INVALID, -1, indexes, List.of(), 0);
     }
 
+    /** Returns this result with the history index of a completion before which the calls are linearizable. */
+    SearchResult failingAt(int index) {
+        return new SearchResult(verdict, index, core, states, configurations);
+    }
+
     /** Returns this result for the same calls at other history indexes. */
     SearchResult relocate(Calls from, Calls to) {
         return new SearchResult(

@@ -3,15 +3,16 @@ package io.schism.checkers.linear;
 import io.schism.checkers.internal.model.SetAction;
 import io.schism.checkers.model.Action;
 import io.schism.checkers.spi.check.BudgetMeter;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import shaded.schism.com.carrotsearch.hppc.IntArrayList;
 
 /**
  * Checks sets. If no call reads the whole set, the elements are independent and each is checked separately (Abdulla et
@@ -27,12 +28,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If an element is added more than once, the add that was invoked first gets the element's level, because it is the
  * least constrained. Every other add is raised to the highest level that completed before its invocation, which is the
- * lowest level it can have. Unobserved indeterminate adds are dropped ({@link UnobservedCalls}). An indeterminate add
- * of an observed element counts only if it was invoked first, and is treated as never returning.
+ * lowest level it can have. An indeterminate add counts only if it was invoked first, and is treated as never
+ * returning.
  */
 final class SetMonitor {
     private final Calls calls;
     private final int[] level;
+    private final Map<Object, Integer> elementLevels = new HashMap<>();
+
+    /** One read for each set of the chain. */
+    private final IntArrayList chain = new IntArrayList();
 
     private SetMonitor(Calls calls) {
         this.calls = calls;
@@ -53,60 +58,64 @@ final class SetMonitor {
         if (!(initial instanceof Set<?> start) || (reads && others)) {
             return null;
         }
-        return reads
-                ? new SetMonitor(UnobservedCalls.drop(all)).checkGrowOnly(start)
-                : checkEachElement(all, start, meter);
+        return reads ? new SetMonitor(all).checkGrowOnly(start) : checkEachElement(all, start, meter);
     }
 
     private static SearchResult checkEachElement(Calls all, Set<?> initial, BudgetMeter meter) {
-        Map<Object, BitSet> byElement = new LinkedHashMap<>();
+        Map<Object, IntArrayList> byElement = new LinkedHashMap<>();
         for (int call = 0; call < all.size(); call++) {
-            Object element = all.actionOf(call).group();
-            byElement.computeIfAbsent(element, any -> new BitSet()).set(call);
+            byElement
+                    .computeIfAbsent(all.actionOf(call).group(), any -> new IntArrayList())
+                    .add(call);
         }
         long explored = 0;
-        for (Map.Entry<Object, BitSet> entry : byElement.entrySet()) {
+        int failing = Calls.NEVER;
+        int[] core = {};
+        for (Map.Entry<Object, IntArrayList> entry : byElement.entrySet()) {
             meter.checkTime();
             Set<?> start = initial.contains(entry.getKey()) ? Set.of(entry.getKey()) : Set.of();
-            SearchResult result = Search.run(all.restricted(entry.getValue()).compacted(), start, meter);
+            int[] own = entry.getValue().toArray();
+            SearchResult result =
+                    Search.start(all.select(own), start, false, meter.share(1)).runUntil(failing, Long.MAX_VALUE);
             explored += result.configurations();
             if (result.isInvalid()) {
-                // Report the failing call without claiming that it is the first failure of the history: the calls on
-                // another element may have failed earlier.
-                return SearchResult.invalidBecauseOf(all, all.returnedAt(result.failing()));
+                failing = result.failing();
+                core = own;
             }
         }
-        return SearchResult.valid(explored);
+        if (failing == Calls.NEVER) {
+            return SearchResult.valid(explored);
+        }
+        int invoked = all.invokedBefore(failing);
+        return SearchResult.invalidBecauseOf(
+                        all, IntStream.of(core).filter(call -> call < invoked).toArray())
+                .failingAt(failing);
     }
 
     private SearchResult checkGrowOnly(Set<?> initial) {
-        Integer[] reads = IntStream.range(0, calls.size())
+        int[] reads = IntStream.range(0, calls.size())
                 .filter(call -> calls.actionOf(call) instanceof SetAction.ReadAll)
                 .boxed()
-                .toArray(Integer[]::new);
-        Arrays.sort(reads, Comparator.comparingInt(call -> elements(call).size()));
-        Map<Object, Integer> elementLevels = new HashMap<>();
+                .sorted(Comparator.comparingInt(call -> elements(call).size()))
+                .mapToInt(Integer::intValue)
+                .toArray();
         initial.forEach(element -> elementLevels.put(element, 0));
-        Set<?> before = initial;
-        int height = 0;
         int previous = -1;
-        for (int call : reads) {
-            Set<Object> now = elements(call);
-            if (!now.containsAll(before)) {
+        for (int read : reads) {
+            int known = elementLevels.size();
+            if (elements(read).size() > known || previous < 0) {
+                chain.add(read);
+            }
+            level[read] = 2 * chain.size();
+            Integer added = level[read] - 1;
+            elements(read).forEach(element -> elementLevels.putIfAbsent(element, added));
+            if (elementLevels.size() > elements(read).size()) {
                 return SearchResult.invalidBecauseOf(
-                        calls, previous < 0 ? new int[] {call} : new int[] {previous, call});
+                        calls, previous < 0 ? new int[] {read} : new int[] {previous, read});
             }
-            if (now.size() > before.size() || height == 0) {
-                height += 2;
-                for (Object element : now) {
-                    elementLevels.putIfAbsent(element, height - 1);
-                }
-            }
-            level[call] = height;
-            before = now;
-            previous = call;
+            previous = read;
         }
-        int[] violation = assignLevels(elementLevels, height + 1, reads);
+        int[] violation = assignLevels();
         return violation == null ? SearchResult.valid(calls.size()) : SearchResult.invalidBecauseOf(calls, violation);
     }
 
@@ -118,28 +127,25 @@ final class SetMonitor {
      * Assigns each add its level, which is its position relative to the whole-set reads (see the class comment).
      * Returns the calls involved in a violation, or null if there is none.
      */
-    private int @Nullable [] assignLevels(Map<Object, Integer> elementLevels, int top, Integer[] reads) {
-        Map<Object, Integer> firstAdds = new HashMap<>();
+    private int @Nullable [] assignLevels() {
+        Set<Object> added = new HashSet<>();
         BitSet repeatedAdds = new BitSet();
         BitSet ignoredAdds = new BitSet();
         for (int call = 0; call < calls.size(); call++) {
             if (!(calls.actionOf(call) instanceof SetAction.Add add)) {
                 continue;
             }
-            level[call] = elementLevels.getOrDefault(add.element(), top);
-            boolean first = firstAdds.putIfAbsent(add.element(), call) == null;
-            if (!first || level[call] == 0) {
+            level[call] = elementLevels.getOrDefault(add.element(), 2 * chain.size() + 1);
+            if (!added.add(add.element()) || level[call] == 0) {
                 repeatedAdds.set(call);
                 if (!calls.ok(call)) {
                     ignoredAdds.set(call);
                 }
             }
         }
-        for (int read : reads) {
-            for (Object element : elements(read)) {
-                if (!firstAdds.containsKey(element) && elementLevels.getOrDefault(element, 0) != 0) {
-                    return new int[] {read};
-                }
+        for (Map.Entry<Object, Integer> element : elementLevels.entrySet()) {
+            if (element.getValue() != 0 && !added.contains(element.getKey())) {
+                return new int[] {chain.get(element.getValue() / 2)};
             }
         }
         return findDecreasingLevel(repeatedAdds, ignoredAdds);
@@ -158,7 +164,10 @@ final class SetMonitor {
                     level[call] = Math.max(level[call], highest);
                 }
                 if (level[call] < highest) {
-                    return new int[] {highestCall, call};
+                    // The level of an add is due to the first read that has its element.
+                    return level[call] % 2 == 0
+                            ? new int[] {highestCall, call}
+                            : new int[] {highestCall, call, chain.get(level[call] / 2)};
                 }
                 continue;
             }

@@ -353,10 +353,10 @@ class LinearizableTest {
     private static History intractableHistory() {
         List<Operation> lines = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
-            lines.add(new Operation(i, -1, i, Operation.Type.INVOKE, "add", null, 1L << i, null));
+            lines.add(new Operation(i, -1, i, Operation.Type.INVOKE, "add", null, i == 0 ? 1 : 2L << i, null));
         }
         lines.add(new Operation(30, -1, 99, Operation.Type.INVOKE, "read", null, null, null));
-        lines.add(new Operation(31, -1, 99, Operation.Type.OK, "read", null, -1L, null));
+        lines.add(new Operation(31, -1, 99, Operation.Type.OK, "read", null, (1L << 30) + 2, null));
         return History.of(lines);
     }
 

@@ -31,28 +31,51 @@ final class RandomHistories {
         }
     }
 
+    /** Chooses the function and the argument of a call. */
+    interface Requests {
+        Map.Entry<String, List<@Nullable Object>> next(ReferenceModel state, Random random, int process);
+    }
+
+    /**
+     * What goes wrong, as probabilities.
+     *
+     * @param corruption of a random response
+     * @param info of a timeout
+     * @param late that a call which timed out before it took effect does so later
+     */
+    record Faults(double corruption, double info, double late) {}
+
+    private final Requests requests;
     private final Random random;
     private final int threads;
     private final int calls;
-    private final double corruptionRate;
-    private final double infoRate;
+    private final Faults faults;
     private final List<Operation> operations = new ArrayList<>();
     private final Map<Integer, PendingCall> pending = new HashMap<>();
     private final Map<PendingCall, Integer> late = new LinkedHashMap<>();
     private ReferenceModel state;
 
-    private RandomHistories(ReferenceModel start, Random random, int threads, int calls) {
+    private RandomHistories(
+            ReferenceModel start, Requests requests, Faults faults, Random random, int threads, int calls) {
         this.state = start;
+        this.requests = requests;
+        this.faults = faults;
         this.random = random;
         this.threads = threads;
         this.calls = calls;
-        this.corruptionRate = random.nextInt(3) == 0 ? 0 : 0.15;
-        this.infoRate = random.nextInt(3) == 0 ? 0 : random.nextInt(3) == 0 ? 0.4 : 0.12;
     }
 
     /** Generates a history with at most the given number of calls. */
     static History generate(ReferenceModel start, Random random, int threads, int calls) {
-        return new RandomHistories(start, random, threads, calls).run();
+        double corruption = random.nextInt(3) == 0 ? 0 : 0.15;
+        double info = random.nextInt(3) == 0 ? 0 : random.nextInt(3) == 0 ? 0.4 : 0.12;
+        return generate(start, ReferenceModel::call, new Faults(corruption, info, 0.5), random, threads, calls);
+    }
+
+    /** Generates a history of the given requests and faults. */
+    static History generate(
+            ReferenceModel start, Requests requests, Faults faults, Random random, int threads, int calls) {
+        return new RandomHistories(start, requests, faults, random, threads, calls).run();
     }
 
     private History run() {
@@ -83,7 +106,7 @@ final class RandomHistories {
     }
 
     private void invoke(int process) {
-        Map.Entry<String, List<@Nullable Object>> request = state.call(random, process);
+        Map.Entry<String, List<@Nullable Object>> request = requests.next(state, random, process);
         PendingCall call = new PendingCall(request.getKey(), request.getValue().get(0));
         pending.put(process, call);
         add(process, Operation.Type.INVOKE, call.f, call.argument);
@@ -110,14 +133,14 @@ final class RandomHistories {
 
     private Operation.Type complete(int process, PendingCall call) {
         pending.remove(process);
-        if (random.nextDouble() < infoRate) {
-            if (!call.tookEffect && random.nextBoolean()) {
+        if (random.nextDouble() < faults.info) {
+            if (!call.tookEffect && random.nextFloat() >= 1 - faults.late) {
                 late.put(call, process);
             }
             add(process, Operation.Type.INFO, call.f, call.argument);
             return Operation.Type.INFO;
         }
-        boolean corrupt = random.nextDouble() < corruptionRate;
+        boolean corrupt = random.nextDouble() < faults.corruption;
         if (!call.tookEffect) {
             effect(process, call);
         }

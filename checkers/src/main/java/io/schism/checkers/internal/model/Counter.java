@@ -5,7 +5,6 @@ import io.schism.checkers.model.Call;
 import io.schism.checkers.model.Model;
 import io.schism.checkers.model.NotInModelException;
 import io.schism.checkers.model.NullRead;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,47 +46,16 @@ final class Counter implements Model {
             case "read" ->
                 call.isUninformative(call.result())
                         ? null
-                        : new Read(call.result() == null ? (Object) 0L : call.result());
-            case "add" -> new Add(call.argument() == null ? 1 : integer(call, call.argument()), null);
+                        : new CounterAction.Read(call.result() == null ? (Object) 0L : call.result());
+            case "add" -> new CounterAction.Add(call.argument() == null ? 1 : integer(call, call.argument()), null);
             case "add-and-get" ->
-                new Add(integer(call, call.argument()), call.completed() ? integer(call, call.result()) : null);
+                new CounterAction.Add(
+                        integer(call, call.argument()), call.completed() ? integer(call, call.result()) : null);
             default -> throw call.unsupported(this, "read, add and add-and-get");
         };
     }
 
     private long integer(Call call, @Nullable Object value) {
         return call.integer(this, value, "an integer");
-    }
-
-    /** Adds an amount. {@code total} is the returned total, or null if the call returned none. */
-    record Add(long amount, @Nullable Long total) implements Action {
-        @Override
-        public @Nullable Object resultingState() {
-            return total;
-        }
-
-        @Override
-        public List<Object> after(Object state) {
-            long next = (Long) state + amount;
-            return total == null || total == next ? List.of(next) : List.of();
-        }
-    }
-
-    /** A read that returned the given total. */
-    record Read(Object total) implements Action {
-        @Override
-        public @Nullable Object resultingState() {
-            return total instanceof Long ? total : null;
-        }
-
-        @Override
-        public List<Object> after(Object state) {
-            return state.equals(total) ? List.of(state) : List.of();
-        }
-
-        @Override
-        public Action.Effect effect() {
-            return Action.Effect.READS;
-        }
     }
 }

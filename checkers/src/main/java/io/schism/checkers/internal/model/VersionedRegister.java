@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The initial value is {@code [version, value]}. By default the register is unset, at version 0.
  */
-final class VersionedRegister implements Model {
+public final class VersionedRegister implements Model {
     /** A placeholder for every value that is written but never read, so that the search treats such writes alike. */
     private static final Object UNOBSERVED = new Object();
 
@@ -131,14 +131,15 @@ final class VersionedRegister implements Model {
         return Arrays.asList(register.version, register.value == UNOBSERVED ? "an unobserved value" : register.value);
     }
 
-    record State(long version, @Nullable Object value) {
+    /** A version and the value that it holds. */
+    public record State(long version, @Nullable Object value) {
         boolean holds(@Nullable Object other) {
             return Objects.equals(value, other);
         }
     }
 
     /** A read of a version and a value. A null version matches any version, and {@code anyValue} matches any value. */
-    record Read(@Nullable Long version, @Nullable Object value, boolean anyValue) implements Action {
+    public record Read(@Nullable Long version, @Nullable Object value, boolean anyValue) implements Action {
         @Override
         public boolean has(Object state, Object token) {
             return Optional.ofNullable(((State) state).value).equals(token);
@@ -210,7 +211,7 @@ final class VersionedRegister implements Model {
     }
 
     /** Sets the value if the register is at the version {@code expected}, and otherwise does nothing. */
-    record WriteIfCurrent(long expected, @Nullable Object value) implements Action {
+    public record WriteIfCurrent(long expected, @Nullable Object value) implements Action {
         @Override
         public List<Object> after(Object state) {
             return List.of(((State) state).version == expected ? new State(expected + 1, value) : state);
@@ -228,7 +229,7 @@ final class VersionedRegister implements Model {
     }
 
     /** Sets the value. {@code version} is the resulting version, or null if it is unknown. */
-    record Write(@Nullable Long version, @Nullable Object value) implements Action {
+    public record Write(@Nullable Long version, @Nullable Object value) implements Action {
         @Override
         public boolean has(Object state, Object token) {
             return Optional.ofNullable(((State) state).value).equals(token);
@@ -272,7 +273,7 @@ final class VersionedRegister implements Model {
     }
 
     /** Replaces {@code from} with {@code to}. {@code version} is the resulting version, or null if it is unknown. */
-    record CompareAndSet(
+    public record CompareAndSet(
             @Nullable Long version,
             @Nullable Object from,
             @Nullable Object to) implements Action {
