@@ -3,15 +3,13 @@ package io.schism.checkers.linear;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
-import java.util.ArrayDeque;
+import io.schism.checkers.history.PendingInvocations;
+import io.schism.checkers.spi.check.BudgetMeter;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Objects;
-import java.util.Set;
+import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,13 +21,8 @@ record ArchivedKeys(HistoryArchive archive, long bytes) {
     /** The estimated heap for an invocation, its completion and their share of the check. */
     private static final long BYTES_PER_CALL = 320;
 
-    /** The number of operations that an excerpt shows before the invocation of its last call. */
-    private static final int EXCERPT_OPERATIONS = 40;
-
-    private static final int MAX_EXCERPT_OPERATIONS = 1_000;
-
-    /** How far back an excerpt looks for operations on its key, in indexes. */
-    private static final long EXCERPT_RANGE = 1_000_000;
+    /** In the units of {@link BudgetMeter#work}. A short history is read even if the time is up. */
+    private static final int WORK_PER_OPERATION = 4;
 
     /** Returns the number of calls that fit into memory. */
     long capacity() {
@@ -59,59 +52,42 @@ record ArchivedKeys(HistoryArchive archive, long bytes) {
     }
 
     /** Returns the operations on the keys that the archive still has. */
-    History read(List<KeyCheck> group) {
-        Set<@Nullable Object> keys = new HashSet<>();
-        long first = Long.MAX_VALUE;
-        long last = Long.MIN_VALUE;
-        for (KeyCheck key : group) {
-            keys.add(key.key);
-            first = Math.min(first, key.firstIndex);
-            last = Math.max(last, key.lastIndex);
-        }
+    History read(List<KeyCheck> group, BudgetMeter meter) {
         List<Operation> operations = new ArrayList<>();
-        if (!group.isEmpty()) {
-            archive.read(first, last + 1, calls(invocation -> keys.contains(invocation.key()), operations::add));
-        }
+        Map<KeyCheck, Consumer<Operation>> consumers = new HashMap<>();
+        group.forEach(key -> consumers.put(key, operations::add));
+        read(consumers, meter);
         return History.of(operations);
     }
 
-    /** Returns the last few operations on a key, up to and including the one with the given index. */
-    History before(KeyCheck key, long index) {
-        Deque<Operation> last = new ArrayDeque<>();
-        Consumer<Operation> keepLast = operation -> {
-            last.add(operation);
-            if (last.size() > MAX_EXCERPT_OPERATIONS) {
-                last.remove();
-            }
-        };
-        archive.read(
-                Math.max(key.firstIndex, index - EXCERPT_RANGE),
-                index + 1,
-                calls(invocation -> Objects.equals(invocation.key(), key.key), keepLast));
-        List<Operation> all = new ArrayList<>(last);
-        int start = all.size() - 1;
-        while (start > 0 && !isInvocationOf(all.get(start), last.getLast())) {
-            start--;
+    /** Passes the invocations that the archive still has, and their completions, to the consumer of their key. */
+    void read(Map<KeyCheck, Consumer<Operation>> consumers, BudgetMeter meter) {
+        Map<@Nullable Object, Consumer<Operation>> byKey = new HashMap<>();
+        long first = Long.MAX_VALUE;
+        long last = Long.MIN_VALUE;
+        for (KeyCheck key : consumers.keySet()) {
+            byKey.put(key.key, consumers.get(key));
+            first = Math.min(first, key.firstIndex);
+            last = Math.max(last, key.lastIndex);
         }
-        List<Operation> excerpt = new ArrayList<>();
-        all.subList(Math.max(0, start - EXCERPT_OPERATIONS), all.size()).forEach(calls(any -> true, excerpt::add));
-        return History.of(excerpt);
-    }
-
-    private static boolean isInvocationOf(Operation operation, Operation completion) {
-        return operation.type() == Operation.Type.INVOKE && operation.process() == completion.process();
-    }
-
-    /** Returns a filter that passes the selected invocations and their completions. */
-    private static Consumer<Operation> calls(Predicate<Operation> selected, Consumer<Operation> next) {
-        Set<Integer> pending = new HashSet<>();
-        return operation -> {
-            boolean passes = operation.type() == Operation.Type.INVOKE
-                    ? operation.ofClient() && selected.test(operation) && pending.add(operation.process())
-                    : pending.remove(operation.process());
-            if (passes) {
-                next.accept(operation);
+        if (byKey.isEmpty()) {
+            return;
+        }
+        PendingInvocations pending = new PendingInvocations();
+        archive.read(first, last + 1, operation -> {
+            meter.work(WORK_PER_OPERATION);
+            if (!operation.ofClient()) {
+                return;
             }
-        };
+            boolean invokes = operation.type() == Operation.Type.INVOKE;
+            Operation invocation = invokes ? operation : pending.complete(operation);
+            Consumer<Operation> consumer = invocation == null ? null : byKey.get(invocation.key());
+            if (consumer != null) {
+                if (invokes) {
+                    pending.add(operation);
+                }
+                consumer.accept(operation);
+            }
+        });
     }
 }

@@ -8,12 +8,9 @@ import io.schism.checkers.model.Call;
 import io.schism.checkers.model.Model;
 import io.schism.checkers.model.NotInModelException;
 import io.schism.checkers.model.NullRead;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.Collections;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -219,45 +216,6 @@ final class Calls {
         return restricted(kept, pending).with(replacements);
     }
 
-    /**
-     * Returns the history index of the last {@code ok} completion among the given calls and their dependencies: the
-     * calls that wrote a value they observed (see {@link Action#needs}), transitively. A violation among the given
-     * calls is complete by that index. Returns {@link #NEVER} if {@code indexes} is null or it is unknown what one of
-     * the calls observed.
-     *
-     * @param indexes the history indexes of the calls' invocations
-     */
-    int lastDependencyCompletion(@Nullable List<Integer> indexes) {
-        if (indexes == null) {
-            return NEVER;
-        }
-        Deque<Integer> work =
-                new ArrayDeque<>(indexes.stream().map(this::invokedAt).toList());
-        Set<Object> needed = new HashSet<>();
-        BitSet seen = new BitSet();
-        int last = -1;
-        while (!work.isEmpty()) {
-            int call = work.remove();
-            if (seen.get(call)) {
-                continue;
-            }
-            seen.set(call);
-            last = ok(call) ? Math.max(last, returned[call]) : last;
-            List<Object> needs = actionOf(call).needs();
-            if (needs == null) {
-                return NEVER;
-            }
-            if (needed.addAll(needs)) {
-                for (int other = 0; other < size(); other++) {
-                    if (!Collections.disjoint(actionOf(other).offers(), needs)) {
-                        work.add(other);
-                    }
-                }
-            }
-        }
-        return last;
-    }
-
     /** Returns a copy that contains only the given calls. */
     Calls restricted(BitSet kept) {
         return restricted(kept, new BitSet());
@@ -310,12 +268,26 @@ final class Calls {
 
     /** Returns a copy in which some actions are replaced. {@code replacements} maps a call to its new action. */
     Calls with(Map<Integer, Action> replacements) {
+        // Hashing is costly for a read of a large set, so only the kinds of actions that change are compared.
+        Set<Class<?>> changed = new HashSet<>();
+        replacements.forEach((call, replacement) -> {
+            if (!replacement.equals(actionOf(call))) {
+                changed.add(replacement.getClass());
+            }
+        });
+        int[] renumbered = new int[actions.size()];
+        Arrays.fill(renumbered, -1);
         Map<Action, Integer> actionIds = new HashMap<>();
         List<Action> distinct = new ArrayList<>();
         int[] numbers = new int[size()];
         for (int call = 0; call < size(); call++) {
-            Action callAction = replacements.getOrDefault(call, actionOf(call));
-            numbers[call] = actionIds.computeIfAbsent(callAction, any -> distinct.size());
+            Action callAction = changed.isEmpty() ? actionOf(call) : replacements.getOrDefault(call, actionOf(call));
+            if (changed.contains(callAction.getClass())) {
+                numbers[call] = actionIds.computeIfAbsent(callAction, any -> distinct.size());
+            } else {
+                renumbered[action[call]] = renumbered[action[call]] < 0 ? distinct.size() : renumbered[action[call]];
+                numbers[call] = renumbered[action[call]];
+            }
             if (numbers[call] == distinct.size()) {
                 distinct.add(callAction);
             }

@@ -5,6 +5,8 @@ import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.linear.FirstFailure.Certainty;
+import io.schism.checkers.linear.FirstFailure.Failure;
 import io.schism.checkers.model.Action;
 import io.schism.checkers.model.Model;
 import io.schism.checkers.spi.Records;
@@ -31,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class EvidenceBuilder {
     private static final int MAX_PATHS = 8;
     private static final int MAX_LISTED = 4;
+    private static final int EXCERPT_CALLS = 20;
     private static final int MAX_LINES = 60;
     private static final int MAX_PATH_STEPS = 100;
     private static final int SEARCH_STEP_LIMIT = 5_000;
@@ -51,18 +54,19 @@ final class EvidenceBuilder {
      * Builds the evidence.
      *
      * @param counterexample the calls to show
-     * @param failing the history index of the illegal completion
+     * @param failure the illegal completion
      * @param reason the reason why that completion is illegal
      * @param before the number of calls on the key up to that completion
      */
     Evidence of(
             HistoryShrinker.Counterexample counterexample,
-            int failing,
+            Failure failure,
             ViolationReason reason,
-            int before,
+            long before,
             boolean confirmed,
             BudgetMeter meter) {
         Calls calls = counterexample.calls();
+        int failing = failure.index();
         int target = calls.returnedAt(failing);
         List<@Nullable Object> states = new ArrayList<>();
         counterexample.states().forEach(state -> states.add(model.toJson(state)));
@@ -79,8 +83,10 @@ final class EvidenceBuilder {
                 before,
                 confirmed);
         String message = anomaly + ": " + formatter().failingCall(calls.invoked(target)) + ", but "
-                + reasonClause(target, reason, counterexample, states);
-        List<Operation> operations = operations(calls, reason.context());
+                + reasonClause(target, failure, reason, counterexample, states);
+        List<Operation> operations = operations(IntStream.concat(
+                IntStream.range(0, calls.size()).map(calls::invoked),
+                reason.context().stream().mapToInt(Integer::intValue)));
         String heading =
                 "These operations have no order that respects real time and is legal for model " + model.name();
         String explanation = explanation(operations, message, heading);
@@ -94,44 +100,45 @@ final class EvidenceBuilder {
     }
 
     /**
-     * Builds evidence from the last operations on a key, which end with the illegal completion. They are not minimal,
-     * and need not be invalid on their own. It has no {@link Linearizable.Proof}.
+     * Builds evidence from the calls that the reason and the check name, and without a simple reason also from the last
+     * calls before the illegal one. They need not be invalid on their own, so it has no {@link Linearizable.Proof}.
      */
-    Evidence ofExcerpt() {
-        int failing = history.size() - 1;
-        String message = ViolationReason.NOT_LINEARIZABLE + ": " + formatter().failingCall(history.pairOf(failing))
-                + ", but no order of the operations up to that point allows this";
-        String heading = "The key's whole history could not be searched for a minimal counterexample."
-                + " These are its last operations";
-        List<Operation> operations = history.operations();
+    Evidence ofExcerpt(IllegalCall illegal, Failure failure, ViolationReason reason) {
+        Calls calls = illegal.calls();
+        int target = illegal.target();
+        IntStream last =
+                IntStream.rangeClosed(Math.max(0, target - (reason.message() == null ? EXCERPT_CALLS : 0)), target);
+        IntStream named = Stream.of(failure.core(), reason.deciding(), reason.context())
+                .flatMap(invocations -> invocations.stream().limit(EXCERPT_CALLS))
+                .mapToInt(Integer::intValue);
+        List<Operation> operations = operations(IntStream.concat(last.map(calls::invoked), named));
+        String message = reason.anomaly() + ": " + formatter().failingCall(calls.invoked(target)) + ", but "
+                + clauseWithoutStates(illegal.action(), failure, reason);
+        String heading =
+                "No short counterexample was found that is invalid on its own. These operations lead to the violation";
         return new Evidence(
                 Anomaly.NONLINEARIZABLE,
                 message,
                 explanation(operations, message, heading),
                 operations,
-                call(failing),
+                Records.toJson(call(failure.index()), new Evidence.Label(reason.anomaly())),
                 null);
     }
 
-    private ViolationReason.CallFormatter formatter() {
-        return new ViolationReason.CallFormatter(history, model, key);
+    private CallFormatter formatter() {
+        return new CallFormatter(history, model, key);
     }
 
     /** Returns why the failing call {@code target} is illegal, as a clause that follows "but" in the message. */
     private String reasonClause(
             int target,
+            Failure failure,
             ViolationReason reason,
             HistoryShrinker.Counterexample counterexample,
             List<@Nullable Object> states) {
         Action action = counterexample.calls().actionOf(target);
-        if (action.impossibleReason() != null) {
-            return action.impossibleReason();
-        }
-        if (reason.message() != null) {
-            return reason.message();
-        }
-        if (states.isEmpty()) {
-            return "no order of the operations up to that point allows this";
+        if (action.impossibleReason() != null || reason.message() != null || states.isEmpty()) {
+            return clauseWithoutStates(action, failure, reason);
         }
         if (counterexample.states().stream()
                 .anyMatch(state -> !action.after(state).isEmpty())) {
@@ -160,12 +167,19 @@ final class EvidenceBuilder {
                 + more + caveat;
     }
 
+    private static String clauseWithoutStates(Action action, Failure failure, ViolationReason reason) {
+        String extent = failure.certainty() == Certainty.INVOLVED ? "" : " up to that point";
+        return Optional.ofNullable(action.impossibleReason())
+                .or(() -> Optional.ofNullable(reason.message()))
+                .orElse("no order of the operations" + extent + " allows this");
+    }
+
     /**
      * Names the calls that completed while the failing call {@code target} was pending. Wherever the failing call takes
      * effect, it makes one of them illegal.
      */
     private String conflictingCalls(Calls calls, int target) {
-        ViolationReason.CallFormatter formatter = formatter();
+        CallFormatter formatter = formatter();
         List<String> conflictingCalls = IntStream.range(0, calls.size())
                 .filter(call ->
                         calls.returned(call) > calls.invoked(target) && calls.returned(call) < calls.returned(target))
@@ -197,19 +211,16 @@ final class EvidenceBuilder {
         return text.toString();
     }
 
-    /** Returns the recorded invocations and completions of these calls, in history order. */
-    private List<Operation> operations(Calls calls, List<Integer> context) {
+    /** Returns the invocations at these history indexes and their completions, in history order. */
+    private List<Operation> operations(IntStream invocations) {
         TreeMap<Integer, Operation> lines = new TreeMap<>();
-        IntStream.concat(
-                        IntStream.range(0, calls.size()).map(calls::invoked),
-                        context.stream().mapToInt(Integer::intValue))
-                .forEach(invocation -> {
-                    lines.put(invocation, history.get(invocation));
-                    int pair = history.pairOf(invocation);
-                    if (pair != History.NONE) {
-                        lines.put(pair, history.get(pair));
-                    }
-                });
+        invocations.forEach(invocation -> {
+            lines.put(invocation, history.get(invocation));
+            int pair = history.pairOf(invocation);
+            if (pair != History.NONE) {
+                lines.put(pair, history.get(pair));
+            }
+        });
         return List.copyOf(lines.values());
     }
 

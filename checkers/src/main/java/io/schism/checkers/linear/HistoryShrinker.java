@@ -1,5 +1,6 @@
 package io.schism.checkers.linear;
 
+import io.schism.checkers.internal.model.BagAction;
 import io.schism.checkers.model.Action;
 import io.schism.checkers.model.Action.Effect;
 import io.schism.checkers.spi.check.BudgetMeter;
@@ -7,6 +8,7 @@ import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,36 +29,44 @@ final class HistoryShrinker {
     private static final int MAX_EXTRA_CALLS_FOR_STATES = 6;
     private static final int MAX_ATTEMPTS_FOR_STATES = 5;
     private static final int MAX_CALLS_WITHOUT_STATES = 200;
-    private static final int MAX_CALLS_FOR_STATES = 5_000;
+    private static final int MAX_CALLS_FOR_STATES = 1_000;
+
+    /** The state of a set or a queue grows with the calls, and so does the cost of each step. */
+    private static final int MAX_COLLECTION_CALLS_FOR_STATES = 40;
+
+    private static final int MAX_SUFFIX = 512;
     private static final int MAX_REPAIRS = 100;
     private static final long STEPS_PER_ATTEMPT = 2_000;
-    private static final long EFFORT_FOR_STATES = 10_000_000;
+    private static final long EFFORT_FOR_STATES = 2_000_000;
 
-    /**
-     * The maximum total number of calls to examine across all shrinking attempts. Reaching this limit takes about one
-     * second.
-     */
-    private static final long MAX_WORK = 3_000_000;
+    /** The maximum total number of calls to examine in the attempts of one stage. */
+    private static final long MAX_WORK = 200_000;
+
+    private static final int CALLS_SCANNED_PER_WORK = 32;
 
     private final Calls all;
     private final int unobserved;
     private final int target;
     private final int failing;
+    private final boolean shortest;
     private final Object initial;
     private final BudgetMeter meter;
     private long work;
+    private long effortForStates = EFFORT_FOR_STATES;
 
     /**
      * Creates a shrinker for an invalid prefix of a history.
      *
      * @param calls the calls up to the failing completion ({@link Calls#upTo})
      * @param failing the history index of that completion
+     * @param shortest whether the calls are all of the key's, and are known to fail first at that completion
      */
-    HistoryShrinker(Calls calls, int failing, Object initial, BudgetMeter meter) {
-        this.all = UnobservedCalls.drop(calls).compacted();
+    HistoryShrinker(Calls calls, int failing, boolean shortest, Object initial, BudgetMeter meter) {
+        this.all = UnobservedCalls.drop(calls);
         this.unobserved = calls.size() - all.size();
         this.target = all.returnedAt(failing);
         this.failing = failing;
+        this.shortest = shortest;
         this.initial = initial;
         this.meter = meter;
     }
@@ -71,19 +81,24 @@ final class HistoryShrinker {
     record Counterexample(Calls calls, Set<Object> states, int unobserved) {}
 
     /**
-     * Selects the calls of the counterexample.
+     * Selects the calls of the counterexample. Returns null if no short selection fails at the target.
      *
      * @param reason the reason for the violation; the calls that prove it are always kept
      * @param core the invocation indexes of calls that are known to conflict
      */
-    Counterexample shrink(ViolationReason reason, Collection<Integer> core) {
+    @Nullable Counterexample shrink(ViolationReason reason, Collection<Integer> core) {
         BitSet required = callsInvokedAt(reason.deciding());
         required.set(target);
-        BitSet whole = new BitSet();
-        whole.set(0, all.size());
+        BitSet whole = null;
+        if (shortest && all.size() <= MAX_SUFFIX) {
+            whole = new BitSet();
+            whole.set(0, all.size());
+        }
         BitSet first = whole;
         Set<Object> states = Set.of();
-        boolean needsStates = all.size() <= MAX_CALLS_FOR_STATES;
+        boolean collection = initial instanceof Collection<?> || all.actionOf(target) instanceof BagAction;
+        boolean needsStates =
+                shortest && all.size() <= (collection ? MAX_COLLECTION_CALLS_FOR_STATES : MAX_CALLS_FOR_STATES);
         try {
             int tries = 0;
             for (int length = 2; tries < MAX_ATTEMPTS_FOR_STATES && states.isEmpty(); length *= 2) {
@@ -96,12 +111,15 @@ final class HistoryShrinker {
                     whole = repaired;
                     states = needsStates ? exactStates(repaired) : states;
                 }
-                if (length >= all.size() || (repaired != null && !needsStates)) {
+                if (length >= Math.min(MAX_SUFFIX, all.size()) || (repaired != null && !needsStates)) {
                     break;
                 }
             }
         } catch (BudgetExceededException e) {
             states = Set.of(); // The current selection is still a counterexample, just not minimal.
+        }
+        if (whole == null || first == null) {
+            return null;
         }
         if (reason.message() == null && !states.isEmpty()) {
             return counterexample(minimize(whole, required, states), states);
@@ -122,7 +140,11 @@ final class HistoryShrinker {
     }
 
     private Counterexample counterexample(BitSet kept, Set<Object> states) {
-        return new Counterexample(all.restricted(kept).compacted(), states, unobserved);
+        return new Counterexample(select(kept), states, unobserved);
+    }
+
+    private Calls select(BitSet kept) {
+        return all.select(kept.stream().toArray());
     }
 
     private BitSet callsInvokedAt(Collection<Integer> indexes) {
@@ -167,8 +189,7 @@ final class HistoryShrinker {
         int size = kept.cardinality();
         spend(size);
         try {
-            SearchResult result = Search.run(
-                    all.restricted(kept).compacted(), initial, meter.withSteps(STEPS_PER_ATTEMPT + 2L * size));
+            SearchResult result = Search.run(select(kept), initial, meter.withSteps(STEPS_PER_ATTEMPT + 2L * size));
             return result.isInvalid() ? all.returnedAt(result.failing()) : -1;
         } catch (BudgetExceededException e) {
             meter.checkTime();
@@ -182,11 +203,13 @@ final class HistoryShrinker {
      */
     private int lastOffer(int call, BitSet kept, BitSet dropped) {
         List<Object> needs = all.actionOf(call).needs();
-        for (int other = all.size() - 1; needs != null && other >= 0; other--) {
+        Set<Object> needed = needs == null ? Set.of() : new HashSet<>(needs);
+        for (int other = all.invokedBefore(all.returned(call)) - 1; !needed.isEmpty() && other >= 0; other--) {
+            if (other % CALLS_SCANNED_PER_WORK == 0) {
+                spend(1);
+            }
             boolean candidate = other != call && !kept.get(other) && !dropped.get(other);
-            if (candidate
-                    && all.invoked(other) < all.returned(call)
-                    && !Collections.disjoint(all.actionOf(other).offers(), needs)) {
+            if (candidate && !Collections.disjoint(needed, all.actionOf(other).offers())) {
                 return other;
             }
         }
@@ -211,7 +234,7 @@ final class HistoryShrinker {
     }
 
     private Set<Object> states(BitSet kept) {
-        Calls selection = all.restricted(kept).compacted();
+        Calls selection = select(kept);
         return TracingSearch.observed(
                 selection, selection.returnedAt(failing), initial, meter.withSteps(STEPS_PER_ATTEMPT));
     }
@@ -228,7 +251,9 @@ final class HistoryShrinker {
     private boolean possible(Probe probe) {
         Calls probed = all.with(Map.of(target, probe));
         Search search = Search.start(UnobservedCalls.drop(probed), initial, false, meter.share(1));
-        return !search.runUntil(Calls.NEVER, EFFORT_FOR_STATES).isInvalid();
+        boolean possible = !search.runUntil(Calls.NEVER, effortForStates).isInvalid();
+        effortForStates -= search.effort();
+        return possible;
     }
 
     /**

@@ -84,10 +84,13 @@ final class KeyCheck {
     /**
      * What is known about a violation.
      *
-     * @param index the index of the completion at which a window failed, or -1
+     * @param index the index of the completion at which the check failed, or -1 if it names none
+     * @param action the action of that completion if a {@link Neighborhood} can explain it, or else null
      * @param whole the result of checking the whole key, or null
      */
-    record Violation(long index, HistoryCheck.@Nullable KeyResult whole) {}
+    record Violation(long index, @Nullable Action action, HistoryCheck.@Nullable KeyResult whole) {
+        static final Violation SOMEWHERE = new Violation(-1, null, null);
+    }
 
     final @Nullable Object key;
 
@@ -197,6 +200,16 @@ final class KeyCheck {
         return Objects.requireNonNull(violation);
     }
 
+    /** Returns an index before which this invalid key has no violation. */
+    long earliestFailure() {
+        return Math.max(firstIndex, violation().index());
+    }
+
+    /** Forgets where this invalid key failed, so that it is checked again. */
+    void forgetLocation() {
+        violation = Violation.SOMEWHERE;
+    }
+
     /** Returns whether the key is invalid. If so, it stays invalid. */
     boolean report() {
         reported = is(Status.INVALID);
@@ -262,7 +275,7 @@ final class KeyCheck {
         } else if (outcome instanceof Window.Failed failed
                 && isViolation(
                         failed, window, added.isEmpty() ? cut : added.get(0).invoked(), meter)) {
-            invalid(new Violation(failed.call().index(), null));
+            invalid(new Violation(failed.call().index(), failed.call().action(), null));
         } else {
             stopWindows();
         }
@@ -330,7 +343,7 @@ final class KeyCheck {
         all.sort(Comparator.comparingLong(Call::invoked));
         SearchResult result = HistoryCheck.checkWithoutSearch(Window.numbered(all), shared.initial, meter.share(1));
         if (result != null && result.isInvalid()) {
-            invalid(new Violation(-1, null));
+            invalid(Violation.SOMEWHERE);
         }
     }
 
@@ -344,17 +357,26 @@ final class KeyCheck {
         } else if (is(Status.WINDOWED) || is(Status.BUFFERED)) {
             meter.checkTime();
             Calls all = Window.numbered(buffer == null ? List.of() : buffer);
+            long[] ends = buffer == null
+                    ? new long[0]
+                    : buffer.stream().mapToLong(Call::index).toArray();
             forget();
-            conclude(new HistoryCheck.KeyResult(key, all, HistoryCheck.checkKey(all, shared.initial, meter)));
+            conclude(new HistoryCheck.KeyResult(all, ends, HistoryCheck.checkKey(all, shared.initial, meter)));
         }
     }
 
     /** Concludes with the result of checking the whole key. */
     void conclude(HistoryCheck.KeyResult whole) {
-        if (whole.result().isInvalid()) {
-            invalid(new Violation(-1, whole));
-        } else {
+        SearchResult result = whole.result();
+        if (!result.isInvalid()) {
             status = Status.VALID;
+        } else if (result.failing() < 0) {
+            invalid(new Violation(-1, null, whole));
+        } else {
+            int call = whole.calls().returnedAt(result.failing());
+            boolean local = result.core() == null
+                    && whole.calls().actions().stream().noneMatch(action -> Family.of(action) == Family.COLLECTION);
+            invalid(new Violation(whole.ends()[call], local ? whole.calls().actionOf(call) : null, whole));
         }
     }
 

@@ -14,7 +14,6 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.PendingInvocations;
 import io.schism.checkers.history.PendingInvocations.Pending;
 import io.schism.checkers.linear.Frontier.Call;
-import io.schism.checkers.linear.HistoryCheck.KeyResult;
 import io.schism.checkers.linear.KeyCheck.Status;
 import io.schism.checkers.model.Action;
 import io.schism.checkers.model.Model;
@@ -30,7 +29,6 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -72,6 +70,10 @@ final class LinearizabilityCheck implements IncrementalCheck {
     /** The positions of the open invocations that are treated as indeterminate; see {@link #stopWaitingFor}. */
     private final Set<Long> overdue = new HashSet<>();
 
+    /** Whether an index identifies an operation. It does not in the concatenated logs of several clients. */
+    private boolean ascending = true;
+
+    private long lastIndex = Long.MIN_VALUE;
     private boolean undecided;
     private int batched;
     private boolean succeeded;
@@ -100,6 +102,8 @@ final class LinearizabilityCheck implements IncrementalCheck {
         if (!operation.ofClient()) {
             return;
         }
+        ascending &= operation.index() > lastIndex;
+        lastIndex = operation.index();
         Operation invocation = open.pair(operation);
         if (operation.type() == Operation.Type.INVOKE) {
             return;
@@ -294,7 +298,13 @@ final class LinearizabilityCheck implements IncrementalCheck {
     /** Reads keys again, as many at a time as fit into memory, and checks each as a whole. */
     private void checkDeferred(List<KeyCheck> deferred) {
         for (List<KeyCheck> group : archive.groups(deferred)) {
-            HistoryCheck whole = reread(group);
+            HistoryCheck whole;
+            try {
+                whole = reread(group);
+            } catch (BudgetExceededException e) {
+                group.forEach(key -> key.undecided(Call.NEVER, describe(e)));
+                continue;
+            }
             forEach(group, (key, meter) -> {
                 if (whole.covers(key.key, key.invocations)) {
                     key.conclude(whole.check(key.key, meter));
@@ -311,7 +321,13 @@ final class LinearizabilityCheck implements IncrementalCheck {
     }
 
     private HistoryCheck reread(List<KeyCheck> group) {
-        return new HistoryCheck(checker, archive.read(group), model, shared.initial(), nullRead);
+        long start = System.nanoTime();
+        try {
+            History history = archive.read(group, BudgetMeter.start(budget, spent));
+            return new HistoryCheck(history, model, shared.initial(), nullRead);
+        } finally {
+            spent = spent.plusNanos(System.nanoTime() - start);
+        }
     }
 
     private CheckResult merge(List<KeyCheck> all) {
@@ -325,7 +341,7 @@ final class LinearizabilityCheck implements IncrementalCheck {
                 "linearizability",
                 operations - unknown.stream().mapToLong(key -> key.calls).sum());
         if (!invalid.isEmpty()) {
-            return explain(invalid)
+            return explain(invalid, operations)
                     .withDetails(details)
                     .withGuarantees(List.of(guarantee))
                     .withUnchecked(unknown.stream()
@@ -362,33 +378,11 @@ final class LinearizabilityCheck implements IncrementalCheck {
         return keys.isEmpty() ? Optional.empty() : Optional.of(names);
     }
 
-    /** Reads the invalid keys again to build the evidence. If they do not all fit, takes those that failed first. */
-    private CheckResult explain(List<KeyCheck> invalid) {
-        List<KeyCheck> earliest = new ArrayList<>(invalid);
-        earliest.sort(Comparator.comparingLong(key ->
-                key.violation().index() < 0 ? key.lastIndex : key.violation().index()));
-        List<KeyCheck> group = archive.groups(earliest).stream().findFirst().orElse(List.of());
-        HistoryCheck whole = reread(group);
-        Map<KeyCheck, KeyResult> results = new ConcurrentHashMap<>();
-        BudgetMeter meter = BudgetMeter.start(budget, spent);
-        ParallelTasks.forEach(group, budget.threads(), key -> {
-            KeyResult known = key.violation().whole();
-            try {
-                if (whole.covers(key.key, key.invocations)) {
-                    results.put(key, known == null ? whole.check(key.key, meter.share(1)) : whole.relocate(known));
-                }
-            } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
-                results.remove(key); // The key stays invalid, but cannot supply the counterexample.
-            }
-        });
-        List<KeyResult> shown =
-                invalid.stream().map(results::get).filter(Objects::nonNull).toList();
-        if (!shown.isEmpty()) {
-            return whole.explain(shown, meter);
+    private CheckResult explain(List<KeyCheck> invalid, long calls) {
+        if (!ascending) {
+            invalid.forEach(KeyCheck::forgetLocation);
         }
-        KeyCheck key = earliest.get(0);
-        long failing = key.violation().index();
-        History excerpt = failing < 0 ? History.of(List.of()) : archive.before(key, failing);
-        return new HistoryCheck(checker, excerpt, model, shared.initial(), nullRead).excerpt(key.key, failing);
+        return new Explanation(checker, model, shared.initial(), nullRead, archive)
+                .of(invalid, calls, BudgetMeter.start(budget, spent));
     }
 }

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * search, which can prove it valid, and looks for a short window that is not linearizable from any state.
  *
  * <p>The check is incremental. It keeps the possible states of each key and the indeterminate calls that may still take
- * effect, and reads an invalid key again from the archive to find a counterexample. It keeps all calls of a queue, a
- * set or a key with appends.
+ * effect, and reads the calls around a violation again from the archive to find a counterexample. It keeps all calls
+ * of a queue, a set or a key with appends.
  *
  * <p>Defaults to the model's initial state and {@link NullRead#UNSET}. Immutable and thread-safe.
  *

@@ -196,16 +196,18 @@ class IncrementalTest {
         script.call("k", "read", 3L, Type.OK).call("k", "write", 0L, Type.OK);
         HistoryArchive truncated = (from, to, consumer) -> script.archive().read(Math.max(from, 501), to, consumer);
 
-        for (IncrementalCheck check :
-                List.of(script.feed(BUDGET, truncated), script.feed(BUDGET.withBytes(100_000), script.archive()))) {
-            CheckResult result = check.finish();
+        CheckResult result = script.feed(BUDGET, truncated).finish();
 
-            assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
-            assertThat(result.reason())
-                    .isEqualTo("Not linearizable: read by process 1000 (key k, operation 2001) returned 3, but no"
-                            + " order of the operations up to that point allows this");
-            assertThat(result.evidence().get(0).operations()).hasSize(42);
-        }
+        assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(result.reason())
+                .isEqualTo("Not linearizable: read by process 1000 (key k, operation 2001) returned 3, but no"
+                        + " order of the operations up to that point allows this");
+        assertThat(result.evidence().get(0).operations()).hasSize(42);
+        assertThat(script.feed(BUDGET.withBytes(100_000), script.archive())
+                        .finish()
+                        .reason())
+                .as("a key that does not fit into memory")
+                .startsWith("Stale read");
     }
 
     @Test
