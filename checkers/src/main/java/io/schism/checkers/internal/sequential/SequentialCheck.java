@@ -23,10 +23,14 @@ import java.util.BitSet;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntUnaryOperator;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -39,12 +43,12 @@ final class SequentialCheck {
     /** Limits each search of a sub-history, because a sub-history can be harder to decide than the whole history. */
     private static final long STEPS_PER_ATTEMPT = 100;
 
+    private static final long BYTES_PER_ACCESS = 100;
     private static final int OPERATIONS_IN_SUMMARY = 12;
     private static final int OPERATIONS_IN_EXPLANATION = 200;
 
     private final History history;
     private final @Nullable Object initial;
-    private final Map<@Nullable Object, Integer> keys = new HashMap<>();
     private final Map<List<@Nullable Object>, Integer> values = new HashMap<>();
     private final List<Access> accesses = new ArrayList<>();
 
@@ -56,11 +60,6 @@ final class SequentialCheck {
     SequentialCheck(History history, Model model, @Nullable Object initial, NullRead nullRead) {
         this.history = history;
         this.initial = initial;
-        for (Operation operation : history.operations()) {
-            if (operation.ofClient() && keys.putIfAbsent(operation.key(), keys.size()) == null) {
-                value(operation.key(), initial);
-            }
-        }
         for (int i = 0; i < history.size(); i++) {
             if (history.get(i).ofClient() && history.get(i).type() == Operation.Type.INVOKE) {
                 try {
@@ -112,32 +111,64 @@ final class SequentialCheck {
      * @throws BudgetExceededException if the budget is exhausted first
      */
     Optional<Evidence> violation(BudgetMeter meter) {
-        return findViolatingSubset(meter.share(SUBSET_TIME_FRACTION))
-                .or(() -> consistent(accesses, meter) ? Optional.empty() : Optional.of(accesses))
-                .map(violating -> explain(shrink(violating, meter.share(EVIDENCE_TIME_FRACTION))));
+        return violating(meter).map(violating -> explain(shrink(violating, meter.share(EVIDENCE_TIME_FRACTION))));
+    }
+
+    private Optional<List<Access>> violating(BudgetMeter meter) {
+        meter.allocate(accesses.size() * BYTES_PER_ACCESS);
+        Collection<List<Access>> byKey = withWriters(accesses, Access::ok).stream()
+                .collect(Collectors.groupingBy(Access::key))
+                .values();
+        List<List<Access>> undecided = new ArrayList<>();
+        for (List<Access> part : byKey) {
+            meter.checkTime();
+            ValueOrder order = new ValueOrder(part);
+            if (!order.applies()) {
+                undecided.add(part);
+                continue;
+            }
+            Optional<Set<Access>> core = order.violation().map(HashSet::new);
+            if (core.isPresent()) {
+                return Optional.of(withWriters(part, core.get()::contains));
+            }
+        }
+        if (byKey.size() == 1 && undecided.isEmpty()) {
+            return Optional.empty();
+        }
+        return findViolatingSubset(undecided, meter.share(SUBSET_TIME_FRACTION))
+                .or(() -> consistent(accesses, meter) ? Optional.empty() : Optional.of(accesses));
     }
 
     /**
      * Looks for a violation in sub-histories that are cheaper to decide: the operations on values that are written only
      * once, and each key separately. A violation in a sub-history implies one in the whole history, but not vice versa.
      */
-    private Optional<List<Access>> findViolatingSubset(BudgetMeter meter) {
+    private Optional<List<Access>> findViolatingSubset(List<List<Access>> byKey, BudgetMeter meter) {
         int[] writers = new int[values.size()];
         accesses.stream().filter(access -> access.writes() != NONE).forEach(access -> writers[access.writes()]++);
-        BitSet unique = new BitSet();
-        for (int i = 0; i < accesses.size(); i++) {
-            Access access = accesses.get(i);
-            unique.set(i, writers[access.expects() == NONE ? access.writes() : access.expects()] <= 1);
-        }
-        Collection<List<Access>> byKey =
-                accesses.stream().collect(Collectors.groupingBy(Access::key)).values();
-        return Stream.concat(Stream.of(withWriters(accesses, unique)), byKey.stream())
+        List<Access> unique = withWriters(
+                accesses, access -> writers[access.expects() == NONE ? access.writes() : access.expects()] <= 1);
+        return Stream.concat(Stream.of(unique), byKey.stream())
                 .filter(part -> part.size() < accesses.size() && quicklyRefuted(part, meter))
                 .findFirst();
     }
 
     private boolean consistent(List<Access> subset, BudgetMeter meter) {
-        return new Interleavings(subset, keys.size(), values.size(), meter).exists();
+        // Number the subset's own values, so that a small subset of a long history is cheap.
+        Map<Integer, Integer> ids = new HashMap<>();
+        IntUnaryOperator id = value -> value == NONE ? NONE : ids.computeIfAbsent(value, any -> ids.size());
+        subset.forEach(access -> ids.putIfAbsent(access.key(), ids.size()));
+        int keyCount = ids.size();
+        List<Access> renumbered = subset.stream()
+                .map(access -> new Access(
+                        access.process(),
+                        access.invocation(),
+                        access.completion(),
+                        id.applyAsInt(access.key()),
+                        id.applyAsInt(access.expects()),
+                        id.applyAsInt(access.writes())))
+                .toList();
+        return new Interleavings(renumbered, keyCount, ids.size(), meter).exists();
     }
 
     private boolean quicklyRefuted(List<Access> subset, BudgetMeter meter) {
@@ -173,6 +204,12 @@ final class SequentialCheck {
             // Out of budget: the violation stands, but its counterexample may not be minimal.
         }
         return core;
+    }
+
+    private static List<Access> withWriters(List<Access> all, Predicate<Access> filter) {
+        BitSet kept = new BitSet();
+        IntStream.range(0, all.size()).filter(i -> filter.test(all.get(i))).forEach(kept::set);
+        return withWriters(all, kept);
     }
 
     /**

@@ -127,6 +127,41 @@ class SequentialConsistencyTest {
         assertThat(seeded.evidence().get(0).operations()).hasSize(8);
     }
 
+    @Test
+    void decidesUniqueValuesAsBruteForceDoes() {
+        List<Verdict> seen = new ArrayList<>();
+        for (long seed = 0; seed < Trials.of(3_000); seed++) {
+            Random random = new Random(seed);
+            List<Operation> operations = new ArrayList<>();
+            add(operations, 0, Type.OK, "write", 0L, 0L);
+            for (long value = 1; value < 6; value++) {
+                Type outcome = random.nextInt(3) == 0 ? Type.INFO : Type.OK;
+                Long observed = random.nextInt(6) == 0 ? null : (Long) (long) random.nextInt(4);
+                int process = random.nextInt(3);
+                switch (random.nextInt(value < 4 ? 2 : 4)) {
+                    case 0 -> add(operations, process, outcome, "write", 0L, value);
+                    case 1 -> add(operations, process, outcome, "cas", 0L, Arrays.asList(observed, value));
+                    default -> add(operations, process, outcome, "read", 0L, observed);
+                }
+                if (random.nextInt(3) == 0) {
+                    add(operations, random.nextInt(3), Type.OK, "read", 0L, (long) random.nextInt(4));
+                }
+            }
+            History history = History.of(operations);
+
+            CheckResult result = check(history);
+
+            assertThat(result.verdict())
+                    .as("seed %d", seed)
+                    .isEqualTo(bruteForce(history) ? Verdict.VALID : Verdict.INVALID);
+            assertThat(result.evidence())
+                    .as("evidence of seed %d", seed)
+                    .noneMatch(evidence -> bruteForce(History.of(evidence.operations())));
+            seen.add(result.verdict());
+        }
+        assertThat(seen).contains(Verdict.VALID, Verdict.INVALID);
+    }
+
     private static History randomHistory(Random random) {
         List<Operation> operations = new ArrayList<>();
         int keys = 1 + random.nextInt(2);
