@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class ValueCensus {
     private static final Set<String> WRITES = Set.of("write", "put", "append", "add", "enqueue", "cas", "txn");
     private static final Set<String> READS = Set.of("read", "get");
-    private static final Set<String> STEPS = Set.of("r", "w", "append", "read", "write");
+    private static final Set<String> STEPS = Set.of("r", "w", "append", "read", "write", "send");
 
     /** An exponent needs a point or a sign, because {@code 12e4} is more likely a hexadecimal id. */
     private static final Pattern NUMBER =
