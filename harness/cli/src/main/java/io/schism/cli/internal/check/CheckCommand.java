@@ -15,6 +15,7 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.history.RecordedHistory;
 import io.schism.checkers.model.NullRead;
+import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import io.schism.cli.spi.console.BaselineReader;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.HelpPosition;
@@ -149,7 +150,8 @@ public final class CheckCommand extends Subcommand {
     @Option(
             names = "--budget",
             paramLabel = "TIME",
-            description = "Time limit for each check, such as 500ms or 5m (default: 60s, plus a run's --time-limit).")
+            description = "Time limit to read, check and explain each PATH, such as 500ms or 5m"
+                    + " (default: 60s to check, plus a run's --time-limit).")
     private Duration budget = Duration.ofSeconds(60);
 
     @Option(names = "--threads", paramLabel = "N", description = "Threads per check (default: one per processor).")
@@ -204,21 +206,31 @@ public final class CheckCommand extends Subcommand {
         boolean unread = false;
         for (Task task : tasks) {
             try {
-                Budget limits = budgetFor(task.source(), checkBudget);
-                List<CheckOutput.Checked> runs = new ArrayList<>();
-                for (CheckOutput.Checked run : checked(task, limits)) {
-                    CheckOutput.Checked concluded = task.checker().isEmpty()
-                            ? run
-                            : task.source()
-                                    .conclude(run, task.checker().get(), baseline.orElse(Baseline.EMPTY), limits);
-                    output.write(concluded);
-                    runs.add(concluded);
+                WallBudget wall = hasBudget() ? new WallBudget(budget.multipliedBy(repeat)) : WallBudget.UNLIMITED;
+                HistoryChecking.Request request = new HistoryChecking.Request(
+                        plugins(),
+                        model,
+                        workload,
+                        options(),
+                        budgetFor(task.source(), checkBudget),
+                        wall,
+                        repeat,
+                        Set.copyOf(ignored));
+                List<CheckOutput.Checked> runs = concluded(task, request, baseline.orElse(Baseline.EMPTY));
+                for (CheckOutput.Checked run : runs) {
+                    output.write(run);
                 }
                 CheckOutput.Checked checked = Collections.max(
                         runs, Comparator.comparing(run -> run.verdict().verdict()));
                 worst = worst.and(checked.verdict().verdict());
                 if (report != null) {
-                    Files.writeString(report, task.source().page(checked, commandLine()));
+                    Optional<String> page = wall.run(() -> task.source().page(checked, commandLine()));
+                    if (page.isPresent()) {
+                        Files.writeString(report, page.get());
+                    } else {
+                        err().println("schism: " + wall.ranOutBefore(report + " was written"));
+                        err().flush();
+                    }
                 }
             } catch (MalformedHistoryException e) {
                 // An unreadable file must not prevent the others from being checked.
@@ -231,9 +243,11 @@ public final class CheckCommand extends Subcommand {
 
     /** Extends the default budget as a run does, because the time to check a history grows with its length. */
     private Budget budgetFor(CheckSource source, Budget given) {
-        return spec.commandLine().getParseResult().hasMatchedOption("--budget")
-                ? given
-                : given.withTime(given.time().plus(source.timeLimit()));
+        return hasBudget() ? given : given.withTime(given.time().plus(source.timeLimit()));
+    }
+
+    private boolean hasBudget() {
+        return spec.commandLine().getParseResult().hasMatchedOption("--budget");
     }
 
     /** Returns the exit code. An invalid verdict takes precedence over an unreadable file. */
@@ -321,22 +335,46 @@ public final class CheckCommand extends Subcommand {
         }
     }
 
+    /** Checks every run in the source and applies the baseline, as far as the time allows. */
+    private List<CheckOutput.Checked> concluded(Task task, HistoryChecking.Request request, Baseline baseline)
+            throws IOException {
+        WallBudget wall = request.wall();
+        List<CheckOutput.Checked> runs = wall.run(() -> checked(task, request))
+                .orElseGet(() -> withoutHistory(
+                        task, CheckResult.unknown("history", wall.ranOutBefore("the history was read and checked"))));
+        if (task.checker().isEmpty()) {
+            return runs;
+        }
+        List<CheckOutput.Checked> concluded = new ArrayList<>();
+        for (CheckOutput.Checked run : runs) {
+            concluded.add(wall.run(
+                            () -> task.source().conclude(run, task.checker().get(), baseline, request.budget()))
+                    .orElseGet(() -> run.with(
+                            run.verdict(),
+                            List.of("The " + wall.ranOutBefore("the violations were compared with the known bugs")))));
+        }
+        return concluded;
+    }
+
     /** Checks every run in the source. */
-    private List<CheckOutput.Checked> checked(Task task, Budget checkBudget) throws IOException {
+    private List<CheckOutput.Checked> checked(Task task, HistoryChecking.Request request) throws IOException {
         Optional<CheckResult> decided = task.source().resultWithoutHistory();
         if (decided.isPresent()) {
             return withoutHistory(task, decided.get());
         }
-        HistoryChecking.Request request = new HistoryChecking.Request(
-                plugins(), model, workload, options(), checkBudget, repeat, Set.copyOf(ignored));
         String whyLoaded = "";
         try {
             try {
                 return List.of(HistoryChecking.streamed(task.source(), stream(task.source()), request, task.checker()));
             } catch (NotStreamableException e) {
+                if (request.wall().passed()) {
+                    throw new BudgetExceededException(request.wall().ranOutBefore("the history was loaded"));
+                }
                 whyLoaded = "the whole history had to be loaded, because " + e.getMessage() + ", but ";
                 return loaded(task, request);
             }
+        } catch (BudgetExceededException e) {
+            return withoutHistory(task, CheckResult.unknown("history", String.valueOf(e.getMessage())));
         } catch (RuntimeException | Error e) {
             // The heap can also run out in a parser thread, a class initializer or close(), all of which wrap the
             // error.

@@ -3,6 +3,7 @@ package io.schism.cli.internal.check;
 import static java.util.Objects.requireNonNull;
 
 import io.schism.base.InputException;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -15,6 +16,7 @@ import io.schism.checkers.history.HistoryStream.NotStreamableException;
 import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.history.RecordedHistory;
 import io.schism.checkers.history.Unmodeled;
+import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.results.spi.verdict.RunVerdict;
 import java.util.ArrayList;
@@ -50,6 +52,7 @@ final class HistoryChecking {
      *
      * @param model the value of {@code --model}, or null
      * @param workload the value of {@code --workload}, or null
+     * @param limits the limits of each run of a checker
      * @param repeat the number of times to run the checker
      * @param ignored the value of {@code --ignore}
      */
@@ -58,9 +61,15 @@ final class HistoryChecking {
             @Nullable String model,
             @Nullable String workload,
             CheckerOptions options,
-            Budget budget,
+            Budget limits,
+            WallBudget wall,
             int repeat,
-            Set<String> ignored) {}
+            Set<String> ignored) {
+        /** Returns the limits for a check that starts now. */
+        Budget budget() {
+            return wall.limit(limits);
+        }
+    }
 
     HistoryChecking(CheckSource source, Recording history, Request request, List<String> notes) {
         this.source = source;
@@ -83,7 +92,7 @@ final class HistoryChecking {
     static CheckOutput.Checked streamed(
             CheckSource source, HistoryStream stream, Request request, Optional<Checker> chosen) {
         try {
-            StreamedRecording history = new StreamedRecording(stream, chosen.isEmpty());
+            StreamedRecording history = new StreamedRecording(stream, chosen.isEmpty(), request.wall());
             HistoryProfile prefix = history.profile();
             Optional<ModelGuess> guess = chosen.isEmpty() ? ModelGuess.of(history) : Optional.empty();
             // The stream rejects values that may include keys, so no checker has to look for them.
@@ -113,8 +122,18 @@ final class HistoryChecking {
      */
     CheckOutput.Checked check(Optional<Checker> chosen, boolean keysSplit) {
         CheckResult result = result(chosen, keysSplit);
-        if (source instanceof CheckSource.PlainFile) {
+        if (history.truncated() && (result.verdict() != Verdict.INVALID || source.isOwnRun())) {
+            // In a run, the record of a later fault can excuse a violation.
+            String finding = result.verdict() == Verdict.INVALID ? "; its start alone gives: " + result.reason() : "";
+            result = CheckResult.unknown(
+                    result.checker(), request.wall().ranOutBefore("the history was read") + finding);
+        } else if (source instanceof CheckSource.PlainFile) {
             result = requireComparableValues(result, chosen, keysSplit);
+        }
+        if (history.truncated()) {
+            notes.add("Read only the first " + Formats.count(history.profile().invocations(), "operation"));
+        } else if (request.wall().passed() && result.verdict() != Verdict.VALID) {
+            notes.add("The " + request.wall().ranOutBefore("all work was done"));
         }
         return new CheckOutput.Checked(
                 source.path(),
@@ -196,7 +215,11 @@ final class HistoryChecking {
             return CheckResult.unknown(result.checker(), unknownOperations.get());
         }
         if (plain && result.verdict() == Verdict.INVALID) {
-            result = confirmed(result, guessed);
+            try {
+                result = confirmed(result, guessed);
+            } catch (BudgetExceededException e) {
+                notes.add("Assumed the model and its initial state, with no time left to try others");
+            }
         } else if (result.verdict() == Verdict.VALID && result.checker().equals("bank") && options.initial() == null) {
             notes.add("Inferred the total from the reads; specify the expected total with --initial");
         }
@@ -325,7 +348,7 @@ final class HistoryChecking {
                 && !supports(Name.ANOMALIES)
                 && !supports(Name.NEGATIVE_BALANCES)) {
             InitialValues.Reconsideration outcome = new InitialValues(
-                            value -> checker(options.withInitial(value)), options.nullRead(), request.budget())
+                            value -> checker(options.withInitial(value)), options.nullRead(), request::budget)
                     .reconsider(invalid, history);
             if (outcome instanceof InitialValues.Confirmed confirmed) {
                 notes.add(confirmed.assumption());

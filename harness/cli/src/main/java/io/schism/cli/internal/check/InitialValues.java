@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,9 +32,9 @@ import org.jspecify.annotations.Nullable;
  * with the values that its earliest operations observed.
  *
  * @param checkers creates the checker for an initial value, or for the empty state given null
- * @param budget the limits of each check
+ * @param budget the limits for a check that starts now
  */
-record InitialValues(Function<@Nullable Object, Checker> checkers, NullRead nullRead, Budget budget) {
+record InitialValues(Function<@Nullable Object, Checker> checkers, NullRead nullRead, Supplier<Budget> budget) {
     private static final Set<String> READS = Set.of("read", "get");
     private static final int MAX_CANDIDATES = 8;
 
@@ -49,9 +50,14 @@ record InitialValues(Function<@Nullable Object, Checker> checkers, NullRead null
     /** Reconsiders the invalid result of a check that started from the empty state. */
     Reconsideration reconsider(CheckResult invalid, Recording history) {
         EarlyObservations early = new EarlyObservations(nullRead);
-        history.forEach(early::accept);
+        Settling settling = new Settling(invalid);
+        history.forEachWhile(operation -> {
+            early.accept(operation);
+            settling.accept(operation);
+            return !early.sawEmpty && !settling.settled() && !(settling.keyless() && early.sawNothing());
+        });
         Confirmed best = new Confirmed(invalid, "Assumed that the store started empty; otherwise specify --initial");
-        if (early.sawEmpty) {
+        if (early.sawEmpty || settling.settled()) {
             return best;
         }
         if (early.keysDiffer) {
@@ -62,7 +68,7 @@ record InitialValues(Function<@Nullable Object, Checker> checkers, NullRead null
             String option = "--initial '" + OperationJson.text(value) + "'";
             CheckResult result;
             try {
-                result = history.check(checkers.apply(value), budget).result();
+                result = history.check(checkers.apply(value), budget.get()).result();
             } catch (InputException e) {
                 continue; // The checker does not accept this initial value.
             }
@@ -89,7 +95,7 @@ record InitialValues(Function<@Nullable Object, Checker> checkers, NullRead null
         for (List<Operation> operations : byKey.values()) {
             Recording key =
                     Recording.Loaded.of(new RecordedHistory(History.of(operations), Optional.empty(), List.of()));
-            CheckResult result = key.check(checkers.apply(null), budget).result();
+            CheckResult result = key.check(checkers.apply(null), budget.get()).result();
             if (result.verdict() == Verdict.INVALID && reconsider(result, key) instanceof Confirmed confirmed) {
                 return new Confirmed(confirmed.result(), "Assumed that each key had its own initial value");
             }
@@ -114,6 +120,63 @@ record InitialValues(Function<@Nullable Object, Checker> checkers, NullRead null
                         .mapToLong(Operation::index)
                         .max()
                         .orElse(-1));
+    }
+
+    /**
+     * Recognizes a violation that is too late to stem from the initial value: the reads of its key had long agreed with
+     * an empty start, and no indeterminate update can have stood in for that value.
+     */
+    private static final class Settling {
+        /** The number of reads that end the opening, whose operations must all have a known outcome. */
+        private static final int OPENING_READS = 8;
+
+        private static final int AGREEING_READS = 100;
+
+        private final long violation;
+        private final @Nullable Operation failing;
+        private final Set<Integer> opening = new HashSet<>();
+        private boolean updated;
+        private boolean doubtful;
+        private int reads;
+
+        Settling(CheckResult invalid) {
+            long index = firstViolation(invalid);
+            this.violation = index;
+            this.failing = invalid.allEvidence()
+                    .flatMap(evidence -> evidence.operations().stream())
+                    .filter(operation -> operation.index() == index)
+                    .findFirst()
+                    .orElse(null);
+        }
+
+        void accept(Operation operation) {
+            if (failing == null
+                    || !operation.ofClient()
+                    || operation.index() >= violation
+                    || !Objects.equals(operation.key(), failing.key())) {
+                return;
+            }
+            boolean read = READS.contains(operation.f());
+            if (operation.type() == Operation.Type.INVOKE) {
+                if (reads < OPENING_READS) {
+                    opening.add(operation.process());
+                }
+                return;
+            }
+            doubtful |= opening.remove(operation.process()) && !read && operation.type() == Operation.Type.INFO;
+            if (operation.type() == Operation.Type.OK) {
+                reads += read && updated ? 1 : 0;
+                updated |= !read;
+            }
+        }
+
+        boolean settled() {
+            return reads >= AGREEING_READS && opening.isEmpty() && !doubtful;
+        }
+
+        boolean keyless() {
+            return failing != null && failing.key() == null;
+        }
     }
 
     /**
@@ -179,6 +242,13 @@ record InitialValues(Function<@Nullable Object, Checker> checkers, NullRead null
                 certainKey = operation.key();
             }
             keysDiffer |= alone && !value.equals(certain) && !Objects.equals(operation.key(), certainKey);
+        }
+
+        /** Returns whether the operations without a key have observed nothing early, and can no longer do so. */
+        boolean sawNothing() {
+            return counts.isEmpty()
+                    && updated.contains(null)
+                    && pending.pending().isEmpty();
         }
 
         /** Returns the possible initial values, most often observed first. */

@@ -60,13 +60,12 @@ final class ModelFit {
         }
         Set<String> written = new TreeSet<>();
         Set<String> read = new TreeSet<>();
-        Set<String> names = new HashSet<>();
+        boolean deletes = history.profile().firstIndex("delete").isPresent();
         Set<String> withEmptyString = new HashSet<>();
-        history.forEach(operation -> {
+        history.forEachWhile(operation -> {
             Object value = operation.value();
-            names.add(operation.f());
             if (!operation.ofClient() || value == null) {
-                return;
+                return true;
             }
             if (operation.type() == Operation.Type.INVOKE && WRITES.contains(operation.f())) {
                 written.add(kind(value));
@@ -78,10 +77,9 @@ final class ModelFit {
             if (value.equals("") && (operation.type() == Operation.Type.OK || WRITES.contains(operation.f()))) {
                 withEmptyString.add(operation.f());
             }
+            return deletes || Collections.disjoint(read, written);
         });
-        if (names.contains("delete")
-                && !Collections.disjoint(withEmptyString, READS)
-                && Collections.disjoint(withEmptyString, WRITES)) {
+        if (deletes && !Collections.disjoint(withEmptyString, READS) && Collections.disjoint(withEmptyString, WRITES)) {
             return Optional.of(
                     "reads return \"\", but a deleted key is null in " + checker + "; record null for a missing key");
         }

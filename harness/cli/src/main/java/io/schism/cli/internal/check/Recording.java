@@ -6,9 +6,11 @@ import io.schism.checkers.Checker;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.RecordedHistory;
+import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.spi.check.CombinedChecker;
 import io.schism.checkers.spi.progress.Liveness;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** A history to check, which is either {@linkplain Loaded in memory} or {@linkplain StreamedRecording streamed}. */
 interface Recording {
@@ -21,8 +23,25 @@ interface Recording {
     /** Returns the census of the keys and values. Valid after a check. */
     ValueCensus census();
 
-    /** Passes every operation to the consumer. */
-    void forEach(Consumer<Operation> consumer);
+    /**
+     * Passes the operations to the consumer until it returns false.
+     *
+     * @throws BudgetExceededException if the {@link WallBudget} runs out first
+     */
+    void forEachWhile(Predicate<Operation> consumer);
+
+    /** Passes every operation to the consumer, as {@link #forEachWhile} does. */
+    default void forEach(Consumer<Operation> consumer) {
+        forEachWhile(operation -> {
+            consumer.accept(operation);
+            return true;
+        });
+    }
+
+    /** Returns whether the {@link WallBudget} ended the reading of the operations that the profile describes. */
+    default boolean truncated() {
+        return false;
+    }
 
     /** Runs a checker. The result is unknown if the checker crashes. */
     Timed check(Checker checker, Budget budget);
@@ -44,8 +63,8 @@ interface Recording {
         }
 
         @Override
-        public void forEach(Consumer<Operation> consumer) {
-            recorded.history().operations().forEach(consumer);
+        public void forEachWhile(Predicate<Operation> consumer) {
+            var unused = recorded.history().operations().stream().allMatch(consumer);
         }
 
         @Override

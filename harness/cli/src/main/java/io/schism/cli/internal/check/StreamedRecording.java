@@ -11,10 +11,11 @@ import io.schism.checkers.history.HistoryStream;
 import io.schism.checkers.history.HistoryStream.NotStreamableException;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.RecordedHistory;
+import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import io.schism.checkers.spi.check.CombinedChecker;
 import io.schism.checkers.spi.progress.Liveness;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * A history that is checked while it is read. Any method throws a {@link NotStreamableException} if the history or the
@@ -35,15 +36,18 @@ final class StreamedRecording implements Recording {
 
     private final HistoryStream stream;
     private final boolean guessing;
+    private final WallBudget wall;
     private HistoryProfile profile;
     private Liveness.Requirement progress = new Liveness.Requirement();
     private ValueCensus census = new ValueCensus();
     private boolean complete;
+    private boolean truncated;
 
     /** Creates a recording. If {@code guessing}, its profile has the clues from which a model is inferred. */
-    StreamedRecording(HistoryStream stream, boolean guessing) {
+    StreamedRecording(HistoryStream stream, boolean guessing, WallBudget wall) {
         this.stream = stream;
         this.guessing = guessing;
+        this.wall = wall;
         HistoryProfile prefix = new HistoryProfile(guessing);
         if (guessing) {
             stream.forEachBatch(batch -> {
@@ -71,7 +75,7 @@ final class StreamedRecording implements Recording {
         throw new NotStreamableException(checker.name() + " is not incremental");
     }
 
-    /** Returns whether a check has read the whole history. */
+    /** Returns whether a check has read the whole history, or as much as the time allowed. */
     boolean complete() {
         return complete;
     }
@@ -92,10 +96,17 @@ final class StreamedRecording implements Recording {
     }
 
     @Override
-    public void forEach(Consumer<Operation> consumer) {
+    public boolean truncated() {
+        return truncated;
+    }
+
+    @Override
+    public void forEachWhile(Predicate<Operation> consumer) {
         stream.forEachBatch(batch -> {
-            batch.forEach(consumer);
-            return true;
+            if (wall.passed()) {
+                throw new BudgetExceededException(wall.ranOutBefore("the history was read again"));
+            }
+            return batch.stream().allMatch(consumer);
         });
     }
 
@@ -104,12 +115,17 @@ final class StreamedRecording implements Recording {
         try {
             Pass pass = new Pass(start(checker, budget, stream));
             stream.forEachBatch(pass::accept);
-            profile = pass.newProfile;
-            progress = pass.newProgress;
-            census = pass.newCensus;
+            if (!complete || !pass.stopped) {
+                profile = pass.newProfile;
+                progress = pass.newProgress;
+                census = pass.newCensus;
+                truncated = pass.stopped;
+            }
             complete = true;
             long start = System.nanoTime();
-            CheckResult result = pass.check.finish();
+            CheckResult result = !pass.stopped || pass.check.violated()
+                    ? pass.check.finish()
+                    : CheckResult.unknown(checker.name(), wall.ranOutBefore("the history was read"));
             return new Timed(result, (pass.nanos + System.nanoTime() - start) / 1e6);
         } catch (NotStreamableException e) {
             throw e;
@@ -131,12 +147,17 @@ final class StreamedRecording implements Recording {
         private final Liveness.Requirement newProgress = new Liveness.Requirement();
         private final ValueCensus newCensus = new ValueCensus();
         private long nanos;
+        private boolean stopped;
 
         Pass(IncrementalCheck check) {
             this.check = check;
         }
 
         boolean accept(List<Operation> batch) {
+            stopped = wall.passed();
+            if (stopped) {
+                return false;
+            }
             for (Operation operation : batch) {
                 if (IndependentKeys.mayHoldKey(operation)) {
                     throw new NotStreamableException("the values may include keys");
