@@ -76,7 +76,8 @@ final class CommandRows {
         if (!Files.exists(shard)) {
             new Nights(home, ~seed).write(directory, today);
         }
-        return stopwatch.time(build.command("nightly", "merge", "--runs", pastNights(build, input), shard), 0, 1, 2);
+        // No baseline accepts the known bug, so the campaign is invalid.
+        return stopwatch.time(build.command("nightly", "merge", "--runs", pastNights(build, input), shard), 1);
     }
 
     /** Plans the night before the one that is merged, so that neither row changes the past of the other. */
@@ -116,7 +117,8 @@ final class CommandRows {
                     return server.await();
                 }
             }
-            HttpClient client = HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).build();
+            HttpClient client =
+                    HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).build();
             List<Double> seconds = new ArrayList<>();
             for (int request = 0; request <= REQUESTS; request++) {
                 long start = System.nanoTime();
@@ -216,7 +218,8 @@ final class CommandRows {
     private static Instant firstOperation(Path run) throws IOException {
         try (Stream<String> lines = Files.lines(run.resolve("history.jsonl"))) {
             String first = lines.findFirst().orElseThrow(() -> new IOException(run + " has no operations"));
-            return origin(run).plusNanos(Json.plainMapper().readTree(first).path("time").asLong());
+            return origin(run)
+                    .plusNanos(Json.plainMapper().readTree(first).path("time").asLong());
         }
     }
 
@@ -243,8 +246,8 @@ final class CommandRows {
         Path clone = launcher.resolveSibling("harness/distribution/target/lib");
         Path libraries = Files.exists(clone) ? clone : launcher.resolveSibling("../lib");
         int cases = 200 * input.scale();
-        Contender java = new Contender(
-                build.role(), Path.of(System.getProperty("java.home"), "bin", "java"), build.directory());
+        Contender java =
+                new Contender(build.role(), Path.of(System.getProperty("java.home"), "bin", "java"), build.directory());
         return stopwatch
                 .time(java.command("-cp", classes + ":" + libraries + "/*", "BankCases", cases, seed), 0)
                 .per(cases);
@@ -260,8 +263,9 @@ final class CommandRows {
         for (Path file : DirectoryTree.entries(logs)) {
             bytes += Files.size(file);
         }
+        // No pause explains the elections, so tune simulates the settings and approves none.
         return stopwatch
-                .time(build.command("tune", "--from-logs", logs, "--seed", seed), 0)
+                .time(build.command("tune", "--from-logs", logs, "--seed", seed), 2)
                 .per(bytes / 1e6);
     }
 
@@ -274,8 +278,10 @@ final class CommandRows {
     }
 
     private static Optional<String> missingEtcd() {
-        try (Stream<Path> versions = Files.list(SearchPath.cache(System.getenv()).resolve("etcd"))) {
-            if (versions.anyMatch(version -> String.valueOf(version.getFileName()).startsWith(ETCD + "."))) {
+        try (Stream<Path> versions =
+                Files.list(SearchPath.cache(System.getenv()).resolve("etcd"))) {
+            if (versions.anyMatch(
+                    version -> String.valueOf(version.getFileName()).startsWith(ETCD + "."))) {
                 return Optional.empty();
             }
         } catch (IOException e) {

@@ -61,7 +61,7 @@ final class EtcdLogs {
                         "warn",
                         "wal/wal.go:805",
                         "slow fdatasync",
-                        ",'took':'" + (1 + random.nextInt(1500) / 1000.0) + "s','expected-duration':'1s'");
+                        ",'took':'" + random.nextInt(1000, 2500) / 1000.0 + "s','expected-duration':'1s'");
             } else if (line % 2 == 0) {
                 log(
                         "warn",

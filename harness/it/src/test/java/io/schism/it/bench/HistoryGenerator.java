@@ -98,8 +98,11 @@ final class HistoryGenerator {
 
     private static final class Client {
         int process;
+
         @Nullable Request request;
+
         boolean applied;
+
         @Nullable Object result;
 
         Client(int process) {

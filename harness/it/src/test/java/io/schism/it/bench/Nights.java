@@ -33,8 +33,7 @@ final class Nights {
             Files.copy(stored.resolve(file), campaign.resolve(file));
         }
         ObjectNode plan = parse(Files.readString(stored.resolve("plan.json")));
-        Files.writeString(
-                campaign.resolve("plan.json"), plan.put("name", night.toString()) + "\n");
+        Files.writeString(campaign.resolve("plan.json"), plan.put("name", night.toString()) + "\n");
 
         List<String> records = Files.readAllLines(stored.resolve("campaign.jsonl"));
         ObjectNode canary = parse(records.get(0));

@@ -162,7 +162,7 @@ final class Simulations {
         };
     }
 
-    /** Lets only enqueues take effect after a timeout, because {@code total-queue} is unknown if an element is missing. */
+    /** Lets only enqueues take effect after a timeout: {@code total-queue} is unknown if an element is missing. */
     static Simulation queueThatReturnsAll(HistoryGenerator history) {
         Simulation queue = queue(history, 0.49);
         return new Simulation() {
@@ -208,14 +208,22 @@ final class Simulations {
         return process -> new Request("generate", null, () -> history.lies() ? 1 : history.unique());
     }
 
-    /** Lie: no request succeeds for a minute. */
+    /** A register that always responds. Lie: it rejects all requests for a minute. */
     static Simulation stallingRegister(HistoryGenerator history) {
-        Simulation register = register(new HistoryGenerator(1, Row.Variant.VALID, history.random.nextLong()));
-        return process -> {
-            if (history.lies()) {
-                history.stall(Duration.ofMinutes(1));
+        return new Simulation() {
+            private int rejections;
+
+            @Override
+            public Request next(int process) {
+                rejections = history.lies() ? 600 : rejections;
+                boolean rejected = rejections > 0;
+                if (rejected) {
+                    rejections--;
+                    history.stall(Duration.ofMillis(100));
+                }
+                Integer value = history.random.nextBoolean() ? 1 : null;
+                return new Request(value == null ? "read" : "write", value, () -> rejected ? REJECTED : 1);
             }
-            return register.next(process);
         };
     }
 
@@ -303,7 +311,7 @@ final class Simulations {
     }
 
     /**
-     * Transactions of one to four steps on six keys, with unique values. Lie: a read of the first version of an old key.
+     * Transactions of one to four steps on six keys, with unique values. Lie: a read of a key's first version.
      *
      * @param write {@code w} for registers, or {@code append} for lists
      * @param operationsPerKey how often a new key replaces the oldest
@@ -339,7 +347,7 @@ final class Simulations {
         };
     }
 
-    /** Keys that are written once, and read in groups of four. Lie: two reads each see only one key of an old group. */
+    /** Keys that are written once, and read in groups of four. Lie: two reads each see one key of an old group. */
     static Simulation forks(HistoryGenerator history) {
         return new Simulation() {
             private final Set<Long> written = new HashSet<>();

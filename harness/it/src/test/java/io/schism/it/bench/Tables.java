@@ -109,8 +109,8 @@ final class Tables {
             case DONE ->
                 row.unit().isEmpty()
                         ? format(measurement.seconds() < 0.1 ? "%.3f s" : "%.2f s", measurement.seconds())
-                        : format(measurement.cost() > 0.1 ? "%.1f " : "%,.0f ", 1 / measurement.cost())
-                                + row.unit() + "/s";
+                        : format(measurement.cost() > 0.1 ? "%.1f " : "%,.0f ", 1 / measurement.cost()) + row.unit()
+                                + "/s";
             case STOPPED -> format("stopped at %.0f s", measurement.wall());
             case UNKNOWN, FAILED -> measurement.outcome().label;
         };

@@ -47,7 +47,9 @@ class TablesTest {
                 Role.THIS,
                 Role.OTHER);
 
-        assertThat(Tables.ratios(List.of(result)).get(2)).contains("| 1.0 (over 3.0) |").endsWith("| 1.0 to 1.0 |");
+        assertThat(Tables.ratios(List.of(result)).get(2))
+                .contains("| 1.0 (over 3.0) |")
+                .endsWith("| 1.0 to 1.0 |");
     }
 
     @Test
@@ -81,7 +83,9 @@ class TablesTest {
                 .with(Trait.SCALES, Trait.HISTORIES);
         return RowResult.measure(
                 row,
-                Stream.of(roles).map(role -> new Contender(role, UNUSED, UNUSED)).toList(),
+                Stream.of(roles)
+                        .map(role -> new Contender(role, UNUSED, UNUSED))
+                        .toList(),
                 new Stopwatch(UNUSED, Duration.ZERO, new PrintWriter(Writer.nullWriter())),
                 repeat);
     }
