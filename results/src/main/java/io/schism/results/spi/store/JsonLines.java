@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.ObjLongConsumer;
 import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
 
 /**
@@ -31,6 +32,8 @@ import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
  * Thread-safe.
  */
 public final class JsonLines implements Closeable {
+    private static final int CHUNK = 512;
+
     private final BufferedWriter writer;
 
     /** Opens the file for appending, creating it if necessary. */
@@ -75,15 +78,45 @@ public final class JsonLines implements Closeable {
     private static <T> List<T> parseLines(Path file, InputStream in, StoredJson.Parser<T> parser, int limit)
             throws IOException {
         List<T> records = new ArrayList<>();
+        parseLines(file, in, parser, limit, (record, offset) -> records.add(record));
+        return List.copyOf(records);
+    }
+
+    private static <T> void parseLines(
+            Path file, InputStream in, StoredJson.Parser<T> parser, int limit, ObjLongConsumer<T> consumer)
+            throws IOException {
+        long offset = 0;
+        int records = 0;
         boolean more = true;
-        for (int number = 1; more && records.size() < limit; number++) {
-            String line = nextLine(in);
+        for (int number = 1; more && records < limit; number++) {
+            byte[] bytes = nextLine(in);
+            String line = new String(bytes, StandardCharsets.UTF_8);
             more = line.endsWith("\n");
             if (!line.isBlank() && !TornLine.matches(line)) {
-                records.add(parse(file, number, line, parser));
+                consumer.accept(parse(file, number, line, parser), offset);
+                records++;
             }
+            offset += bytes.length;
         }
-        return List.copyOf(records);
+    }
+
+    /** Like {@link #read(Path, StoredFormat)}, but passes on each record with the position of its line in bytes. */
+    public static <T> void forEach(Path file, StoredFormat<T> format, ObjLongConsumer<T> consumer) {
+        try (InputStream in = open(file)) {
+            parseLines(file, in, format::read, Integer.MAX_VALUE, consumer);
+        } catch (IOException e) {
+            throw new RunStoreException("cannot read", file, e);
+        }
+    }
+
+    /** Reads the record at a position that {@link #forEach} has passed on; empty if none starts there any more. */
+    public static <T> Optional<T> readAt(Path file, long offset, StoredFormat<T> format) {
+        try (InputStream in = open(file)) {
+            in.skipNBytes(offset);
+            return Optional.of(format.read(new String(nextLine(in), StandardCharsets.UTF_8)));
+        } catch (IOException rewritten) {
+            return Optional.empty();
+        }
     }
 
     /** Reads a file of immutable records repeatedly, and parses only the lines that have changed. Thread-safe. */
@@ -128,16 +161,31 @@ public final class JsonLines implements Closeable {
         return read(file, format::read, 1).stream().findFirst();
     }
 
-    /** Returns the next line with its line break, which only the last line lacks. */
-    private static String nextLine(InputStream in) throws IOException {
+    /** Reads the keys of the first record that a type has, without reading the rest of the file. */
+    static <T> Optional<T> readFirst(Path file, Class<T> type) {
+        return read(file, StoredJson.parser(type), 1).stream().findFirst();
+    }
+
+    /** Returns the next line with its line break, which only the last line lacks. The stream must support marks. */
+    private static byte[] nextLine(InputStream in) throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
-        for (int next = in.read(); next >= 0; next = in.read()) {
-            line.write(next);
-            if (next == '\n') {
-                break;
+        byte[] chunk = new byte[CHUNK];
+        while (true) {
+            in.mark(CHUNK);
+            int length = in.read(chunk);
+            if (length < 0) {
+                return line.toByteArray();
             }
+            for (int i = 0; i < length; i++) {
+                if (chunk[i] == '\n') {
+                    line.write(chunk, 0, i + 1);
+                    in.reset();
+                    in.skipNBytes(i + 1L);
+                    return line.toByteArray();
+                }
+            }
+            line.write(chunk, 0, length);
         }
-        return line.toString(StandardCharsets.UTF_8);
     }
 
     private static <T> T parse(Path file, int number, String line, StoredJson.Parser<T> parser) {

@@ -1,6 +1,5 @@
 package io.schism.results.spi.store;
 
-import io.schism.base.spi.file.DirectoryTree;
 import io.schism.base.spi.file.Owned;
 import io.schism.results.spi.run.RunInfo;
 import java.io.IOException;
@@ -10,8 +9,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -107,8 +104,8 @@ public final class RunStore {
             for (Path directory : List.of(Objects.requireNonNull(parent), root)) {
                 Owned.recognized(directory.resolve(LATEST), RunStore::isLatestLink)
                         .delete();
-                Optional<Path> newest = list().stream()
-                        .map(summary -> root.resolve(summary.id()))
+                Optional<Path> newest = runs().stream()
+                        .map(RunDirectory::path)
                         .filter(path -> path.startsWith(directory))
                         .findFirst();
                 newest.ifPresent(path -> linkLatest(directory, path));
@@ -136,24 +133,17 @@ public final class RunStore {
 
     /** Returns all runs, newest first. Links are not followed, so each run is listed once. */
     public List<RunSummary> list() {
-        List<RunSummary> runs = new ArrayList<>();
-        for (Path workload : directories(root)) {
-            for (Path path : directories(workload)) {
-                RunDirectory run = new RunDirectory(path);
-                if (isRun(run)) {
-                    runs.add(RunSummary.of(root, run));
-                }
-            }
-        }
-        runs.sort(Comparator.comparing(RunSummary::started)
-                .thenComparing(RunSummary::id)
-                .reversed());
-        return runs;
+        return index().runs().stream().map(RunIndex.Entry::summary).toList();
     }
 
     /** Returns the directories of all runs, in the order of {@link #list}. */
     public List<RunDirectory> runs() {
-        return list().stream().map(RunSummary::directory).toList();
+        return index().runs().stream().map(RunIndex.Entry::directory).toList();
+    }
+
+    /** Returns a new index, which makes repeated listings cheap. */
+    public RunIndex index() {
+        return new RunIndex(root);
     }
 
     /** Returns the run that the {@code latest} link names; empty if there is none or it is outside this store. */
@@ -198,18 +188,8 @@ public final class RunStore {
                 parent + " holds " + MAX_RUNS_PER_SECOND + " runs called " + name + "; wait a second");
     }
 
-    private static boolean isRun(RunDirectory run) {
+    static boolean isRun(RunDirectory run) {
         return Files.isRegularFile(run.infoFile()) || run.history().exists();
-    }
-
-    private static List<Path> directories(Path parent) {
-        try {
-            return DirectoryTree.entries(parent).stream()
-                    .filter(entry -> Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS))
-                    .toList();
-        } catch (IOException e) {
-            throw new RunStoreException("cannot read the runs directory", parent, e);
-        }
     }
 
     /** Returns the run directory if the path is its {@code report.html}, and otherwise the path itself. */

@@ -6,9 +6,6 @@ import io.schism.results.spi.format.StoredVerdict;
 import io.schism.results.spi.run.RunInfo;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
-import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import shaded.schism.com.fasterxml.jackson.core.JsonFactory;
@@ -23,21 +20,18 @@ import shaded.schism.com.fasterxml.jackson.core.JsonToken;
  * @param info the run's parameters, or null if {@code run.json} is missing or corrupt
  * @param verdict the verdict, or null if the run crashed or is in progress
  * @param reason the reason for the verdict, or an empty string
- * @param started the start time, or the directory's modification time if there is no {@code run.json}
  */
 public record RunSummary(
         String id,
         RunDirectory directory,
         @Nullable RunInfo info,
         @Nullable Verdict verdict,
-        String reason,
-        Instant started) {
+        String reason) {
     private static final JsonFactory FACTORY = new JsonFactory();
     private static final int VERDICT_VERSION = StoredVerdict.FORMAT.version();
     private static final String DAMAGED_VERDICT = "verdict.json is damaged";
 
-    static RunSummary of(Path root, RunDirectory run) {
-        String id = root.relativize(run.path()).toString().replace('\\', '/');
+    static RunSummary of(String id, RunDirectory run) {
         Optional<RunInfo> info;
         try {
             info = run.readInfo();
@@ -47,8 +41,7 @@ public record RunSummary(
                     run,
                     null,
                     Verdict.UNKNOWN,
-                    e.refusal().or(() -> StoredJson.parserFailure(e)).orElse("test.yaml or run.json is damaged"),
-                    lastModified(run.path()));
+                    e.refusal().or(() -> StoredJson.parserFailure(e)).orElse("test.yaml or run.json is damaged"));
         }
         Verdict verdict = null;
         String reason = "";
@@ -78,15 +71,11 @@ public record RunSummary(
                 reason = DAMAGED_VERDICT;
             }
         }
-        Instant started = info.map(RunInfo::started).orElseGet(() -> lastModified(run.path()));
-        return new RunSummary(id, run, info.orElse(null), verdict, reason, started);
+        return new RunSummary(id, run, info.orElse(null), verdict, reason);
     }
 
-    private static Instant lastModified(Path path) {
-        try {
-            return Files.getLastModifiedTime(path).toInstant();
-        } catch (IOException e) {
-            return FileTime.fromMillis(0).toInstant(); // deleted concurrently
-        }
+    /** Returns whether one of the run's files could not be read. */
+    boolean isDamaged() {
+        return info == null || reason.equals(DAMAGED_VERDICT);
     }
 }

@@ -7,6 +7,7 @@ import io.schism.results.spi.format.CampaignLine;
 import io.schism.results.spi.format.ResultFormats;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.result.Opening;
+import io.schism.results.spi.store.FirstRun;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.store.StoredJson;
@@ -19,6 +20,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -54,13 +56,16 @@ record CampaignRow(
     record Count(String verdict, long runs) {}
 
     /** What the list shows of a line of {@code campaign.jsonl}. */
-    private record Run(
-            Map<String, Object> purpose, String target, Instant started, String verdict, List<Failure> failures) {}
+    private record Run(Map<String, Object> purpose, String target, String verdict, List<Failure> failures) {}
 
-    /** Returns the newest campaigns in a runs directory. */
-    static List<CampaignRow> newest(Path root, int limit) {
+    /**
+     * Returns the newest campaigns in a runs directory.
+     *
+     * @param runs the directories that are known to be runs, and need not be searched
+     */
+    static List<CampaignRow> newest(Path root, Set<Path> runs, int limit) {
         Map<Path, Instant> started = new HashMap<>();
-        find(root, MAX_DEPTH).forEach(path -> started.put(path, started(path)));
+        find(root, runs, MAX_DEPTH).forEach(path -> started.put(path, started(path)));
         return started.entrySet().stream()
                 .sorted(Map.Entry.<Path, Instant>comparingByValue()
                         .thenComparing(Map.Entry.comparingByKey())
@@ -75,7 +80,7 @@ record CampaignRow(
         return Files.isRegularFile(directory.resolve(RUNS));
     }
 
-    private static List<Path> find(Path directory, int depth) {
+    private static List<Path> find(Path directory, Set<Path> runs, int depth) {
         if (isCampaign(directory)) {
             return List.of(directory);
         }
@@ -83,9 +88,10 @@ record CampaignRow(
             return depth == 0
                     ? List.of()
                     : DirectoryTree.entries(directory).stream()
+                            .filter(path -> !runs.contains(path))
                             .filter(path ->
                                     Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) && Files.isReadable(path))
-                            .flatMap(path -> find(path, depth - 1).stream())
+                            .flatMap(path -> find(path, runs, depth - 1).stream())
                             .toList();
         } catch (IOException e) {
             throw new RunStoreException("cannot list the campaigns in", directory, e);
@@ -94,9 +100,7 @@ record CampaignRow(
 
     private static Instant started(Path path) {
         try {
-            return JsonLines.readFirst(path.resolve(RUNS), FORMAT)
-                    .map(Run::started)
-                    .orElse(Instant.MAX);
+            return FirstRun.startedIn(path.resolve(RUNS)).orElse(Instant.MAX);
         } catch (RunStoreException damaged) {
             return Instant.MAX; // its row reports the damage
         }

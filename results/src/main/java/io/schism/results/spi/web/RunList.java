@@ -7,6 +7,7 @@ import io.schism.results.spi.result.Opening;
 import io.schism.results.spi.result.Result;
 import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.run.RunInfo;
+import io.schism.results.spi.store.RunIndex.Entry;
 import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.store.RunSummary;
 import io.schism.results.spi.verdict.RunVerdict;
@@ -22,7 +23,9 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** Renders the list of runs, newest first. The page also lists campaigns and tuning results. */
 final class RunList {
@@ -37,12 +40,13 @@ final class RunList {
 
     private RunList() {}
 
-    static String html(List<RunSummary> runs, Path root, RequestTarget query) {
-        List<RunSummary> matching = matching(runs, query);
+    static String html(List<Entry> runs, Path root, RequestTarget query) {
+        List<Entry> matching = matching(runs, query);
         int from = Math.min((query.page() - 1) * PAGE_SIZE, matching.size());
         int to = Math.min(from + PAGE_SIZE, matching.size());
         int limit = query.first("all").isEmpty() ? RECENT : Integer.MAX_VALUE - 1;
-        List<CampaignRow> campaigns = CampaignRow.newest(root, limit + 1);
+        Set<Path> directories = runs.stream().map(run -> run.directory().path()).collect(Collectors.toSet());
+        List<CampaignRow> campaigns = CampaignRow.newest(root, directories, limit + 1);
         List<TuningRow> tunings = TuningRow.newest(root, limit + 1);
         Model model = new Model(
                 campaigns.stream().limit(limit).toList(),
@@ -50,8 +54,8 @@ final class RunList {
                 campaigns.size() > limit || tunings.size() > limit,
                 query.first("text"),
                 choices(List.of("valid", "invalid", "unknown", "none"), query.first("verdict")),
-                choices(names(runs, RunInfo::workload), query.first("workload")),
-                choices(names(runs, RunInfo::system), query.first("system")),
+                choices(names(runs, Entry::workload), query.first("workload")),
+                choices(names(runs, Entry::system), query.first("system")),
                 matching.subList(from, to).stream().map(RunList::line).toList(),
                 matching.isEmpty() ? "" : (from + 1) + " to " + to + " of " + matching.size(),
                 from > 0 ? page(query, query.page() - 1) : "",
@@ -60,13 +64,16 @@ final class RunList {
         return Page.plain("runs", "runs", model);
     }
 
-    private static List<RunSummary> matching(List<RunSummary> runs, RequestTarget query) {
+    private static List<Entry> matching(List<Entry> runs, RequestTarget query) {
         String text = query.first("text").toLowerCase(Locale.ROOT);
+        String verdict = query.first("verdict");
+        String workload = query.first("workload");
+        String system = query.first("system");
+        // Only a search by verdict or text needs the summaries of runs that are not on the page.
         return runs.stream()
-                .filter(run -> matches(query.first("verdict"), verdictId(run)))
-                .filter(run -> matches(query.first("workload"), name(run, RunInfo::workload)))
-                .filter(run -> matches(query.first("system"), name(run, RunInfo::system)))
-                .filter(run -> text.isEmpty() || searchText(run).contains(text))
+                .filter(run -> matches(workload, run.workload()) && matches(system, run.system()))
+                .filter(run -> verdict.isEmpty() || verdict.equals(verdictId(run.summary())))
+                .filter(run -> text.isEmpty() || searchText(run.summary()).contains(text))
                 .toList();
     }
 
@@ -86,14 +93,9 @@ final class RunList {
         return verdict == null ? "none" : verdict.id();
     }
 
-    private static String name(RunSummary run, Function<RunInfo, String> part) {
-        RunInfo info = run.info();
-        return info == null ? "" : part.apply(info);
-    }
-
-    private static List<String> names(List<RunSummary> runs, Function<RunInfo, String> part) {
+    private static List<String> names(List<Entry> runs, Function<Entry, String> part) {
         return runs.stream()
-                .map(run -> name(run, part))
+                .map(part)
                 .filter(name -> !name.isEmpty())
                 .distinct()
                 .sorted()
@@ -106,7 +108,8 @@ final class RunList {
                 .toList();
     }
 
-    private static Line line(RunSummary run) {
+    private static Line line(Entry entry) {
+        RunSummary run = entry.summary();
         Verdict verdict = run.verdict();
         RunInfo info = run.info();
         Optional<Result> result = result(run);
@@ -115,7 +118,7 @@ final class RunList {
                 verdict == null && recentlyModified(run.directory().history().newestFile());
         return new Line(
                 run.id(),
-                CLOCK.format(run.started()),
+                CLOCK.format(entry.started()),
                 info == null ? "?" : info.workload(),
                 info == null ? "?" : info.software() + ", " + info.environment(),
                 info == null ? "" : info.describeSettings(),

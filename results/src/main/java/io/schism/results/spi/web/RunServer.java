@@ -1,6 +1,7 @@
 package io.schism.results.spi.web;
 
 import com.sun.net.httpserver.HttpExchange;
+import io.schism.results.spi.store.RunIndex;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
 import java.io.IOException;
@@ -13,9 +14,11 @@ final class RunServer {
     private static final Set<String> METHODS = Set.of("GET", "HEAD");
 
     private final RunStore store;
+    private final RunIndex index;
 
     RunServer(RunStore store) {
         this.store = store;
+        this.index = store.index();
     }
 
     void handle(HttpExchange exchange) throws IOException {
@@ -39,7 +42,7 @@ final class RunServer {
         List<String> path = target.path();
         String first = path.isEmpty() ? "" : path.get(0);
         switch (first) {
-            case "" -> HttpReply.html(exchange, RunList.html(store.list(), store.root(), target));
+            case "" -> HttpReply.html(exchange, RunList.html(index.runs(), store.root(), target));
             case "runs" -> RunFiles.show(exchange, store.root(), path.subList(1, path.size()));
             default -> HttpReply.notFound(exchange);
         }
