@@ -45,7 +45,7 @@ public record Baseline(List<KnownBug> entries) {
      * @param verifiedFaults the labels of the faults that took effect in the run
      * @param violations the number of the run's violations that have the entry's id
      */
-    static Optional<String> exceededBound(
+    public static Optional<String> exceededBound(
             KnownBug entry, LocalDate today, List<String> verifiedFaults, long violations) {
         if (entry.expired(today)) {
             return Optional.of("until " + entry.until());

@@ -35,9 +35,9 @@ public final class CampaignAssessment {
     private final List<CampaignRun> all;
     private final List<CampaignRun> runs;
     private final Gate gate;
-    private final Map<String, List<String>> sightings;
+    private final EarlierCampaigns earlier;
     private final List<FindingCard> kinds;
-    private final List<EarlierCampaigns.Fixed> fixed;
+    private final List<EarlierFailures.Fixed> fixed;
     private final Survey survey;
     private final List<CauseView> unclassified;
     private final List<TargetChange> changes;
@@ -51,11 +51,13 @@ public final class CampaignAssessment {
         this.all = campaign.runs().stream().map(gate::assess).toList();
         this.runs = all.stream().filter(run -> !run.canary()).toList();
         this.gate = gate;
-        this.sightings = earlier.sightings();
+        this.earlier = earlier;
         this.scope = scope;
 
-        this.kinds = FindingCard.of(campaign.path(), all, earlier, gate);
-        this.fixed = earlier.fixedBy(runs, gate);
+        List<IndexedRun> indexed = CampaignIndex.of(campaign, all);
+        this.kinds = FindingCard.of(campaign.path(), all, indexed, earlier, gate);
+        this.fixed = earlier.failures(gate)
+                .fixedBy(indexed.stream().filter(run -> !run.subject().canary()).toList());
         this.changes = TargetChange.of(directory, all, gate);
         this.survey = Survey.of(directory, all, earlier, gate);
         this.unclassified = Survey.undecided(directory, runs);
@@ -273,7 +275,7 @@ public final class CampaignAssessment {
                     || runs.stream()
                             .anyMatch(run -> run.failures().stream()
                                     .anyMatch(failure -> Fingerprint.isFormerId(entry.id(), run.target(), failure)));
-            List<String> seen = sightings.getOrDefault(entry.id(), List.of());
+            List<String> seen = earlier.campaignsWith(entry.id());
             String absence = "did not occur"
                     + (seen.isEmpty()
                             ? ", here or in an earlier campaign"
@@ -299,7 +301,7 @@ public final class CampaignAssessment {
     }
 
     /** Returns the failures of earlier campaigns that repeats of their runs on a new build did not have. */
-    public List<EarlierCampaigns.Fixed> fixed() {
+    public List<EarlierFailures.Fixed> fixed() {
         return fixed;
     }
 

@@ -1,132 +1,118 @@
 package io.schism.nightly.internal.assess;
 
-import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.store.RunStoreException;
-import io.schism.results.spi.verdict.Decision;
-import io.schism.results.spi.verdict.Failure;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The runs of all campaigns before a given one, read once. Immutable.
- *
- * @param campaigns the campaigns, oldest first
- * @param warnings one line for each campaign that cannot be read. It may have had failures that are still open,
- *     so a later campaign cannot pass.
+ * The runs of all campaigns before a given one, read once from their {@linkplain CampaignIndex indexes}. A report is
+ * rebuilt after every run, so what does not depend on the current campaign is also computed once. Thread-safe.
  */
-public record EarlierCampaigns(List<Campaign> campaigns, List<String> warnings) {
-    /**
-     * One earlier campaign.
-     *
-     * @param name the name of its directory
-     * @param runs its runs, oldest first
-     */
-    public record Campaign(String name, List<CampaignRun> runs) {
-        public Campaign {
-            runs = List.copyOf(runs);
-        }
-    }
+public final class EarlierCampaigns {
+    public static final EarlierCampaigns NONE = new EarlierCampaigns(List.of(), false);
 
-    public EarlierCampaigns {
-        campaigns = List.copyOf(campaigns);
-        warnings = List.copyOf(warnings);
-    }
+    private final List<IndexedRun> runs = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
+    private final Map<String, List<String>> sightings = new HashMap<>();
+    private final Set<String> systems = new HashSet<>();
+    private final Map<String, BuildHistory> buildsById = new ConcurrentHashMap<>();
+    private final Map<Gate, EarlierFailures> failuresByGate = new ConcurrentHashMap<>();
 
-    public EarlierCampaigns(List<Campaign> campaigns) {
-        this(campaigns, List.of());
-    }
-
-    /** Reads all earlier campaigns in the same runs directory. */
-    public static EarlierCampaigns before(CampaignDirectory campaign) {
-        List<Campaign> campaigns = new ArrayList<>();
-        List<String> warnings = new ArrayList<>();
-        for (CampaignDirectory earlier : campaign.earlier()) {
+    private EarlierCampaigns(List<CampaignDirectory> newestFirst, boolean stores) {
+        for (int i = newestFirst.size() - 1; i >= 0; i--) {
+            CampaignDirectory earlier = newestFirst.get(i);
             try {
-                campaigns.add(new Campaign(earlier.name(), earlier.runs()));
+                add(earlier.name(), CampaignIndex.read(earlier, stores));
             } catch (RunStoreException e) {
-                warnings.add("the failures of the earlier campaign " + earlier.name() + " are unknown ("
-                        + e.getMessage() + ")");
+                warnings.add(
+                        0,
+                        "the failures of the earlier campaign " + earlier.name() + " are unknown (" + e.getMessage()
+                                + ")");
             }
         }
-        Collections.reverse(campaigns);
-        return new EarlierCampaigns(campaigns, warnings);
+    }
+
+    private void add(String campaign, List<IndexedRun> added) {
+        Set<String> ids = new HashSet<>();
+        for (IndexedRun run : added) {
+            if (run.findings() != null) {
+                ids.addAll(run.failures().keySet());
+            }
+            if (run.conclusive() && !run.subject().canary()) {
+                systems.add(run.subject().system());
+            }
+        }
+        ids.forEach(
+                id -> sightings.computeIfAbsent(id, any -> new ArrayList<>()).add(campaign));
+        runs.addAll(added);
+    }
+
+    /** Reads all earlier campaigns in the same runs directory, and stores the indexes that it has to rebuild. */
+    public static EarlierCampaigns before(CampaignDirectory campaign) {
+        return new EarlierCampaigns(campaign.earlier(), true);
+    }
+
+    /** Like {@link #before}, but writes nothing. */
+    public static EarlierCampaigns previewBefore(CampaignDirectory campaign) {
+        return new EarlierCampaigns(campaign.earlier(), false);
     }
 
     /** Returns all runs, oldest first. */
-    public List<CampaignRun> runs() {
-        return campaigns.stream().flatMap(campaign -> campaign.runs().stream()).toList();
+    public List<IndexedRun> runs() {
+        return Collections.unmodifiableList(runs);
     }
 
     /**
-     * Returns the latest run with each kind of failure, newest first. Omits the kinds that the gate accepts, and those
-     * that a rerun on another build has since lacked.
+     * Returns one line for each campaign that cannot be read. It may have had failures that are still open, so a later
+     * campaign cannot pass.
      */
-    public List<CampaignRun> unresolvedFailures(Gate gate) {
-        List<CampaignRun> newest =
-                new ArrayList<>(new LinkedHashSet<>(unresolved(runs(), gate).values()));
-        Collections.reverse(newest);
-        return newest;
+    public List<String> warnings() {
+        return Collections.unmodifiableList(warnings);
     }
 
-    /** Maps the target and the id of each unresolved failure to the latest run that had it. */
-    private static Map<List<String>, CampaignRun> unresolved(List<CampaignRun> runs, Gate gate) {
-        Map<List<String>, CampaignRun> open = new LinkedHashMap<>();
-        for (CampaignRun run : runs) {
-            if (ranToEnd(run)) {
-                open.values().removeIf(failed -> repeats(run, failed));
-            }
-            for (Decision decision : gate.decide(run)) {
-                if (!decision.passes() && !run.canary()) {
-                    open.remove(List.of(run.target(), decision.id()));
-                    open.put(List.of(run.target(), decision.id()), run);
-                }
+    /** Returns their failures, as a gate sees them. */
+    public EarlierFailures failures(Gate gate) {
+        return failuresByGate.computeIfAbsent(gate, any -> new EarlierFailures(runs, gate));
+    }
+
+    /** Returns the records of the latest runs with each combination of failures, by the name of their campaign. */
+    public Map<String, List<CampaignRun>> latestFailingRuns() {
+        Map<List<Object>, IndexedRun.Findings> latest = new LinkedHashMap<>();
+        for (IndexedRun run : runs) {
+            IndexedRun.Findings findings = run.findings();
+            if (findings != null && !run.failures().isEmpty()) {
+                List<Object> combination = List.of(findings.kind().digest(), findings.sightings());
+                latest.remove(combination);
+                latest.put(combination, findings);
             }
         }
-        return open;
-    }
-
-    /**
-     * A failure of an earlier campaign that a repeat of its run on another build did not have.
-     *
-     * @param failure its guarantee and target
-     * @param lastBad the last build that had it
-     * @param firstGood the build of that repeat
-     */
-    public record Fixed(String id, String failure, String lastBad, String firstGood) {
-        public String describe() {
-            return id + "  " + failure + ": not seen in one repeat of its run on " + firstGood + "; last bad build "
-                    + lastBad;
+        Map<String, List<CampaignRun>> byCampaign = new LinkedHashMap<>();
+        for (IndexedRun.Findings findings : latest.values()) {
+            findings.load()
+                    .ifPresent(run -> byCampaign
+                            .computeIfAbsent(findings.campaign().name(), any -> new ArrayList<>())
+                            .add(run));
         }
+        return byCampaign;
     }
 
-    /**
-     * Returns the failures that were unresolved before these runs, and that these runs have repeated without finding.
-     */
-    List<Fixed> fixedBy(List<CampaignRun> later, Gate gate) {
-        List<Fixed> fixed = new ArrayList<>();
-        unresolved(runs(), gate).forEach((key, failed) -> {
-            String id = key.get(1);
-            Failure failure = failed.failures().stream()
-                    .filter(each -> Fingerprint.of(failed.target(), each).equals(id))
-                    .findFirst()
-                    .orElseThrow();
-            later.stream()
-                    .filter(run -> ranToEnd(run) && !run.build().isEmpty() && repeats(run, failed))
-                    .filter(run -> later.stream()
-                            .noneMatch(other -> other.fingerprints().contains(id)))
-                    .findFirst()
-                    .ifPresent(run -> fixed.add(new Fixed(
-                            id, Fingerprint.describe(failed.target(), failure), failed.build(), run.build())));
-        });
-        return fixed;
+    /** Returns the names of the campaigns that found a fingerprint, oldest first. */
+    List<String> campaignsWith(String id) {
+        return sightings.getOrDefault(id, List.of());
+    }
+
+    /** Returns whether a system has had a conclusive run. */
+    boolean haveTested(String system) {
+        return systems.contains(system);
     }
 
     /**
@@ -136,57 +122,7 @@ public record EarlierCampaigns(List<Campaign> campaigns, List<String> warnings) 
      * @param later the runs of the current campaign
      * @param named the build that the reader has just been told of
      */
-    String describeBuilds(String id, List<CampaignRun> later, String named) {
-        List<CampaignRun> all = Stream.concat(runs().stream(), later.stream())
-                .filter(run -> !run.build().isEmpty())
-                .toList();
-        List<CampaignRun> failing =
-                all.stream().filter(run -> run.fingerprints().contains(id)).toList();
-        String firstBad = "";
-        String lastGood = "";
-        for (CampaignRun run : all) {
-            boolean open = !firstBad.isEmpty();
-            if (failing.contains(run)) {
-                firstBad = open ? firstBad : run.build();
-            } else if (ranToEnd(run)
-                    && failing.stream().noneMatch(failed -> failed.build().equals(run.build()))
-                    && failing.stream().anyMatch(failed -> open ? repeats(run, failed) : sameWorkload(run, failed))) {
-                lastGood = run.build();
-                firstBad = "";
-            }
-        }
-        return firstBad.isEmpty()
-                ? ""
-                : (firstBad.equals(named) ? "the first bad one" : "first bad " + firstBad)
-                        + (lastGood.isEmpty() ? "" : "; last good " + lastGood);
-    }
-
-    /** A run that another violation has ended says nothing about the failures that it lacks. */
-    private static boolean ranToEnd(CampaignRun run) {
-        return !run.inconclusive() && !run.execution().failedFast();
-    }
-
-    private static boolean sameWorkload(CampaignRun run, CampaignRun other) {
-        return Fingerprint.series(run.target()).equals(Fingerprint.series(other.target()))
-                && run.workload().equals(other.workload());
-    }
-
-    /** A pass on the same build is chance, and resolves nothing. */
-    private static boolean repeats(CampaignRun run, CampaignRun earlier) {
-        return sameWorkload(run, earlier)
-                && (run.build().isEmpty() || !run.build().equals(earlier.build()))
-                && run.request().faults().equals(earlier.request().faults())
-                && run.seed().equals(earlier.seed());
-    }
-
-    /** Maps each {@link Fingerprint} to the names of the campaigns that found it, oldest first. */
-    Map<String, List<String>> sightings() {
-        Map<String, List<String>> seen = new HashMap<>();
-        campaigns.forEach(campaign -> campaign.runs().stream()
-                .flatMap(run -> run.fingerprints().stream())
-                .distinct()
-                .forEach(
-                        id -> seen.computeIfAbsent(id, key -> new ArrayList<>()).add(campaign.name())));
-        return seen;
+    String describeBuilds(String id, List<IndexedRun> later, String named) {
+        return buildsById.computeIfAbsent(id, any -> new BuildHistory(id, runs)).describe(later, named);
     }
 }

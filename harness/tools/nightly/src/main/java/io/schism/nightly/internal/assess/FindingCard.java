@@ -91,8 +91,8 @@ public record FindingCard(
     }
 
     /** Groups the failures of the runs, most urgent first. */
-    static List<FindingCard> of(Path directory, List<CampaignRun> runs, EarlierCampaigns earlier, Gate gate) {
-        Map<String, List<String>> sightings = earlier.sightings();
+    static List<FindingCard> of(
+            Path directory, List<CampaignRun> runs, List<IndexedRun> indexed, EarlierCampaigns earlier, Gate gate) {
         record Occurrence(CampaignRun run, Decision decision) {}
         Map<List<Object>, List<Occurrence>> groups = new LinkedHashMap<>();
         for (CampaignRun run : runs) {
@@ -147,13 +147,13 @@ public record FindingCard(
                                     .mapToLong(each -> each.decision.failure().count())
                                     .sum(),
                             totalRuns,
-                            sightings.getOrDefault(id, List.of("")).get(0),
+                            earlier.campaignsWith(id).stream().findFirst().orElse(""),
                             elsewhere),
                     card(
                             directory,
                             representative,
                             decision,
-                            earlier.describeBuilds(id, runs, representative.build()),
+                            earlier.describeBuilds(id, indexed, representative.build()),
                             RunLinks.command(directory, representative, reproducer)),
                     leads(representative, id) ? picture(directory, representative) : "",
                     TargetChange.storedBy(representative, directory)

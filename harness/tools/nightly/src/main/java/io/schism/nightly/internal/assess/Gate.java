@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.assess;
 
+import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.nightly.internal.store.CampaignRun;
@@ -7,8 +8,11 @@ import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.RunVerdict;
+import io.schism.results.spi.verdict.Status;
 import java.time.LocalDate;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The rules by which a campaign passes or fails. Immutable.
@@ -63,10 +67,53 @@ public record Gate(Baseline baseline, LocalDate today, double maxUnknown, boolea
                 : verdict(run).doubt().map(run::inconclusiveBecause).orElse(run);
     }
 
+    /**
+     * What a gate makes of the findings of a run.
+     *
+     * @param undecided the anomaly and the known bug of each failure that a search has left undecided
+     */
+    public record Ruling(List<Decision> decisions, List<String> undecided) {
+        /** Returns whether a failure is new or undecided. */
+        public boolean rejects() {
+            return !decisions.stream().allMatch(Decision::passes) || !undecided.isEmpty();
+        }
+
+        /** Names the failures that the baseline does not accept. */
+        public Stream<String> open() {
+            return Stream.concat(
+                    decisions.stream()
+                            .filter(decision -> decision.status() != Status.ACCEPTED)
+                            .map(Decision::id),
+                    undecided.stream());
+        }
+    }
+
+    /** Returns the decisions on a run, with what it has left undecided. */
+    public Ruling rule(CampaignRun run) {
+        return new Ruling(
+                decide(run),
+                run.undecidedFindings().stream()
+                        .map(finding -> finding.anomaly() + " " + finding.bug())
+                        .toList());
+    }
+
     /** Returns whether the run has a failure that is new or undecided. */
     public boolean rejects(CampaignRun run) {
-        return !decide(run).stream().allMatch(Decision::passes)
-                || !run.undecidedFindings().isEmpty();
+        return rule(run).rejects();
+    }
+
+    /** Returns, for each entry of the baseline that may apply to a failure, whether its run is outside of a bound. */
+    List<Boolean> exceededBounds(String target, String id, List<String> verifiedFaults, long violations) {
+        // On a target with a secret, an entry with a former id may apply.
+        boolean anyId = Secrets.exist() && !Secrets.originals(target).isEmpty();
+        List<Boolean> exceeded = new ArrayList<>();
+        for (KnownBug entry : baseline.entries()) {
+            if (anyId || entry.id().equals(id)) {
+                exceeded.add(Baseline.exceededBound(entry, today, verifiedFaults, violations)
+                        .isPresent());
+            }
+        }
+        return exceeded;
     }
 
     /**

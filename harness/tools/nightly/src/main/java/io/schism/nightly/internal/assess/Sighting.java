@@ -37,7 +37,18 @@ public record Sighting(Path campaign, CampaignRun run, Finding finding) {
         NO_HARM
     }
 
-    /** Returns all findings of a run. A broken rule of Raft that a release is excused for counts as accepted. */
+    /**
+     * What a sighting has told the user.
+     *
+     * @param otherSettings whether the harm needed other settings than the user's
+     * @param bug empty if it is unexplained
+     */
+    record Precedent(String system, boolean otherSettings, String bug, List<Anomaly> anomalies) {}
+
+    /**
+     * Returns all findings of a run: the old ones of a search, one for each decision, and then the others. A broken
+     * rule of Raft that a release is excused for counts as accepted.
+     */
     static Stream<Sighting> in(Path campaign, CampaignRun run, Gate gate) {
         return Stream.of(
                         run.oldFindings().stream().map(listed -> run.findingOf(listed, Status.OLD)),
@@ -90,6 +101,18 @@ public record Sighting(Path campaign, CampaignRun run, Finding finding) {
                 finding.diagnosis().cause(),
                 finding.anomalies(),
                 needs().shrunk() ? needs() : needs().settings().keySet());
+    }
+
+    /**
+     * Returns whether later campaigns on its build show it. An unshrunk failure that nothing explains would linger
+     * after one of them has found its cause.
+     */
+    boolean lasts() {
+        return explained() || needs().shrunk() || realTime();
+    }
+
+    Precedent precedent() {
+        return new Precedent(system(), exposure() == Exposure.OTHER_SETTINGS, finding.bug(), finding.anomalies());
     }
 
     public Anomaly anomaly() {
@@ -153,15 +176,13 @@ public record Sighting(Path campaign, CampaignRun run, Finding finding) {
      * unexplained failure, which may be another bug with the same anomaly. Nor does harm that needed other settings
      * cover harm with the user's own.
      */
-    boolean repeats(Sighting earlier) {
-        if (!system().equals(earlier.system())
-                || (needs().ownSettings() && earlier.exposure() == Exposure.OTHER_SETTINGS)) {
+    boolean repeats(Precedent earlier) {
+        if (!system().equals(earlier.system) || (needs().ownSettings() && earlier.otherSettings)) {
             return false;
         }
-        List<Anomaly> had = earlier.finding.anomalies();
-        return earlier.explained()
-                ? finding.bug().equals(earlier.finding.bug())
-                        && had.stream().anyMatch(other -> ClientHarm.of(other) == harm())
-                : had.contains(anomaly());
+        return earlier.bug.isEmpty()
+                ? earlier.anomalies.contains(anomaly())
+                : finding.bug().equals(earlier.bug)
+                        && earlier.anomalies.stream().anyMatch(other -> ClientHarm.of(other) == harm());
     }
 }

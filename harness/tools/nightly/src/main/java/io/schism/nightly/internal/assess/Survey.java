@@ -5,14 +5,12 @@ import io.schism.nightly.internal.store.ClientHarm;
 import io.schism.results.spi.result.Finding;
 import io.schism.results.spi.verdict.Status;
 import java.nio.file.Path;
-import java.util.Collection;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -37,24 +35,10 @@ public record Survey(
         boolean compared) {
 
     static Survey of(Path directory, List<CampaignRun> runs, EarlierCampaigns earlier, Gate gate) {
-        Collection<Sighting> before = earlier.campaigns().stream()
-                .flatMap(campaign -> campaign.runs().stream()
-                        .flatMap(run -> Sighting.in(directory.resolveSibling(campaign.name()), run, gate)))
-                // A regression or an undecided failure has not told the user that the reference does such harm.
-                .filter(Sighting::passes)
-                .collect(Collectors.toMap(
-                        old -> List.of(old.gist(), old.run().build()),
-                        old -> old,
-                        BinaryOperator.maxBy(
-                                Comparator.comparing(old -> old.run().started())),
-                        LinkedHashMap::new))
-                .values();
+        EarlierFailures before = earlier.failures(gate);
         // A campaign that cannot be read may have tested any system, and seen any harm.
         boolean allRead = earlier.warnings().isEmpty();
-        Set<String> surveyed = earlier.runs().stream()
-                .filter(run -> allRead && !run.canary() && !run.inconclusive())
-                .map(run -> run.tested().system())
-                .collect(Collectors.toSet());
+        Predicate<String> surveyed = system -> allRead && earlier.haveTested(system);
         List<String> systems = runs.stream()
                 .filter(run -> !run.canary())
                 .map(run -> run.tested().system())
@@ -70,10 +54,7 @@ public record Survey(
                 .filter(sighting -> !sighting.finding().lead().exceedsLimit())
                 .collect(Collectors.partitioningBy(Sighting::passes));
         List<Sighting> counting = passing.getOrDefault(false, List.of());
-        // An unshrunk failure that nothing explains would linger after a later campaign has found its cause.
-        Stream<Sighting> remembered = before.stream()
-                .filter(old -> builds.contains(buildOf(old.run())))
-                .filter(old -> old.explained() || old.needs().shrunk() || old.realTime())
+        Stream<Sighting> remembered = before.lastingIn(builds).stream()
                 .filter(old -> counting.stream().noneMatch(old::sharesCauseWith));
         List<List<Sighting>> groups = Finding.group(
                 Stream.concat(passing.getOrDefault(true, List.of()).stream(), remembered)
@@ -86,8 +67,8 @@ public record Survey(
                         old(group, directory)
                                 .flatMap(Sighting::perAnomaly)
                                 .filter(sighting -> sighting.harm() != ClientHarm.NONE
-                                        && surveyed.contains(sighting.system())
-                                        && before.stream().noneMatch(sighting::repeats))
+                                        && surveyed.test(sighting.system())
+                                        && !before.cover(sighting))
                                 .min(Comparator.comparing(Sighting::harm).thenComparing(Sighting.BEST_EXAMPLE)),
                         directory,
                         runs))
@@ -104,9 +85,9 @@ public record Survey(
                         .count(),
                 oneOfEach.size() - known,
                 systems.stream()
-                        .filter(system -> allRead && !surveyed.contains(system))
+                        .filter(system -> allRead && !surveyed.test(system))
                         .toList(),
-                systems.stream().anyMatch(surveyed::contains));
+                systems.stream().anyMatch(surveyed));
     }
 
     /** Returns the failures that searches in lock-step have left undecided. */

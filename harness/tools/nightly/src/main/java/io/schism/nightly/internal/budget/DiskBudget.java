@@ -3,6 +3,8 @@ package io.schism.nightly.internal.budget;
 import io.schism.base.spi.file.DirectoryTree;
 import io.schism.base.spi.file.Owned;
 import io.schism.base.spi.text.Formats;
+import io.schism.nightly.internal.assess.EarlierCampaigns;
+import io.schism.nightly.internal.assess.EarlierFailures.FailedRun;
 import io.schism.nightly.internal.assess.Gate;
 import io.schism.nightly.internal.shrink.RunShrinker;
 import io.schism.nightly.internal.store.CampaignDirectory;
@@ -14,7 +16,6 @@ import io.schism.results.spi.store.OwnedRun;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.verdict.Decision;
-import io.schism.results.spi.verdict.Status;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitResult;
@@ -26,6 +27,7 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -37,8 +39,8 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>It keeps in full the rejected runs of this campaign, one run for each failure that the baseline does not accept,
- * and the records and reports of all campaigns. It deletes only the files of an {@link OwnedRun}. Not thread-safe.
+ * and the records, indexes and reports of all campaigns. It deletes only the files of an {@link OwnedRun}. Not thread-safe.
  */
 public final class DiskBudget {
     private static final Set<String> SUMMARY = Set.of(
@@ -65,6 +67,9 @@ public final class DiskBudget {
             ChangeReport.FILE,
             ReferenceComparison.FILE);
 
+    /** The entries of a run's directory that pruning leaves, apart from the user's own. */
+    private static final Set<String> NEVER_PRUNED = Set.of("summary.md", CampaignDirectory.TRIALS);
+
     private final CampaignDirectory campaignDirectory;
     private final long maxBytes;
     private final Gate gate;
@@ -76,8 +81,15 @@ public final class DiskBudget {
     /** The steps that have been taken in earlier campaigns, which would free nothing more. */
     private final Set<List<Object>> done = new HashSet<>();
 
-    /** A run in full for each open failure of the earlier campaigns; null until one of them has to be pruned. */
-    private @Nullable Map<String, Path> earlierEvidence;
+    /** Null until a run has to be pruned. */
+    private @Nullable EarlierRuns earlierRuns;
+
+    /**
+     * The directories of the earlier campaigns' runs that are pruned last, or never.
+     *
+     * @param evidence a run in full for each open failure
+     */
+    private record EarlierRuns(Set<Path> rejected, Map<String, Path> evidence) {}
 
     private boolean coversEarlier;
     private boolean warned;
@@ -135,18 +147,22 @@ public final class DiskBudget {
 
     private void pruneEarlier(long goal, boolean rejected, Predicate<String> kept) throws IOException {
         long excess = earlierBytes() - goal;
+        Set<Path> evidence = excess > 0 && !earlier.isEmpty() ? evidence() : Set.of();
         for (Map.Entry<Path, Long> night : earlier.entrySet()) {
-            CampaignDirectory campaign = CampaignDirectory.at(night.getKey());
             if (excess <= 0) {
                 return;
             }
-            List<Path> spared = evidence().stream()
+            List<Path> spared = evidence.stream()
                     .filter(run -> run.startsWith(night.getKey()))
                     .sorted()
                     .toList();
-            if (!done.add(List.of(night.getKey(), rejected, kept.test(CampaignRun.REPORT), spared))) {
+            Predicate<Path> due = run -> earlierRuns().rejected.contains(run) == rejected && !spared.contains(run);
+            // Most campaigns were pruned on earlier nights, and their records need not be read again.
+            if (!done.add(List.of(night.getKey(), rejected, kept.test(CampaignRun.REPORT), spared))
+                    || !hasFilesToPrune(night.getKey(), due, kept)) {
                 continue;
             }
+            CampaignDirectory campaign = CampaignDirectory.at(night.getKey());
             try (CampaignDirectory.Lock lock = campaign.lock()) {
                 long freed = prune(campaign, rejected, kept, Long.MAX_VALUE);
                 night.setValue(night.getValue() - freed);
@@ -161,49 +177,81 @@ public final class DiskBudget {
         }
     }
 
-    /** Returns one run in full for each open failure: the first of the latest campaign that has one. */
-    private Set<Path> evidence() {
-        if (earlierEvidence == null) {
-            earlierEvidence = new HashMap<>();
-            for (Path night : earlier.keySet()) {
-                try {
-                    earlierEvidence.putAll(evidenceIn(CampaignDirectory.at(night)));
-                } catch (RunStoreException damaged) {
-                    // None of its runs is pruned.
-                }
+    /** Returns whether one of the selected runs below a directory has more than the files that it keeps. */
+    private static boolean hasFilesToPrune(Path directory, Predicate<Path> selected, Predicate<String> kept)
+            throws IOException {
+        List<Path> entries = DirectoryTree.entries(directory);
+        if (entries.contains(directory.resolve("run.json"))) {
+            return selected.test(directory)
+                    && (hasSubdirectory(RunShrinker.trialsIn(directory))
+                            || hasSubdirectory(directory.resolve(CampaignDirectory.TRIALS))
+                            || entries.stream()
+                                    .map(entry -> String.valueOf(entry.getFileName()))
+                                    .anyMatch(name -> !kept.test(name) && !NEVER_PRUNED.contains(name)));
+        }
+        for (Path entry : entries) {
+            if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS) && hasFilesToPrune(entry, selected, kept)) {
+                return true;
             }
         }
-        Map<String, Path> byFailure = new HashMap<>(earlierEvidence);
-        byFailure.putAll(evidenceIn(campaignDirectory));
+        return false;
+    }
+
+    private static boolean hasSubdirectory(Path directory) throws IOException {
+        return DirectoryTree.entries(directory).stream().anyMatch(Files::isDirectory);
+    }
+
+    /** Returns one run in full for each open failure: the first of the latest campaign that has one. */
+    private Set<Path> evidence() {
+        Map<String, Path> byFailure = new HashMap<>();
+        for (CampaignRun run : campaignDirectory.runs()) {
+            addEvidence(byFailure, campaignDirectory, run.trustedDirectory(), gate.rule(run));
+        }
+        earlierRuns().evidence.forEach(byFailure::putIfAbsent);
         return Set.copyOf(byFailure.values());
     }
 
-    private Map<String, Path> evidenceIn(CampaignDirectory campaign) {
-        Map<String, Path> byFailure = new HashMap<>();
-        for (CampaignRun run : campaign.runs()) {
-            List<String> open = Stream.concat(
-                            gate.decide(run).stream()
-                                    .filter(decision -> decision.status() != Status.ACCEPTED)
-                                    .map(Decision::id),
-                            run.undecidedFindings().stream().map(finding -> finding.anomaly() + " " + finding.bug()))
-                    .filter(id -> !byFailure.containsKey(id))
-                    .toList();
-            if (!open.isEmpty()) {
-                owned(campaign, run)
-                        .map(OwnedRun::directory)
-                        .filter(directory -> directory.history().exists())
-                        .ifPresent(directory -> open.forEach(id -> byFailure.put(id, directory.path())));
+    private EarlierRuns earlierRuns() {
+        if (earlierRuns == null) {
+            EarlierCampaigns campaigns =
+                    coversEarlier ? EarlierCampaigns.before(campaignDirectory) : EarlierCampaigns.NONE;
+            Map<Path, List<FailedRun>> byCampaign = campaigns.failures(gate).runs().stream()
+                    .filter(run -> !run.directory().isEmpty())
+                    .collect(Collectors.groupingBy(run -> run.campaign().path()));
+            List<Path> newestFirst = new ArrayList<>(earlier.keySet());
+            Collections.reverse(newestFirst);
+            earlierRuns = new EarlierRuns(new HashSet<>(), new HashMap<>());
+            for (Path night : newestFirst) {
+                for (FailedRun run : byCampaign.getOrDefault(night, List.of())) {
+                    Path directory = Path.of(run.directory());
+                    addEvidence(earlierRuns.evidence, run.campaign(), Optional.of(directory), run.ruling());
+                    if (run.ruling().rejects()) {
+                        earlierRuns.rejected.add(night.resolve(directory));
+                    }
+                }
             }
         }
-        return byFailure;
+        return earlierRuns;
+    }
+
+    /** Makes a run that is still complete the evidence of those of its open failures that have none. */
+    private static void addEvidence(
+            Map<String, Path> byFailure, CampaignDirectory campaign, Optional<Path> run, Gate.Ruling ruling) {
+        List<String> open =
+                ruling.open().filter(id -> !byFailure.containsKey(id)).toList();
+        if (!open.isEmpty()) {
+            run.flatMap(path -> owned(campaign, path))
+                    .map(OwnedRun::directory)
+                    .filter(directory -> directory.history().exists())
+                    .ifPresent(directory -> open.forEach(id -> byFailure.put(id, directory.path())));
+        }
     }
 
     /** Returns the directory of a recorded run, unless it is not Schism's or lies behind a symbolic link. */
-    private static Optional<OwnedRun> owned(CampaignDirectory campaign, CampaignRun run) {
-        return run.trustedDirectory()
-                .filter(path -> IntStream.range(1, path.getNameCount())
-                        .noneMatch(names -> Files.isSymbolicLink(campaign.path().resolve(path.subpath(0, names)))))
-                .flatMap(path -> OwnedRun.of(campaign.path().resolve(path)));
+    private static Optional<OwnedRun> owned(CampaignDirectory campaign, Path trusted) {
+        boolean linked = IntStream.range(1, trusted.getNameCount())
+                .anyMatch(names -> Files.isSymbolicLink(campaign.path().resolve(trusted.subpath(0, names))));
+        return linked ? Optional.empty() : OwnedRun.of(campaign.path().resolve(trusted));
     }
 
     /** Prunes the passing or the rejected runs until some bytes are freed, and returns how many were. */
@@ -221,7 +269,8 @@ public final class DiskBudget {
         long freed = 0;
         Set<Path> spared = byWorth.isEmpty() ? Set.of() : evidence();
         for (CampaignRun run : byWorth.values().stream().flatMap(List::stream).toList()) {
-            Optional<OwnedRun> owned = freed < wanted ? owned(campaign, run) : Optional.empty();
+            Optional<OwnedRun> owned =
+                    freed < wanted ? run.trustedDirectory().flatMap(path -> owned(campaign, path)) : Optional.empty();
             if (owned.isPresent() && !spared.contains(owned.get().directory().path())) {
                 freed += prune(owned.get(), kept);
             }
@@ -248,7 +297,7 @@ public final class DiskBudget {
         Optional<OwnedRun> owned = run.trustedDirectory()
                 .filter(path ->
                         Files.exists(campaignDirectory.path().resolve(path).resolve(CampaignRun.DATA)))
-                .flatMap(path -> owned(campaignDirectory, run));
+                .flatMap(path -> owned(campaignDirectory, path));
         try {
             if (owned.isPresent() && !owned.get().isLive(true)) {
                 owned.get().deleteNodeData();

@@ -5,11 +5,11 @@ import io.schism.checkers.UsageException;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.cli.spi.console.Subcommand;
 import io.schism.core.spi.verdict.Baseline;
-import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.nightly.internal.assess.CampaignIndex;
+import io.schism.nightly.internal.assess.IndexedRun;
 import io.schism.nightly.internal.baseline.BaselineFile;
 import io.schism.nightly.internal.baseline.BugCatalog;
 import io.schism.nightly.internal.store.CampaignDirectory;
-import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.store.RunStoreException;
 import java.nio.file.Files;
@@ -150,16 +150,13 @@ final class NightlyAcceptCommand extends Subcommand {
                         (bug.documented() ? "documented behavior" : "a known bug") + "; see docs/reference/bugs.md"));
         CampaignDirectory.all(runs).stream()
                 .flatMap(campaign -> readableRuns(campaign).stream())
-                .filter(CampaignRun::hasFailure)
-                .forEach(run -> run.failures()
-                        .forEach(failure -> failures.putIfAbsent(
-                                Fingerprint.of(run.target(), failure), Fingerprint.describe(run.target(), failure))));
+                .forEach(run -> run.failures().forEach(failures::putIfAbsent));
         return failures;
     }
 
-    private List<CampaignRun> readableRuns(CampaignDirectory campaign) {
+    private List<IndexedRun> readableRuns(CampaignDirectory campaign) {
         try {
-            return campaign.runs();
+            return CampaignIndex.read(campaign, false);
         } catch (RunStoreException e) {
             out().println("ignoring the campaign " + campaign.name() + ": " + e.getMessage());
             return List.of();

@@ -69,6 +69,7 @@ public final class Campaign {
     private final Baseline baseline;
     private final Gate gate;
     private final StoredPlan storedPlan;
+    private final EarlierCampaigns earlier;
     private final ScopeAssembler scopes;
     private final TimeBudget time;
     private final RunSizer sizer;
@@ -163,14 +164,22 @@ public final class Campaign {
             BiFunction<Matrix, Consumer<String>, List<CampaignTarget>> findTargets,
             Function<Path, Runner> runners) {
         long startNanos = clock.getAsLong();
-        CampaignSetup setup =
-                CampaignSetup.of(plugins, campaignDirectory, matrix, planOptions, baseline, findTargets, progress);
+        CampaignSetup setup = CampaignSetup.of(
+                plugins,
+                campaignDirectory,
+                matrix,
+                planOptions,
+                baseline,
+                findTargets,
+                EarlierCampaigns::before,
+                progress);
         this.matrix = setup.matrix();
         this.planOptions = planOptions;
         this.baseline = baseline;
         this.gate = this.matrix.gate(baseline);
         this.campaignDirectory = setup.directory();
         this.storedPlan = setup.plan();
+        this.earlier = setup.earlier();
         this.targets = storedPlan.targets();
         this.scopes = new ScopeAssembler(this.matrix, gate, this.campaignDirectory);
         this.resumed = CampaignShard.read(this.campaignDirectory.path())
@@ -224,7 +233,7 @@ public final class Campaign {
                 return runLocked();
             } catch (PinnedBuilds.ReplacedException e) {
                 scheduler.finishAfterReplacement(progress);
-                return report(EarlierCampaigns.before(campaignDirectory), String.valueOf(e.getMessage()), true);
+                return report(String.valueOf(e.getMessage()), true);
             } finally {
                 scheduler.stop(); // after an error, runs may still be in progress
             }
@@ -250,9 +259,8 @@ public final class Campaign {
         if (planOptions.shard() == 1) {
             scope.describeRuledOut().forEach(progress);
         }
-        EarlierCampaigns earlier = EarlierCampaigns.before(campaignDirectory);
         earlier.warnings().forEach(progress);
-        triage.beforeComparison(() -> report(earlier, inProgressStatus(), true));
+        triage.beforeComparison(() -> report(inProgressStatus(), true));
         scheduler.adoptOrphans(progress);
         triage.comparePending(gate);
 
@@ -269,7 +277,7 @@ public final class Campaign {
                 executor.executeWithRetry(purpose, replay, gate);
             }
         });
-        CampaignReport report = report(earlier, inProgressStatus(), true);
+        CampaignReport report = report(inProgressStatus(), true);
         shrinker.shrinkNewFailures(report);
         // Every shard and every resumed campaign walks through the whole plan, and skips the runs that belong to
         // another shard or are already complete.
@@ -302,18 +310,18 @@ public final class Campaign {
                 } else if (execute(purpose, planned, steering)) {
                     completedRuns++;
                 }
-                report = report(earlier, inProgressStatus(), true);
+                report = report(inProgressStatus(), true);
                 disk.enforce();
             }
             if (shrinker.onlyReserveIsLeft() && triage.continueUndecided(gate)) {
-                report = report(earlier, inProgressStatus(), true);
+                report = report(inProgressStatus(), true);
             }
             shrinker.shrinkNewFailures(report);
         }
         scheduler.finish();
         completedRuns += scheduler.completedRuns();
         var unused = triage.continueUndecided(gate);
-        shrinker.shrinkRemainingFailures(report(earlier, inProgressStatus(), true));
+        shrinker.shrinkRemainingFailures(report(inProgressStatus(), true));
         if (campaignDirectory.runs().stream().anyMatch(CampaignRun::canary)) {
             executor.canary(gate, () -> time.fitsBeforeDeadline(time.neededForCanary()));
         }
@@ -322,7 +330,7 @@ public final class Campaign {
         cleaner.removeLeakedContainers();
         disk.releaseData();
         disk.enforce();
-        return report(earlier, missing(), time.stopped());
+        return report(missing(), time.stopped());
     }
 
     /** Returns the sized run, or the retry that an interruption has left due; empty if it could not finish. */
@@ -388,7 +396,7 @@ public final class Campaign {
     }
 
     /** Writes the report and the shard's progress. */
-    private CampaignReport report(EarlierCampaigns earlier, String missing, boolean resumable) {
+    private CampaignReport report(String missing, boolean resumable) {
         CampaignReport report = new CampaignReport(campaignDirectory, earlier, scope(missing), gate);
         disk.retryIfFull(time, () -> {
             report.write();

@@ -4,6 +4,7 @@ import io.schism.api.environment.EnvironmentException;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.nightly.internal.assess.EarlierCampaigns;
 import io.schism.nightly.internal.assess.Gate;
 import io.schism.nightly.internal.budget.RunSizer;
 import io.schism.nightly.internal.budget.TimeBudget;
@@ -23,14 +24,16 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
  * What a campaign settles before it runs or writes anything: the directory that it starts or resumes, and its plan.
  *
  * @param matrix the matrix, with the paths of its builds on this machine
+ * @param earlier the campaigns before that directory
  */
-public record CampaignSetup(Matrix matrix, CampaignDirectory directory, StoredPlan plan) {
+public record CampaignSetup(Matrix matrix, CampaignDirectory directory, EarlierCampaigns earlier, StoredPlan plan) {
     /**
      * Reads the matrix, and finds the directory and the plan.
      *
@@ -45,6 +48,7 @@ public record CampaignSetup(Matrix matrix, CampaignDirectory directory, StoredPl
             PlanOptions planOptions,
             Baseline baseline,
             BiFunction<Matrix, Consumer<String>, List<CampaignTarget>> findTargets,
+            Function<CampaignDirectory, EarlierCampaigns> readEarlier,
             Consumer<String> progress) {
         Matrix written = options.read(plugins);
         Matrix matrix = written.withBuildsAt(options.sentBuilds());
@@ -57,7 +61,9 @@ public record CampaignSetup(Matrix matrix, CampaignDirectory directory, StoredPl
             }
         });
         CampaignDirectory directory = directoryFor(first, written, found, progress);
-        return new CampaignSetup(matrix, directory, loadOrMakePlan(directory, matrix, found, planOptions, gate));
+        EarlierCampaigns earlier = readEarlier.apply(directory);
+        return new CampaignSetup(
+                matrix, directory, earlier, loadOrMakePlan(directory, earlier, matrix, found, planOptions, gate));
     }
 
     /** Returns the first of a directory and its numbered siblings that has no runs of another matrix or build. */
@@ -82,6 +88,7 @@ public record CampaignSetup(Matrix matrix, CampaignDirectory directory, StoredPl
     /** Returns the plan that the campaign has followed so far, or else the given one, or else a new one. */
     private static StoredPlan loadOrMakePlan(
             CampaignDirectory directory,
+            EarlierCampaigns earlier,
             Matrix matrix,
             List<CampaignTarget> found,
             PlanOptions planOptions,
@@ -101,7 +108,7 @@ public record CampaignSetup(Matrix matrix, CampaignDirectory directory, StoredPl
         }
         Optional<StoredPlan> stored = followed.or(() -> given);
         stored.ifPresent(plan -> plan.requireWithin(matrix, found));
-        return stored.orElseGet(() -> StoredPlan.of(matrix.plugins(), directory, found, planOptions.seed(), gate));
+        return stored.orElseGet(() -> StoredPlan.of(directory, earlier, found, planOptions.seed(), gate));
     }
 
     /** Returns the time limit, less what an interrupted campaign in the directory has spent. */
@@ -125,8 +132,15 @@ public record CampaignSetup(Matrix matrix, CampaignDirectory directory, StoredPl
             Baseline baseline,
             Consumer<String> progress) {
         long startNanos = System.nanoTime();
-        CampaignSetup setup =
-                of(plugins, campaignDirectory, matrix, planOptions, baseline, TargetResolver::preview, progress);
+        CampaignSetup setup = of(
+                plugins,
+                campaignDirectory,
+                matrix,
+                planOptions,
+                baseline,
+                TargetResolver::preview,
+                EarlierCampaigns::previewBefore,
+                progress);
         RunSizer sizer = new RunSizer(setup.timeBudget(budget, System::nanoTime, startNanos), setup.plan.targets());
         long runs = sizer.estimateRuns(setup.directory.runs());
         return new CampaignPlan(plugins, setup.plan).lines(Math.min(runs, planOptions.maxRuns()));

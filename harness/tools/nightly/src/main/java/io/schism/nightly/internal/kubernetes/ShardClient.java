@@ -178,14 +178,12 @@ final class ShardClient {
 
     /** Sends the failures of earlier campaigns, so that the shard spends its time on shrinking only new ones. */
     private void sendEarlierFailures(PodProtocol wire) throws IOException {
-        for (EarlierCampaigns.Campaign earlier :
-                EarlierCampaigns.before(shards.campaign()).campaigns()) {
-            String failures = CampaignDirectory.lines(
-                    earlier.runs().stream().filter(CampaignRun::hasFailure).toList());
-            if (!failures.isEmpty() && !earlier.name().equals(name())) {
+        for (Map.Entry<String, List<CampaignRun>> earlier :
+                EarlierCampaigns.before(shards.campaign()).latestFailingRuns().entrySet()) {
+            if (!earlier.getKey().equals(name())) {
                 wire.sendFile(
-                        PodDirectory.campaign(earlier.name()) + "/" + RUNS_FILE,
-                        failures.getBytes(StandardCharsets.UTF_8));
+                        PodDirectory.campaign(earlier.getKey()) + "/" + RUNS_FILE,
+                        CampaignDirectory.lines(earlier.getValue()).getBytes(StandardCharsets.UTF_8));
             }
         }
     }

@@ -73,7 +73,7 @@ public record CampaignTarget(
     /** Starts the reason for leaving out a fault that no campaign uses. */
     static final String ONLY_ON_DEMAND = "only schism test injects it";
 
-    private static final String FILE = "targets.jsonl";
+    static final String FILE = "targets.jsonl";
 
     private static final Scenarios SCENARIOS = Scenarios.forCluster(FaultCatalog.standard());
 

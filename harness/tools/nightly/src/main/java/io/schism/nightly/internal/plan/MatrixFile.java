@@ -51,7 +51,7 @@ import java.util.stream.Stream;
  */
 public record MatrixFile(Optional<Path> path, String text, InputValue root, TestSpec overrides, List<String> switches) {
     private static final String FAIL_ON_NEW_HARM = "fail-on-new-harm";
-    private static final String COPY = "nightly.yaml";
+    static final String COPY = "nightly.yaml";
     private static final String TARGETS = "targets";
     private static final List<String> OWN_KEYS =
             List.of(TARGETS, "workloads", "faults", "explore", "max-unknown", FAIL_ON_NEW_HARM, "waive");

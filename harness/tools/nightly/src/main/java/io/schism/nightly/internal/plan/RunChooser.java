@@ -9,6 +9,7 @@ import io.schism.nemesis.control.Control;
 import io.schism.nemesis.plan.FaultLabel;
 import io.schism.nemesis.spi.crash.CrashPointSweep;
 import io.schism.nemesis.spi.run.Scenarios;
+import io.schism.nightly.internal.assess.IndexedRun;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.workloads.spi.catalog.Workloads;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -89,9 +91,37 @@ final class RunChooser {
             runs = Collections.unmodifiableMap(new TreeMap<>(runs));
             covered = Collections.unmodifiableMap(new TreeMap<>(covered));
         }
+
+        /** Returns what the planned runs among these have covered. */
+        static History of(List<IndexedRun> oldestFirst) {
+            Map<String, Long> runs = new HashMap<>();
+            Map<Pair, Long> byPair = new HashMap<>();
+            Map<String, String> families = new HashMap<>();
+            UnaryOperator<String> family = fault -> families.computeIfAbsent(fault, RunChooser::family);
+            long total = 0;
+            for (IndexedRun run : oldestFirst) {
+                if (run.planned()) {
+                    Long number = ++total;
+                    runs.merge(run.target(), 1L, Long::sum);
+                    for (Pair pair : pairs(run.target(), run.workload(), run.faults(), family)) {
+                        byPair.put(pair, number);
+                    }
+                }
+            }
+            Map<String, Long> covered = new HashMap<>();
+            byPair.forEach((pair, number) -> covered.merge(pair.name(), number, Math::max));
+            return new History(runs, covered);
+        }
     }
 
-    /** Creates a chooser that continues from a {@link #history}. */
+    /** A workload and a fault, or two families of faults, on a target. */
+    private record Pair(String target, String first, String second) {
+        String name() {
+            return target + "/" + first + "/" + second;
+        }
+    }
+
+    /** Creates a chooser that continues from a {@link History}. */
     RunChooser(Plugins plugins, List<CampaignTarget> targets, long seed, History history) {
         this(plugins, targets, seed);
         runs.putAll(history.runs());
@@ -105,15 +135,11 @@ final class RunChooser {
         this.seed = seed;
     }
 
-    /** Marks the workload and fault pairs of a run as covered. The run may come from an earlier campaign. */
+    /** Marks the workload and fault pairs of a run as covered. */
     void remember(String target, String workload, List<String> faults) {
         totalRuns++;
         runs.merge(target, 1L, Long::sum);
         pairs(target, workload, faults).forEach(pair -> covered.put(pair, totalRuns));
-    }
-
-    History history() {
-        return new History(runs, covered);
     }
 
     /**
@@ -281,11 +307,17 @@ final class RunChooser {
     }
 
     private static List<String> pairs(String target, String workload, List<String> faults) {
-        List<String> pairs = new ArrayList<>();
+        return pairs(target, workload, faults, RunChooser::family).stream()
+                .map(Pair::name)
+                .toList();
+    }
+
+    private static List<Pair> pairs(String target, String workload, List<String> faults, UnaryOperator<String> family) {
+        List<Pair> pairs = new ArrayList<>();
         for (int i = 0; i < faults.size(); i++) {
-            pairs.add(target + "/" + workload + "/" + faults.get(i));
+            pairs.add(new Pair(target, workload, faults.get(i)));
             for (int j = i + 1; j < faults.size(); j++) {
-                pairs.add(target + "/" + family(faults.get(i)) + "/" + family(faults.get(j)));
+                pairs.add(new Pair(target, family.apply(faults.get(i)), family.apply(faults.get(j))));
             }
         }
         return pairs;

@@ -2,7 +2,6 @@ package io.schism.nightly.internal.plan;
 
 import io.schism.base.spi.json.Json;
 import io.schism.checkers.UsageException;
-import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.assess.EarlierCampaigns;
 import io.schism.nightly.internal.assess.Gate;
 import io.schism.nightly.internal.store.CampaignDirectory;
@@ -37,21 +36,21 @@ public record StoredPlan(
 
     /** Plans a campaign. With a seed, the plan ignores earlier campaigns, so that it can be repeated. */
     public static StoredPlan of(
-            Plugins plugins, CampaignDirectory campaign, List<CampaignTarget> targets, Optional<Long> seed, Gate gate) {
-        EarlierCampaigns earlier =
-                seed.isPresent() ? new EarlierCampaigns(List.of()) : EarlierCampaigns.before(campaign);
-        RunChooser chooser = new RunChooser(plugins, targets, 0);
-        earlier.runs().stream()
-                .filter(run -> run.plannedTest() && !run.rehearsal())
-                .forEach(run -> chooser.remember(
-                        run.target(), run.workload(), run.request().faults()));
-        List<Rerun> reruns = earlier.unresolvedFailures(gate).stream()
-                .flatMap(run -> Rerun.of(run).stream())
+            CampaignDirectory campaign,
+            EarlierCampaigns before,
+            List<CampaignTarget> targets,
+            Optional<Long> seed,
+            Gate gate) {
+        EarlierCampaigns earlier = seed.isPresent() ? EarlierCampaigns.NONE : before;
+        List<Rerun> reruns = earlier.failures(gate).unresolved().stream()
+                .flatMap(run ->
+                        run.seed().stream().map(own -> new Rerun(run.target(), run.workload(), run.faults(), own)))
                 .filter(rerun -> rerun.targetAmong(targets).isPresent())
                 .distinct()
                 .toList();
         String name = campaign.name();
-        return new StoredPlan(name, seed.orElse((long) name.hashCode()), targets, reruns, chooser.history());
+        return new StoredPlan(
+                name, seed.orElse((long) name.hashCode()), targets, reruns, RunChooser.History.of(earlier.runs()));
     }
 
     /**

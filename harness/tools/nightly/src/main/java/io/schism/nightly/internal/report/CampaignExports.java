@@ -7,7 +7,7 @@ import io.schism.nightly.internal.assess.CampaignAssessment;
 import io.schism.nightly.internal.assess.CampaignScope;
 import io.schism.nightly.internal.assess.CauseView;
 import io.schism.nightly.internal.assess.Completeness;
-import io.schism.nightly.internal.assess.EarlierCampaigns;
+import io.schism.nightly.internal.assess.EarlierFailures;
 import io.schism.nightly.internal.assess.FindingCard;
 import io.schism.nightly.internal.assess.TargetChange;
 import io.schism.nightly.internal.assess.UpgradeAnswer;
@@ -295,7 +295,7 @@ final class CampaignExports {
             List<FailureSummary> failures,
             List<CauseView> old,
             List<CauseView> undecided,
-            List<EarlierCampaigns.Fixed> fixed,
+            List<EarlierFailures.Fixed> fixed,
             List<CampaignAssessment.StaleEntry> staleEntries) {}
 
     private record UntestedWork(

@@ -6,6 +6,7 @@ import io.schism.base.spi.json.Json;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.nightly.internal.assess.EarlierCampaigns;
 import io.schism.nightly.internal.budget.CampaignShard;
 import io.schism.nightly.internal.budget.DiskBudget;
 import io.schism.nightly.internal.plan.CampaignTarget;
@@ -202,7 +203,8 @@ public final class RemoteShards implements AutoCloseable {
     public synchronized void plan(Supplier<String> remotePlan, Consumer<String> progress) {
         if (!hasPlan()) {
             List<CampaignTarget> targets = targetsOf(remotePlan.get());
-            StoredPlan plan = StoredPlan.of(matrix.plugins(), campaign, targets, options.seed(), matrix.gate(baseline));
+            StoredPlan plan = StoredPlan.of(
+                    campaign, EarlierCampaigns.before(campaign), targets, options.seed(), matrix.gate(baseline));
             store(plan);
             progress.accept(plan.describe());
         }

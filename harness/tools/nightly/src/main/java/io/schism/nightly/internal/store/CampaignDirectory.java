@@ -6,6 +6,7 @@ import io.schism.checkers.UsageException;
 import io.schism.results.spi.format.CampaignLine;
 import io.schism.results.spi.format.StoredFormat;
 import io.schism.results.spi.store.AtomicFile;
+import io.schism.results.spi.store.FirstRun;
 import io.schism.results.spi.store.JsonLines;
 import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.store.StoredJson;
@@ -25,6 +26,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -37,7 +41,7 @@ import java.util.stream.Stream;
  */
 public final class CampaignDirectory {
     private static final String CAMPAIGNS_DIRECTORY = "campaigns";
-    private static final String RUNS_FILE = "campaign.jsonl";
+    public static final String RUNS_FILE = "campaign.jsonl";
     public static final String PAGE = "campaign.html";
 
     /** The names of the files that a campaign's report derives from the runs. */
@@ -102,44 +106,50 @@ public final class CampaignDirectory {
     public List<CampaignDirectory> earlier() {
         Path parent = Objects.requireNonNull(path.getParent());
         Position own = position();
-        return (parent.endsWith(CAMPAIGNS_DIRECTORY) ? all(Objects.requireNonNull(parent.getParent())) : in(parent))
-                .stream()
-                        .filter(campaign -> Position.ORDER.compare(campaign.position(), own) < 0)
-                        .toList();
-    }
-
-    /** Returns all campaigns in a runs directory, newest first. */
-    public static List<CampaignDirectory> all(Path runs) {
-        return in(runs.resolve(CAMPAIGNS_DIRECTORY)).stream()
-                .map(CampaignDirectory::position)
-                .sorted(Position.ORDER.reversed())
+        return newestFirst(parent)
+                .filter(position -> Position.ORDER.compare(position, own) < 0)
                 .map(Position::campaign)
                 .toList();
     }
 
+    /** Returns all campaigns in a runs directory, newest first. */
+    public static List<CampaignDirectory> all(Path runs) {
+        return newestFirst(runs.resolve(CAMPAIGNS_DIRECTORY))
+                .map(Position::campaign)
+                .toList();
+    }
+
+    /** Sorts the campaigns in a directory by time or, if that is not the usual one, by name. */
+    private static Stream<Position> newestFirst(Path parent) {
+        Stream<Position> byName = in(parent).stream().map(CampaignDirectory::position);
+        return parent.endsWith(CAMPAIGNS_DIRECTORY) ? byName.sorted(Position.ORDER.reversed()) : byName;
+    }
+
     /** The place of a campaign in time. A campaign without runs follows all others of its day. */
-    private record Position(String day, Instant began, CampaignDirectory campaign) {
+    private record Position(String day, Supplier<Instant> began, CampaignDirectory campaign) {
         static final Comparator<Position> ORDER = Comparator.comparing(Position::day)
-                .thenComparing(Position::began)
+                .thenComparing(position -> position.began.get())
                 .thenComparing(position -> position.campaign().name());
     }
 
     /** Takes the day from the name if that is a date, and otherwise from the first run. */
     private Position position() {
-        Optional<Instant> began;
+        Matcher date = DATE_NAME.matcher(name());
+        if (date.matches()) {
+            return new Position(date.group(1), () -> began().orElse(Instant.MAX), this);
+        }
+        Optional<Instant> began = began();
+        return new Position(
+                began.map(moment -> dayOf(moment).toString()).orElse("9999"), () -> began.orElse(Instant.MAX), this);
+    }
+
+    private Optional<Instant> began() {
         try {
-            began = JsonLines.readFirst(runsFile(), RUN).map(CampaignRun::started);
+            return FirstRun.startedIn(runsFile());
         } catch (RunStoreException damaged) {
             // It stays in the list, so that reading its runs reports the damage.
-            began = Optional.of(Instant.EPOCH);
+            return Optional.of(Instant.EPOCH);
         }
-        Matcher date = DATE_NAME.matcher(name());
-        return new Position(
-                date.matches()
-                        ? date.group(1)
-                        : began.map(moment -> dayOf(moment).toString()).orElse("9999"),
-                began.orElse(Instant.MAX),
-                this);
     }
 
     private static List<CampaignDirectory> in(Path campaigns) {
@@ -242,6 +252,31 @@ public final class CampaignDirectory {
      */
     public List<CampaignRun> runs() {
         return runsReader.read();
+    }
+
+    /**
+     * Passes each of the {@link #runs} to a consumer, with the position of its line in bytes, and keeps none.
+     *
+     * @throws RunStoreException if {@code campaign.jsonl} is unreadable or damaged
+     */
+    public void forEachRun(ObjLongConsumer<CampaignRun> consumer) {
+        JsonLines.forEach(runsFile(), RUN, consumer);
+    }
+
+    /**
+     * Reads one run; empty if the campaign has lost it, or has become unreadable.
+     *
+     * @param offset the position at which {@link #forEachRun} has found it. A resumed campaign may have moved it since.
+     */
+    public Optional<CampaignRun> runAt(long offset, Instant started) {
+        Predicate<CampaignRun> sought = run -> run.started().equals(started);
+        try {
+            return JsonLines.readAt(runsFile(), offset, RUN)
+                    .filter(sought)
+                    .or(() -> runs().stream().filter(sought).findFirst());
+        } catch (RunStoreException unreadable) {
+            return Optional.empty();
+        }
     }
 
     /** Replaces the record of one of the {@link #runs}, once more is known about its failures. */

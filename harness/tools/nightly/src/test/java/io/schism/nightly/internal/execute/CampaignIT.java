@@ -9,6 +9,7 @@ import io.schism.base.spi.json.Json;
 import io.schism.checkers.Verdict;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.nightly.internal.assess.EarlierCampaigns;
 import io.schism.nightly.internal.baseline.BugCatalog;
 import io.schism.nightly.internal.budget.CampaignShard;
 import io.schism.nightly.internal.plan.CampaignTarget;
@@ -192,8 +193,8 @@ class CampaignIT {
                 Map.of(),
                 "");
         StoredPlan plan = StoredPlan.of(
-                Plugins.installed(),
                 directory(),
+                EarlierCampaigns.NONE,
                 List.of(target),
                 Optional.of(7L),
                 Matrix.all(Plugins.installed()).gate(Baseline.EMPTY));

@@ -184,8 +184,8 @@ class RehearsalTest {
 
     private StoredPlan plan(CampaignTarget target) {
         return StoredPlan.of(
-                PLUGINS,
                 campaign(),
+                EarlierCampaigns.NONE,
                 List.of(target),
                 Optional.of(1L),
                 Matrix.all(PLUGINS).gate(Baseline.EMPTY));

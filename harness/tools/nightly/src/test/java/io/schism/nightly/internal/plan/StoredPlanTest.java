@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
+import io.schism.nightly.internal.assess.EarlierCampaigns;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.SampleRuns;
 import io.schism.results.spi.spec.KnownBug;
@@ -115,8 +116,8 @@ class StoredPlanTest {
 
     private StoredPlan plan(String name, Optional<Long> seed) {
         return StoredPlan.of(
-                Plugins.installed(),
                 CampaignDirectory.named(runs, name),
+                EarlierCampaigns.before(CampaignDirectory.named(runs, name)),
                 List.of(TARGET),
                 seed,
                 Matrix.all(Plugins.installed()).gate(baseline));

@@ -220,16 +220,20 @@ class CampaignReportTest {
         CampaignRun undecided = run(1, "store", Verdict.UNKNOWN, "", List.of("kill@one"), "because");
         CampaignRun passed = run(1, "store", Verdict.VALID, "", List.of("kill@one"), "because");
 
-        assertThat(stillOpen(failed, undecided)).containsExactly(failed);
+        assertThat(stillOpen(failed, undecided)).containsExactly(failed.fingerprints());
         assertThat(stillOpen(failed, passed)).isEmpty();
-        assertThat(stillOpen(failed, passed, failed)).containsExactly(failed);
+        assertThat(stillOpen(failed, passed, failed)).containsExactly(failed.fingerprints());
     }
 
-    private static List<CampaignRun> stillOpen(CampaignRun... runs) {
-        return new EarlierCampaigns(Arrays.stream(runs)
-                        .map(run -> new EarlierCampaigns.Campaign("", List.of(run)))
-                        .toList())
-                .unresolvedFailures(new Gate(Baseline.EMPTY, LocalDate.EPOCH, 0));
+    private List<List<String>> stillOpen(CampaignRun... runs) {
+        CampaignDirectory first = CampaignDirectory.at(campaign.path().resolveSibling("2000-01-01"));
+        first.replace(List.of(runs));
+        return EarlierCampaigns.before(campaign)
+                .failures(new Gate(Baseline.EMPTY, LocalDate.EPOCH, 0))
+                .unresolved()
+                .stream()
+                .map(run -> List.copyOf(run.failures().keySet()))
+                .toList();
     }
 
     @Test

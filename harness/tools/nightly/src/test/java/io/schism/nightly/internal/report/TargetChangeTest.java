@@ -180,7 +180,7 @@ class TargetChangeTest {
     private CampaignReport report() {
         return new CampaignReport(
                 campaign(),
-                new EarlierCampaigns(List.of()),
+                EarlierCampaigns.NONE,
                 SampleRuns.scope(Optional.empty(), List.of()),
                 new Gate(Baseline.EMPTY, LocalDate.EPOCH, 5));
     }

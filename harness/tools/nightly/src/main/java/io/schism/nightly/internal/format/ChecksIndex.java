@@ -1,0 +1,16 @@
+package io.schism.nightly.internal.format;
+
+import java.util.List;
+
+/** The content of {@code .index/checks.jsonl}: the kinds of check that a campaign had. */
+public record ChecksIndex(List<Check> checks) {
+    /** Raise it when a key changes, or how a value is computed. An index needs no migration, because it is rebuilt. */
+    public static final int VERSION = 1;
+
+    /**
+     * A kind of check on a series of targets.
+     *
+     * @param despite the obstacles to it that the plan has named
+     */
+    public record Check(String series, String id, List<String> despite) {}
+}
