@@ -58,18 +58,23 @@ final class CounterMonitor {
                 return null;
             }
             Position stuck = next;
-            for (int attempt = 0; next == null || next.failed(); attempt++) {
-                Position from = attempt == ATTEMPTS ? start : past.get(Math.max(0, past.size() - 1 - (1 << attempt)));
-                next = attempt == ATTEMPTS ? null : search.witness(from, stuck.event(), 1 << 2 * attempt, 1 << attempt);
-                if ((next == null || next.failed()) && search.refutes(from, stuck.event(), adds.divisible())) {
-                    return SearchResult.invalid(search.lastCompletion(stuck), List.of(), 0);
+            for (int attempt = 0; attempt < ATTEMPTS && !passed(next); attempt++) {
+                Position from = past.get(Math.max(0, past.size() - 1 - (1 << attempt)));
+                next = search.witness(from, stuck.event(), attempt + 1, 1 << attempt);
+                // A second attempt usually passes, and costs less than a refutation.
+                if (!passed(next) && attempt > 0 && search.refutes(from, stuck.event(), adds.divisible())) {
+                    return search.violation(stuck);
                 }
-                if (attempt == ATTEMPTS) {
-                    return null;
-                }
+            }
+            if (next == null || next.failed()) {
+                return search.refutes(start, stuck.event(), adds.divisible()) ? search.violation(stuck) : null;
             }
             position = next;
         }
         return SearchResult.valid(calls.size());
+    }
+
+    private static boolean passed(@Nullable Position position) {
+        return position != null && !position.failed();
     }
 }

@@ -58,7 +58,7 @@ final class CounterSearch {
 
     // The parameters of the current run. The totals of the calls before firstObserver are ignored.
     private int firstObserver;
-    private int maxJumps;
+    private int lead;
     private int width;
 
     // The call in each slot, and the slots of all calls and of those that leave the total unchanged.
@@ -89,26 +89,22 @@ final class CounterSearch {
         return events.length;
     }
 
-    /** Returns the history index of the completion at which a search failed. */
-    int lastCompletion(Position failed) {
-        return calls.returned(events[failed.event - 1] >> 1);
+    /** Returns the invalid result for the completion at which a search failed. */
+    SearchResult violation(Position failed) {
+        return SearchResult.invalid(calls.returned(events[failed.event - 1] >> 1), List.of(), 0);
     }
 
     /**
      * Continues some of the linearizations up to the event {@code end} or a failure. Returns null if there are too many
      * pending calls or configurations.
      *
-     * @param jumps the number of further jumps to allow
+     * @param lead how many more jumps a configuration may have made than the one with the fewest
      * @param width the number of ways to keep in which indeterminate adds reach the same total
      */
-    @Nullable Position witness(Position from, int end, int jumps, int width) {
+    @Nullable Position witness(Position from, int end, int lead, int width) {
         this.firstObserver = 0;
         this.width = width;
-        this.maxJumps = jumps
-                + from.configurations.stream()
-                        .mapToInt(configuration -> configuration.spent.jumps())
-                        .min()
-                        .orElseThrow();
+        this.lead = lead;
         return advance(from, from.configurations, end);
     }
 
@@ -120,7 +116,7 @@ final class CounterSearch {
     boolean refutes(Position from, int end, Spent nothing) {
         this.firstObserver = from.pending.stream().reduce(NONE, Math::max) + 1;
         this.width = 1;
-        this.maxJumps = Integer.MAX_VALUE;
+        this.lead = Integer.MAX_VALUE;
         Position last = advance(from, List.of(new Configuration(0, from.settled, nothing)), end);
         return last != null && last.failed();
     }
@@ -173,7 +169,11 @@ final class CounterSearch {
             slot++;
         }
         long bit = 1L << slot;
-        Step step = new Step(call, bit);
+        int fewestJumps = Integer.MAX_VALUE;
+        for (Configuration each : before) {
+            fewestJumps = Math.min(fewestJumps, each.spent.jumps());
+        }
+        Step step = new Step(call, bit, fewestJumps);
         before.forEach(each -> step.add(each.applied, each.total, each.spent, true));
         for (int i = 0; i < step.work.size(); i++) {
             meter.work(Long.SIZE);
@@ -194,6 +194,7 @@ final class CounterSearch {
     private final class Step {
         private final int returning;
         private final long bit;
+        private final int fewestJumps;
         private final Map<Long, List<Configuration>> finished = new HashMap<>();
         private final Map<Long, List<Configuration>> seen = new HashMap<>();
         private final List<Configuration> work = new ArrayList<>();
@@ -201,7 +202,8 @@ final class CounterSearch {
         /** For each slot, the slots of the equal adds that return earlier, which are applied first. */
         private final long[] earlier = new long[Long.SIZE - Long.numberOfLeadingZeros(occupied)];
 
-        Step(int returning, long bit) {
+        Step(int returning, long bit, int fewestJumps) {
+            this.fewestJumps = fewestJumps;
             this.returning = returning;
             this.bit = bit;
             for (long slots = occupied & ~reads; slots != 0; slots &= slots - 1) {
@@ -231,7 +233,7 @@ final class CounterSearch {
                     }
                 } else if (totals[call] == total) {
                     add(applied, total, from.spent, true);
-                } else if (from.spent.jumps() < maxJumps) {
+                } else if (from.spent.jumps() - fewestJumps < lead) {
                     for (Spent spent : from.spent.jump(totals[call] - total, calls.returned(returning), width)) {
                         add(applied, totals[call], spent, true);
                     }

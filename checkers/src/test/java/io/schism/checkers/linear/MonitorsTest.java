@@ -9,7 +9,10 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.linear.RandomHistories.Faults;
+import io.schism.checkers.model.Action;
+import io.schism.checkers.model.Call;
 import io.schism.checkers.model.Model;
+import io.schism.checkers.model.NullRead;
 import io.schism.checkers.spi.check.BudgetMeter;
 import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import java.util.ArrayList;
@@ -17,11 +20,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies that the monitors decide histories with timeouts, and agree with the general search. */
 @Tag(Trials.TAG)
@@ -138,6 +143,71 @@ class MonitorsTest {
             }
         }
         assertThat(List.of(valid, invalid)).allMatch(count -> count > HISTORIES / 20);
+    }
+
+    /** Covers what the generated histories lack: initial states, repeated elements and responses without a version. */
+    @ParameterizedTest
+    @ValueSource(strings = {"fifo-queue", "unordered-queue", "versioned-register", "counter"})
+    void agreesWithReferenceSearchOnArbitraryCalls(String name) {
+        Model model = DifferentialTest.model(name);
+        int valid = 0;
+        for (int seed = 0; seed < 10 * HISTORIES; seed++) {
+            Random random = new Random(seed);
+            Object initial = model.initial(
+                    name.equals("counter")
+                            ? (Object) 1L
+                            : name.endsWith("queue")
+                                    ? random.longs(random.nextInt(3), 0, 5).boxed().toList()
+                                    : List.of(1L, 0L));
+            Calls calls = arbitraryCalls(model, random);
+            SearchResult result = HistoryCheck.checkWithoutSearch(calls, initial, meter());
+            if (result != null) {
+                assertThat(result.verdict())
+                        .as("seed %d", seed)
+                        .isEqualTo(ReferenceSearch.run(calls, initial, meter()).verdict());
+                valid += result.isInvalid() ? 0 : 1;
+            }
+        }
+        assertThat(valid).isGreaterThan(HISTORIES / 2);
+    }
+
+    private static Calls arbitraryCalls(Model model, Random random) {
+        List<Frontier.Call> calls = new ArrayList<>();
+        for (int call = 0, count = 2 + random.nextInt(6); call < count; call++) {
+            boolean ok = random.nextInt(3) > 0;
+            Action action = arbitraryAction(model, random, ok);
+            long returned = ok ? 100L * (call + random.nextInt(4)) + call + 1 : Frontier.Call.NEVER;
+            if (action != null && (ok || action.effect() != Action.Effect.READS)) {
+                calls.add(new Frontier.Call(action, 100L * call, returned, -1));
+            }
+        }
+        return Window.numbered(calls);
+    }
+
+    private static @Nullable Action arbitraryAction(Model model, Random random, boolean ok) {
+        BiFunction<String, List<@Nullable Object>, Call> call =
+                (f, values) -> new Call(0, f, values.get(0), ok ? values.get(1) : null, ok, NullRead.UNSET);
+        long number = random.nextInt(5);
+        Long optional = random.nextInt(4) == 0 ? null : number;
+        if (model.name().endsWith("queue")) {
+            return model.toAction(
+                    call.apply(random.nextBoolean() ? "enqueue" : "dequeue", Arrays.asList(number, optional)));
+        }
+        if (model.name().equals("counter")) {
+            String f = List.of("read", "add", "add-and-get").get(random.nextInt(3));
+            return model.toAction(call.apply(f, Arrays.asList(random.nextInt(7) - 2L, number)));
+        }
+        long value = random.nextInt(2);
+        List<@Nullable Object> plain = Arrays.asList(optional, value);
+        List<@Nullable Object> change = Arrays.asList(optional, List.of((long) random.nextInt(2), value));
+        String outcome = List.of("applied", "rejected", "absent", "maybe").get(random.nextInt(4));
+        return switch (random.nextInt(6)) {
+            case 0 -> model.toAction(call.apply("read", Arrays.asList(null, plain)));
+            case 1 -> model.toAction(call.apply("cas", Arrays.asList(change, change)));
+            case 2 -> model.toFailedAction(call.apply("cas", Arrays.asList(change, null)));
+            case 3 -> model.toAction(call.apply("write-at-version", Arrays.asList(List.of(number, value), outcome)));
+            default -> model.toAction(call.apply("write", Arrays.asList(plain, plain)));
+        };
     }
 
     private static boolean hasTimeout(Calls calls) {
