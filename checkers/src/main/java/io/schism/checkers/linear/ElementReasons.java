@@ -1,5 +1,7 @@
 package io.schism.checkers.linear;
 
+import io.schism.base.spi.text.Formats;
+import io.schism.checkers.history.History;
 import io.schism.checkers.internal.model.BagAction;
 import io.schism.checkers.internal.model.QueueAction;
 import io.schism.checkers.internal.model.SetAction;
@@ -64,12 +66,13 @@ final class ElementReasons {
         }
         List<Object> expectedElements = first ? Objects.requireNonNull(targetAction.needs()) : List.of();
         Set<Object> dequeued = new HashSet<>();
+        int indeterminate = 0;
         int before = calls.invoked(target);
         for (int call : illegal.otherCalls(illegal::mayFollow)) {
             Action action = calls.actionOf(call);
             if (action instanceof QueueAction.IndeterminateDequeue
                     || action instanceof BagAction.IndeterminateDequeue) {
-                return null; // An indeterminate dequeue may have removed any element.
+                indeterminate++;
             }
             dequeued.addAll(Objects.requireNonNull(action.needs()));
             boolean same = !Collections.disjoint(action.offers(), expectedElements);
@@ -79,25 +82,77 @@ final class ElementReasons {
             return null;
         }
         int bound = before;
-        for (int enqueue : illegal.otherCalls(call -> calls.returned(call) < bound)) {
-            List<Object> element = calls.actionOf(enqueue).offers();
-            if (!element.isEmpty() && !dequeued.contains(element.get(0)) && !element.equals(expectedElements)) {
-                int[] enqueues = illegal.otherCalls(
-                        call -> calls.actionOf(call).offers().equals(expectedElements) && illegal.mayFollow(call));
-                return ViolationReason.of(
-                        ViolationReason.NOT_LINEARIZABLE,
-                        Literal.of(element.get(0)) + " was " + (first ? "ahead of it " : "") + "in the queue: "
-                                + formatter.call(calls.invoked(enqueue)) + " "
-                                + formatter.outcome(calls.invoked(enqueue))
-                                + " before "
-                                + (first ? "any enqueue of " + Literal.of(expectedElements.get(0)) : "this dequeue")
-                                + " was invoked, and no operation dequeued it in between",
-                        IntStream.concat(IntStream.of(enqueue), IntStream.of(first ? enqueues : new int[0]))
-                                .map(calls::invoked)
-                                .toArray());
+        dequeued.addAll(expectedElements);
+        int[] skipped = illegal.otherCalls(call -> calls.returned(call) < bound
+                && !dequeued.containsAll(calls.actionOf(call).offers()));
+        if (skipped.length == 0) {
+            return null;
+        }
+        if (indeterminate == 0) {
+            return skipped(skipped[0], expectedElements, "", "no operation dequeued it in between", List.of());
+        }
+        if (skipped.length > indeterminate) {
+            return skipped(
+                    skipped[skipped.length - 1],
+                    expectedElements,
+                    " or an earlier element",
+                    "of " + Formats.count(skipped.length, "such element") + " that no dequeue had returned, "
+                            + Formats.count(indeterminate, "indeterminate dequeue") + " cannot have removed all",
+                    List.of());
+        }
+        return dequeuedLater(skipped, expectedElements);
+    }
+
+    /** Explains a skipped element that no indeterminate dequeue removed, because a later dequeue returned it. */
+    private @Nullable ViolationReason dequeuedLater(int[] skipped, List<Object> expectedElements) {
+        Map<Object, Integer> copies = new HashMap<>();
+        Map<Object, Integer> dequeues = new HashMap<>();
+        for (int call = 0; call < calls.size(); call++) {
+            Action action = calls.actionOf(call);
+            action.offers().forEach(element -> copies.merge(element, 1, Integer::sum));
+            for (Object element : Objects.requireNonNull(action.needs())) {
+                dequeues.putIfAbsent(element, calls.invoked(call));
+            }
+        }
+        for (int enqueue : skipped) {
+            Object element = calls.actionOf(enqueue).offers().get(0);
+            Integer later = dequeues.get(element);
+            if (later != null
+                    && copies.getOrDefault(element, 0) == 1
+                    && !targetAction.has(illegal.initial(), element)) {
+                String clause =
+                        "no operation dequeued it in between, because " + formatter.call(later) + " did so later";
+                return skipped(enqueue, expectedElements, "", clause, List.of(later));
             }
         }
         return null;
+    }
+
+    /**
+     * Returns the reason for an element that was in the queue during an empty dequeue, or ahead of the returned one.
+     *
+     * @param expectedElements the element that the dequeue returned, if any
+     * @param alternative what else may have been in the queue instead of the skipped element
+     * @param clause why no operation can have removed it
+     */
+    private ViolationReason skipped(
+            int enqueue, List<Object> expectedElements, String alternative, String clause, List<Integer> context) {
+        boolean first = !expectedElements.isEmpty();
+        int[] enqueues = illegal.otherCalls(
+                call -> first && calls.actionOf(call).offers().equals(expectedElements) && illegal.mayFollow(call));
+        return new ViolationReason(
+                ViolationReason.NOT_LINEARIZABLE,
+                Literal.of(calls.actionOf(enqueue).offers().get(0)) + alternative + " was "
+                        + (first ? "ahead of it " : "")
+                        + "in the queue: " + formatter.call(calls.invoked(enqueue)) + " "
+                        + formatter.outcome(calls.invoked(enqueue)) + " before "
+                        + (first ? "any enqueue of " + Literal.of(expectedElements.get(0)) : "this dequeue")
+                        + " was invoked, and " + clause,
+                IntStream.concat(IntStream.of(enqueue), IntStream.of(enqueues))
+                        .mapToObj(calls::invoked)
+                        .toList(),
+                context,
+                History.NONE);
     }
 
     private static String times(int count) {

@@ -227,6 +227,25 @@ class EvidenceTest {
     }
 
     @Test
+    void countsIndeterminateDequeuesAgainstMissingElements() {
+        Evidence evidence = evidence("unordered-queue", """
+                0 invoke enqueue 1
+                0 ok enqueue 1
+                0 invoke enqueue 2
+                0 ok enqueue 2
+                1 invoke dequeue
+                1 info dequeue
+                0 invoke dequeue
+                0 ok dequeue null
+                """);
+
+        assertThat(evidence.message())
+                .contains("but 2 or an earlier element was in the queue")
+                .endsWith(
+                        "of 2 such elements that no dequeue had returned, 1 indeterminate dequeue cannot have removed all");
+    }
+
+    @Test
     void reportsEarliestViolationAcrossKeys() {
         CheckResult result = Linearizable.of(Models.named("register")).check(Lines.history("""
                         0 invoke write [x] 1 @100
@@ -341,9 +360,11 @@ class EvidenceTest {
                                                     remove.begin() < failingIndex && remove.end() > add.begin());
                         })
                 .add(
-                        generic + "(.+) was( ahead of it)? in the queue: " + CALL + " " + OUTCOME
-                                + " before (?:this dequeue|any enqueue of (.+)) was invoked, and no operation"
-                                + " dequeued it in between",
+                        generic + "(\\S+)(?: or an earlier element)? was( ahead of it)? in the queue: " + CALL + " "
+                                + OUTCOME + " before (?:this dequeue|any enqueue of (.+)) was invoked, and"
+                                + " (?:no operation dequeued it in between(?:, because " + CALL + " did so later)?"
+                                + "|of (\\d+) such elements that no dequeue had returned,"
+                                + " (\\d+) indeterminate dequeues? cannot have removed all)",
                         (history, match) -> {
                             Call target = resolve(model, history, match.group(1));
                             Call put = resolve(model, history, match.group(4));
@@ -353,13 +374,26 @@ class EvidenceTest {
                                             && model.equals("fifo-queue")
                                             && writers(model, history, match.group(6), each -> !each.failed()).stream()
                                                     .allMatch(each -> put.end() < each.begin());
+                            List<Call> earlier = history.effective("dequeue").stream()
+                                    .filter(each -> each.begin() < failingIndex)
+                                    .toList();
+                            long indeterminate =
+                                    earlier.stream().filter(each -> !each.ok()).count();
+                            boolean stayed = match.group(7) != null
+                                    ? String.valueOf(resolve(model, history, match.group(7))
+                                                    .response())
+                                            .equals(match.group(2))
+                                    : match.group(8) == null
+                                            ? indeterminate == 0
+                                            : indeterminate == Long.parseLong(match.group(9))
+                                                    && indeterminate < Long.parseLong(match.group(8));
                             return first
+                                    && stayed
                                     && completedBefore(model, put, match.group(5), target)
                                     && String.valueOf(put.invocation().value()).equals(match.group(2))
-                                    && history.effective("dequeue").stream()
-                                            .filter(each -> each.begin() < failingIndex)
-                                            .noneMatch(each -> !each.ok()
-                                                    || String.valueOf(each.response())
+                                    && earlier.stream()
+                                            .noneMatch(each -> each.ok()
+                                                    && String.valueOf(each.response())
                                                             .equals(match.group(2)));
                         })
                 .add(

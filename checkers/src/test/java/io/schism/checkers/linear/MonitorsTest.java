@@ -157,7 +157,9 @@ class MonitorsTest {
                     name.equals("counter")
                             ? (Object) 1L
                             : name.endsWith("queue")
-                                    ? random.longs(random.nextInt(3), 0, 5).boxed().toList()
+                                    ? random.longs(random.nextInt(3), 0, 5)
+                                            .boxed()
+                                            .toList()
                                     : List.of(1L, 0L));
             Calls calls = arbitraryCalls(model, random);
             SearchResult result = HistoryCheck.checkWithoutSearch(calls, initial, meter());
