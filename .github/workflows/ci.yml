@@ -19,6 +19,7 @@ jobs:
         with: {persist-credentials: false}
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "25"}
+      - run: .ci/install-maven
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/run
       - uses: actions/upload-artifact@v4
         if: failure()
@@ -33,6 +34,7 @@ jobs:
         with: {persist-credentials: false}
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "25", cache: maven}
+      - run: .ci/install-maven
       - run: mvn -B verify
       - run: ./schism test
       - run: ./schism explore --time-limit 30s --seed 1 --baseline builtin:known-bugs

@@ -19,6 +19,7 @@ jobs:
         with: {persist-credentials: false}
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "25", cache: maven}
+      - run: .ci/install-maven
       - run: ./schism learn --export "$RUNNER_TEMP/site"
       - uses: actions/upload-pages-artifact@v3
         with: {path: "${{ runner.temp }}/site"}

@@ -16,6 +16,7 @@ jobs:
         with: {persist-credentials: false}
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "25"}
+      - run: .ci/install-maven
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/full
       - uses: actions/upload-artifact@v4
         if: failure()
@@ -36,6 +37,7 @@ jobs:
         with: {persist-credentials: false}
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "${{ matrix.java }}", cache: maven}
+      - run: .ci/install-maven
       - run: mvn -B --no-transfer-progress verify -P${{ matrix.profiles }} -Dschism.trials=all
 
   deletable:
@@ -47,4 +49,5 @@ jobs:
         with: {persist-credentials: false}
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "25", cache: maven}
+      - run: .ci/install-maven
       - run: scripts/check-deletable

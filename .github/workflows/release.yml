@@ -15,6 +15,7 @@ jobs:
         with: {persist-credentials: false}
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "25"}
+      - run: .ci/install-maven
       - name: Run the unit tests
         run: mvn -B --no-transfer-progress verify
       - name: Build the release
