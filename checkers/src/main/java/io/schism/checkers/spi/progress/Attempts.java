@@ -69,6 +69,9 @@ final class Attempts {
     /** The periods in which no node served any request. */
     final Stall.Finder totalStalls = new Stall.Finder();
 
+    /** Such periods that exceed {@link Liveness#MAX_STALL}, up to the response that ended each. */
+    final List<Stall> silences = new ArrayList<>();
+
     final List<FailedAttempt> sinceLastSuccess = new ArrayList<>();
 
     private final PendingInvocations pending = new PendingInvocations();
@@ -118,6 +121,10 @@ final class Attempts {
             addReadOrWrite(attempt, failure);
         }
         if (failure == null || failure.served) {
+            totalStalls
+                    .endedBy(attempt, Liveness.MAX_STALL)
+                    .filter(stall -> !attempt.blocking())
+                    .ifPresent(silences::add);
             totalStalls.progressed(attempt.end());
         } else {
             totalStalls.failed(attempt, failure);

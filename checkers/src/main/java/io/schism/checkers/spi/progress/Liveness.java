@@ -37,7 +37,7 @@ import java.util.stream.Stream;
  */
 public final class Liveness implements IncrementalChecker {
     private static final String NAME = "liveness";
-    private static final Duration MAX_STALL = Duration.ofSeconds(10);
+    static final Duration MAX_STALL = Duration.ofSeconds(10);
     private static final Duration GRACE = Duration.ofSeconds(15);
 
     private final boolean guaranteed;
@@ -161,6 +161,7 @@ public final class Liveness implements IncrementalChecker {
         List<Operation> shown = Stream.of(stall.first(), stall.last())
                 .flatMap(attempt -> Stream.of(attempt.invocation(), attempt.completion()))
                 .filter(Objects::nonNull)
+                .distinct()
                 .toList();
         findings.add(
                 Anomaly.of("no-success"),

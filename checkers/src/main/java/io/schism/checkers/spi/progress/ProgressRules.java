@@ -198,6 +198,10 @@ final class ProgressRules {
         Intervals excused = timeline.excused(Duration.ZERO, grace);
         Predicate<Stall> tooLong = stall -> stall.duration(excused) > limit.toNanos();
         List<Stall> total = totalStalls().stream().filter(tooLong).toList();
+        if (total.isEmpty()) {
+            // Requests that hang and then succeed leave no failure.
+            total = attempts.silences.stream().filter(tooLong).toList();
+        }
         if (!total.isEmpty()) {
             return Map.of("operation", total);
         }
@@ -281,7 +285,8 @@ final class ProgressRules {
         String when = stall.permanent()
                 ? "after " + seconds(stall.from()) + ", although clients tried until " + seconds(stall.to())
                 : "from " + seconds(stall.from()) + " to " + seconds(stall.to());
-        return "no " + what + " succeeded " + when + ": " + FailedAttempt.describe(stall.failures());
+        return "no " + what + " succeeded " + when + ": "
+                + (stall.failures().isEmpty() ? "a request hung" : FailedAttempt.describe(stall.failures()));
     }
 
     private static String seconds(long nanos) {

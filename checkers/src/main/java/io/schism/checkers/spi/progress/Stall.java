@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param from the earliest invocation time of these attempts, or the completion time of the preceding progress if that
  *     is later
- * @param failures the attempts, in order of completion; at least one
+ * @param failures the attempts, in order of completion; none if a single attempt has hung
  * @param first the first of them
  * @param last the last of them
  * @param permanent whether there was no progress afterwards
@@ -57,6 +57,19 @@ record Stall(long from, List<FailedAttempt> failures, Attempt first, Attempt las
                 last = null;
             }
             lastProgress = time;
+        }
+
+        /** Returns the stall that a served attempt ends, with the time that it waited, if that exceeds a limit. */
+        Optional<Stall> endedBy(Attempt served, Duration limit) {
+            long from = Math.max(lastProgress, last == null ? served.start() : Math.min(earliestStart, served.start()));
+            return served.end() - from > limit.toNanos()
+                    ? Optional.of(new Stall(
+                            from,
+                            List.copyOf(current),
+                            last == null ? served : Objects.requireNonNull(first),
+                            served,
+                            false))
+                    : Optional.empty();
         }
 
         void failed(Attempt attempt, FailedAttempt failure) {

@@ -266,6 +266,21 @@ class LivenessTest {
                 .isEqualTo(reason);
     }
 
+    @ParameterizedTest
+    @CsvSource({"60, false, INVALID", "9, false, VALID", "60, true, VALID"})
+    void aRequestThatHangsAndThenSucceedsIsAStall(int seconds, boolean underFault, Verdict expected) {
+        ok("read", 0, 5);
+        ok("write", 0, 5);
+        add(5_000, 9_999, Type.INVOKE, "write", value, null);
+        add((5 + seconds) * 1_000L, 9_999, Type.OK, "write", value, null);
+        ok("read", 5 + seconds, 10 + seconds);
+        if (underFault) {
+            fault(5, seconds);
+        }
+
+        assertThat(guarantee().verdict()).isEqualTo(expected);
+    }
+
     private CheckResult run() {
         return Liveness.ofRun().check(history(), Budget.ofDefaults());
     }
