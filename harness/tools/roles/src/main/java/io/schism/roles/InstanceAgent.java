@@ -1,7 +1,7 @@
 package io.schism.roles;
 
+import io.schism.api.spi.jvm.InstanceJvm;
 import io.schism.base.spi.thread.DaemonThread;
-import io.schism.core.spi.instance.InstanceJvm;
 import io.schism.nemesis.Polling;
 import io.schism.roles.RoleHistory.Kind;
 import java.lang.management.ManagementFactory;

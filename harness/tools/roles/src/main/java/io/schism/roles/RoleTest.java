@@ -1,9 +1,9 @@
 package io.schism.roles;
 
+import io.schism.api.spi.jvm.ObjectLine;
 import io.schism.checkers.UsageException;
 import io.schism.core.ClusterTest;
 import io.schism.core.RunningCluster;
-import io.schism.core.spi.instance.JvmProcess;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -126,7 +126,7 @@ public final class RoleTest {
     }
 
     private RunningCluster execute() {
-        var unused = JvmProcess.encode(new InstanceAgent.Main(role)); // fails before a cluster starts
+        var unused = ObjectLine.encode(new InstanceAgent.Main(role)); // fails before a cluster starts
         RunningCluster cluster = etcd.orElseGet(() -> ClusterTest.of("etcd").nodes(3))
                 .workload("none")
                 .faults()
