@@ -33,7 +33,6 @@ import java.util.Currency;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -45,6 +44,7 @@ import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -58,6 +58,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -113,14 +114,34 @@ final class FieldReader {
         }
     };
 
+    /** Whether a class is one of {@link #PLAIN}. */
+    private static final ClassValue<Boolean> IS_PLAIN = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return type.getClassLoader() == null && PLAIN.stream().anyMatch(plain -> plain.isAssignableFrom(type));
+        }
+    };
+
     private final Set<String> ignored;
     private final Optional<Host> host;
+    private final String directory;
+
+    /** The last field of each ignored name, which rules most fields out at once. */
+    private final Set<String> ignoredFields;
+
     private final Map<Class<?>, Boolean> ofLibrary = new HashMap<>();
+
+    /** The classes met so far that are neither values nor containers, which spares their instances those tests. */
+    private final Map<Class<?>, Layout> ordinary = new IdentityHashMap<>();
+
     private final Set<Object> ancestors = Collections.newSetFromMap(new IdentityHashMap<>());
     private final List<String> chain = new ArrayList<>();
     private final Set<String> external = new TreeSet<>();
     private final Map<List<String>, Integer> sizes = new HashMap<>();
     private int values;
+
+    /** Whether to record {@link #sizes}, which only the message for a state that is too large needs. */
+    private boolean measuring;
 
     /**
      * Where a state machine runs.
@@ -134,29 +155,33 @@ final class FieldReader {
         private static final long serialVersionUID = 1L;
     }
 
+    /** A field under {@code Class.field}. */
+    private record NamedField(String name, Field field) {}
+
     /**
      * How to read a class.
      *
-     * @param fields the comparable fields, including inherited ones, under {@code Class.field}
+     * @param fields the comparable fields, including inherited ones, in the order of their names
      * @param protobuf the method that returns the content of a protobuf message or byte string, whose fields hold
      *     caches
      */
-    private record Layout(boolean infrastructure, Map<String, Field> fields, Optional<Method> protobuf) {
+    private record Layout(String name, boolean infrastructure, List<NamedField> fields, Optional<Method> protobuf) {
         static Layout of(Class<?> type) {
-            Map<String, Field> fields = new LinkedHashMap<>();
+            Map<String, NamedField> fields = new TreeMap<>();
             for (Class<?> owner = type; owner != null && !isInfrastructure(owner); owner = owner.getSuperclass()) {
                 Optional<Method> content = protobufContent(owner);
                 if (content.isPresent()) {
-                    return new Layout(false, Map.of(), content);
+                    return new Layout(simpleName(type), false, List.of(), content);
                 }
                 for (Field field : owner.getDeclaredFields()) {
                     int modifiers = field.getModifiers();
                     if (!Modifier.isStatic(modifiers) && !field.isSynthetic()) {
-                        fields.put(simpleName(owner) + "." + field.getName(), accessible(field));
+                        String name = simpleName(owner) + "." + field.getName();
+                        fields.put(name, new NamedField(name, accessible(field)));
                     }
                 }
             }
-            return new Layout(isInfrastructure(type), fields, Optional.empty());
+            return new Layout(simpleName(type), isInfrastructure(type), List.copyOf(fields.values()), Optional.empty());
         }
 
         private static Field accessible(Field field) {
@@ -206,6 +231,8 @@ final class FieldReader {
     FieldReader(Set<String> ignored, Optional<Host> host) {
         this.ignored = ignored;
         this.host = host;
+        directory = host.map(where -> where.data().toString()).orElse("");
+        ignoredFields = ignored.stream().map(FieldReader::lastSegment).collect(Collectors.toSet());
     }
 
     static boolean isProtobufMessage(@Nullable Object value) {
@@ -230,6 +257,11 @@ final class FieldReader {
         try {
             return copy(value);
         } catch (TooLarge e) {
+            if (!measuring) {
+                measuring = true;
+                values = 0;
+                return read(value);
+            }
             List<String> largest = largestField(List.of());
             throw new UsageException("the state is too large to compare (over " + Formats.count(MAX_VALUES)
                     + " values or " + MAX_DEPTH + " levels); "
@@ -254,7 +286,7 @@ final class FieldReader {
     }
 
     private String withoutDirectory(String text) {
-        return host.isEmpty() ? text : text.replace(host.get().data().toString(), "<data>");
+        return host.isEmpty() ? text : text.replace(directory, "<data>");
     }
 
     private StateFields copy(@Nullable Object value) {
@@ -264,7 +296,8 @@ final class FieldReader {
         if (++values > MAX_VALUES || ancestors.size() > MAX_DEPTH) {
             throw new TooLarge();
         }
-        Optional<String> plain = plain(value);
+        Layout known = ordinary.get(value.getClass());
+        Optional<String> plain = known == null ? plain(value) : Optional.empty();
         if (plain.isPresent()) {
             count(plain.get());
             return leaf(withoutDirectory(plain.get()));
@@ -273,7 +306,7 @@ final class FieldReader {
             return leaf("a reference to an enclosing object");
         }
         try {
-            return withOwnFields(value, composite(value));
+            return known == null ? withOwnFields(value, composite(value)) : fields(value, known);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("cannot read " + value.getClass(), e);
         } finally {
@@ -283,7 +316,9 @@ final class FieldReader {
 
     @SuppressWarnings("JavaUtilDate")
     private static Optional<String> plain(Object value) {
-        if (value instanceof CharSequence) {
+        if (value instanceof Integer || value instanceof Long || value instanceof Boolean) {
+            return Optional.of(value.toString());
+        } else if (value instanceof CharSequence) {
             return Optional.of("\"" + value + "\"");
         } else if (value instanceof Enum<?> constant) {
             return Optional.of(constant.name());
@@ -302,9 +337,7 @@ final class FieldReader {
         } else if (value instanceof Path file && !file.isAbsolute()) {
             return Optional.of(file.toString());
         }
-        boolean isPlain =
-                value.getClass().getClassLoader() == null && PLAIN.stream().anyMatch(type -> type.isInstance(value));
-        return isPlain ? Optional.of(value.toString()) : Optional.empty();
+        return IS_PLAIN.get(value.getClass()) ? Optional.of(value.toString()) : Optional.empty();
     }
 
     private StateFields composite(Object value) throws ReflectiveOperationException {
@@ -360,15 +393,21 @@ final class FieldReader {
 
     private StateFields object(Object value) throws ReflectiveOperationException {
         Layout layout = LAYOUTS.get(value.getClass());
-        String type = simpleName(value.getClass());
-        Map<String, StateFields> fields = new HashMap<>();
+        String type = layout.name();
         if (layout.protobuf().isPresent()) {
             Object content = layout.protobuf().get().invoke(value);
             if (!(content instanceof Map<?, ?> byDescriptor)) {
                 return copy(content);
             }
-            byDescriptor.forEach((descriptor, part) ->
-                    putField(fields, type + "." + lastSegment(descriptor.toString()), unorderedIfMap(part)));
+            Map<String, StateFields> fields = new HashMap<>();
+            byDescriptor.forEach((descriptor, part) -> {
+                String field = lastSegment(descriptor.toString());
+                StateFields copied = field(type + "." + field, field, unorderedIfMap(part));
+                if (copied != null) {
+                    fields.put(type + "." + field, copied);
+                }
+            });
+            return new StateFields(type, fields);
         } else if (type.equals("EnumValueDescriptor")
                 || (host.isPresent() && host.get().library().isIdentifier(value.getClass()))) {
             return leaf(value.toString());
@@ -382,12 +421,37 @@ final class FieldReader {
             }
             return NOT_COMPARED;
         }
-        for (Map.Entry<String, Field> field : layout.fields().entrySet()) {
-            if (!isOfLibrary(field.getValue().getDeclaringClass())) {
-                putField(fields, field.getKey(), field.getValue().get(value));
+        Layout own = new Layout(
+                type,
+                false,
+                layout.fields().stream()
+                        .filter(each -> !isOfLibrary(each.field().getDeclaringClass()))
+                        .toList(),
+                Optional.empty());
+        if (!(value instanceof Map || value instanceof Collection || value instanceof Path)) {
+            ordinary.put(value.getClass(), own);
+        }
+        return fields(value, own);
+    }
+
+    private StateFields fields(Object value, Layout layout) throws IllegalAccessException {
+        String[] names = new String[layout.fields().size()];
+        StateFields[] contents = new StateFields[names.length];
+        int count = 0;
+        for (int i = 0; i < names.length; i++) {
+            NamedField each = layout.fields().get(i);
+            StateFields content =
+                    field(each.name(), each.field().getName(), each.field().get(value));
+            if (content != null) {
+                names[count] = each.name();
+                contents[count++] = content;
             }
         }
-        return new StateFields(type, fields);
+        return new StateFields(
+                layout.name(),
+                count == names.length
+                        ? new StateParts(names, contents)
+                        : new StateParts(Arrays.copyOf(names, count), Arrays.copyOf(contents, count)));
     }
 
     private boolean isOfLibrary(Class<?> type) {
@@ -403,17 +467,24 @@ final class FieldReader {
                 : field;
     }
 
-    private void putField(Map<String, StateFields> fields, String name, @Nullable Object value) {
+    /**
+     * Returns the content of a field, or null if it is ignored.
+     *
+     * @param name the field with its class
+     * @param field the field alone
+     */
+    private @Nullable StateFields field(String name, String field, @Nullable Object value) {
         chain.add(name);
         int before = values;
         try {
-            if (ignored.isEmpty() || !FieldChains.anyMatches(ignored, chain)) {
-                StateFields content = copy(value);
-                // Whether a replica has created its executor or opened its file is not replicated state either.
-                fields.put(name, content.equals(NOT_COMPARED) ? StateFields.EMPTY : content);
+            if (ignoredFields.contains(field) && FieldChains.anyMatches(ignored, chain)) {
+                return null;
             }
+            StateFields content = copy(value);
+            // Whether a replica has created its executor or opened its file is not replicated state either.
+            return content.value().equals(NOT_COMPARED.value()) ? StateFields.EMPTY : content;
         } finally {
-            if (chain.size() <= MEASURED_DEPTH && values - before > 1) {
+            if (measuring && chain.size() <= MEASURED_DEPTH && values - before > 1) {
                 sizes.merge(List.copyOf(chain), values - before, Integer::sum);
             }
             chain.remove(chain.size() - 1);

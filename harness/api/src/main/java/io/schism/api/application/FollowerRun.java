@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -235,7 +236,8 @@ final class FollowerRun implements AutoCloseable {
         Map<Path, List<Object>> versions = new HashMap<>();
         try (Stream<Path> files = Files.walk(data)) {
             for (Path file : files.toList()) {
-                versions.put(file, List.of(Files.size(file), Files.getLastModifiedTime(file)));
+                BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+                versions.put(file, List.of(attributes.size(), attributes.lastModifiedTime()));
             }
         }
         return versions;

@@ -5,14 +5,12 @@ import io.schism.checkers.history.OperationJson;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -41,7 +39,7 @@ public record StateFields(String value, Map<String, StateFields> children) {
     private static final int MAX_PATHS_PER_FIELD = 50;
 
     public StateFields {
-        children = children.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(children));
+        children = children.isEmpty() ? Map.of() : StateParts.copyOf(children);
     }
 
     /** Reads a value that is no state machine, such as a decoded response. */
