@@ -275,6 +275,10 @@ public final class Application<S> implements Serializable {
         return factory.getClass().getClassLoader();
     }
 
+    boolean hasAssertions() {
+        return factory.getClass().getNestHost().desiredAssertionStatus();
+    }
+
     /** Returns a copy whose classes are loaded anew, so that its state machines share no static fields with others. */
     public Application<?> isolatedCopy() {
         return isolatedCopy(Duration.ZERO);

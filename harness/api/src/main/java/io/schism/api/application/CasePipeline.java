@@ -3,130 +3,314 @@ package io.schism.api.application;
 import io.schism.api.application.CasePlayer.Depth;
 import io.schism.api.application.CasePlayer.Outcome;
 import io.schism.base.spi.thread.DaemonThread;
+import io.schism.base.spi.thread.Deadline;
 import io.schism.checkers.UsageException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Screens cases on several threads, and returns their results in the order of submission. Not thread-safe. */
+/**
+ * Screens several cases at once, and returns their outcomes in the order of submission. Cases run on threads until they
+ * interfere, then in processes until they interfere there too, and then one at a time. No case is lost at such a
+ * change. Not thread-safe.
+ */
 final class CasePipeline implements AutoCloseable {
     /** The most cases in progress. It does not depend on the machine, because it decides what a seed generates. */
     static final int CAPACITY = 16;
 
+    /** How often a case that failed beside others must pass alone for them to be the cause. */
+    private static final int PROBES = 4;
+
+    /** How long cases pass on one thread, which shows their pace, before workers can start. */
+    private static final Duration WINDOW = Duration.ofSeconds(1);
+
+    /** How many such times the remaining cases must take. Workers would only delay a shorter check. */
+    private static final int WINDOWS_LEFT = 15;
+
     private final List<CasePlayer> players;
-    private final Queue<CasePlayer> idle;
+    private final List<CaseWorker> workers = new ArrayList<>();
+    private final Instances instances;
+    private final CasePlayer.Rules rules;
     private final Set<String> excluded;
-    private final ExecutorService executor;
     private final Deque<Pending> pending = new ArrayDeque<>();
-    private final AtomicBoolean discarding = new AtomicBoolean();
-    private boolean parallel;
+
+    /** While cases run in parallel, those that nobody has begun. An empty element ends every thread that reads it. */
+    private @Nullable BlockingQueue<Optional<Pending>> waiting;
+
+    private Mode mode;
+    private volatile boolean usedWorkers;
+    private Deadline window = Deadline.after(WINDOW);
+    private int casesInWindow;
+    private Optional<TestCase> trial = Optional.empty();
+    private Optional<String> onThreads = Optional.empty();
+    private Optional<String> inProcesses = Optional.empty();
+
+    private enum Mode {
+        THREADS,
+        PROCESSES,
+        ALONE
+    }
+
+    /** A case and its outcome. A failure that is new has happened while nothing else ran. */
+    record Result(TestCase testCase, Outcome outcome) {}
 
     /**
-     * The result of a case.
+     * Why cases did not stay on threads.
      *
-     * @param interference why it could not run beside other cases, although it then ran alone
+     * @param onThreads what happened only while they shared the JVM
+     * @param inProcesses why they did not stay in processes either
+     * @param usedWorkers whether any has run in another process
      */
-    record Result(TestCase testCase, Outcome outcome, Optional<String> interference) {}
+    record Interference(String onThreads, Optional<String> inProcesses, boolean usedWorkers) {}
 
-    /** A case, whose outcome is empty if it has to be played when it is taken. */
-    private record Pending(TestCase testCase, CompletableFuture<Optional<Outcome>> outcome) {}
+    private static final class Pending {
+        final TestCase testCase;
+        final boolean withState;
+
+        /** Empty if the case has to be played when it is taken. */
+        CompletableFuture<Optional<Outcome>> outcome = CompletableFuture.completedFuture(Optional.empty());
+
+        Pending(TestCase testCase, boolean withState) {
+            this.testCase = testCase;
+            this.withState = withState;
+        }
+    }
 
     /**
      * Creates an empty pipeline.
      *
-     * @param excluded the paths in the state that are not compared; constant from the first submission on
+     * @param excluded the paths in the state that are not compared; constant while any case is pending
      */
-    CasePipeline(int threads, Supplier<CasePlayer> factory, Set<String> excluded) {
+    CasePipeline(int threads, Instances instances, CasePlayer.Rules rules, Path scratch, Set<String> excluded) {
         this.excluded = excluded;
-        parallel = threads > 1;
-        players = Stream.generate(factory).limit(Math.min(threads, CAPACITY)).toList();
-        idle = new ConcurrentLinkedQueue<>(players);
-        executor = Executors.newFixedThreadPool(players.size(), DaemonThread.named("schism-cases"));
+        this.instances = instances;
+        this.rules = rules;
+        mode = threads > 1 ? Mode.THREADS : Mode.ALONE;
+        players = Stream.generate(() -> new CasePlayer(instances, rules, scratch))
+                .limit(Math.min(threads, CAPACITY))
+                .toList();
+    }
+
+    /** Sets the case that a worker must play as this JVM does. Without one, no worker starts. */
+    void setTrial(TestCase testCase) {
+        trial = Optional.of(testCase);
     }
 
     int size() {
         return pending.size();
     }
 
-    boolean parallel() {
-        return parallel;
+    Optional<Interference> interference() {
+        return onThreads.map(reason -> new Interference(reason, inProcesses, usedWorkers));
     }
 
-    void submit(TestCase testCase) {
-        pending.add(new Pending(
-                testCase,
-                parallel
-                        ? CompletableFuture.supplyAsync(
-                                () -> discarding.get() ? Optional.empty() : Optional.of(screen(testCase)), executor)
-                        : CompletableFuture.completedFuture(Optional.empty())));
+    /**
+     * Adds a case.
+     *
+     * @param withState whether its outcome needs the final state
+     */
+    void submit(TestCase testCase, boolean withState) {
+        Pending added = new Pending(testCase, withState);
+        pending.add(added);
+        dispatch(added);
     }
 
-    private Outcome screen(TestCase testCase) {
-        CasePlayer player = idle.remove();
-        try {
-            return player.play(testCase, Depth.SCREEN, excluded);
-        } finally {
-            idle.add(player);
+    private void dispatch(Pending next) {
+        if (waiting != null) {
+            next.outcome = new CompletableFuture<>();
+            waiting.add(Optional.of(next));
         }
     }
 
     /**
-     * Waits for the oldest case.
+     * Waits for the oldest case. If it has a new failure, nothing else runs until the next call.
      *
-     * @throws UsageException or {@link Instance.Unsupported} if it cannot run, even alone
+     * @param casesLeft how many cases the search may still need
+     * @param timeLeft how long it may still take
+     * @param isNew tells whether an outcome has a failure that no earlier one had
+     * @throws UsageException or {@link Instance.Unsupported} if the case cannot run, even alone
      */
-    Result take() {
+    Result take(long casesLeft, Duration timeLeft, Predicate<Outcome> isNew) {
+        if (waiting == null && mode == Mode.THREADS) {
+            startThreads();
+        } else if (waiting == null && mode == Mode.PROCESSES && window.passed()) {
+            if (casesLeft > (long) casesInWindow * WINDOWS_LEFT && timeLeft.dividedBy(WINDOW) >= WINDOWS_LEFT) {
+                trial.ifPresent(this::startWorkers);
+            }
+            beginWindow();
+        }
         Pending oldest = pending.remove();
-        TestCase testCase = oldest.testCase();
+        String suspicion;
         try {
-            return new Result(testCase, oldest.outcome().join().orElseGet(() -> screen(testCase)), Optional.empty());
+            Optional<Outcome> screened = oldest.outcome.join();
+            if (screened.isEmpty()) {
+                return alone(oldest.testCase);
+            } else if (!isNew.test(screened.get())) {
+                return new Result(oldest.testCase, screened.get());
+            }
+            suspicion = screened.get().failures().get(0).failure().message();
+            pause();
         } catch (CompletionException e) {
             if (!(e.getCause() instanceof RuntimeException thrown)) {
                 throw e;
             }
-            discard();
+            suspicion = String.valueOf(thrown.getMessage());
+            pause();
             if (players.stream().anyMatch(CasePlayer::abandoned)) {
                 throw thrown;
+            } else if (thrown instanceof CaseWorker.NotPassed notPassed && notPassed.lost) {
+                return explain(oldest.testCase, notPassed);
             }
-            return new Result(testCase, screen(testCase), Optional.of(String.valueOf(thrown.getMessage())));
+        }
+        return confirm(oldest.testCase, suspicion);
+    }
+
+    /** Plays a case alone that did not pass beside others, and separates cases further if it passes now. */
+    private Result confirm(TestCase testCase, String suspicion) {
+        Result result = alone(testCase);
+        for (int attempt = 1; attempt < PROBES && result.outcome().failures().isEmpty(); attempt++) {
+            result = alone(testCase);
+        }
+        if (result.outcome().failures().isEmpty()) {
+            separate(suspicion);
+        }
+        return result;
+    }
+
+    /** Plays the case of a worker that died or hung. If it passes here, nothing shows whose fault that was. */
+    private Result explain(TestCase testCase, CaseWorker.NotPassed lost) {
+        Result result = alone(testCase);
+        if (result.outcome().failures().isEmpty()) {
+            throw new Instance.Unsupported(
+                    "a case passed in the test's JVM, but did not end in another (" + lost.getMessage()
+                            + "); run the check again, or use .check().threads(1)",
+                    lost);
+        }
+        return result;
+    }
+
+    private Result alone(TestCase testCase) {
+        Outcome outcome = players.get(0).play(testCase, Depth.SCREEN, excluded);
+        casesInWindow++;
+        if (!outcome.failures().isEmpty()) {
+            beginWindow();
+        }
+        return new Result(testCase, outcome);
+    }
+
+    private void beginWindow() {
+        window = Deadline.after(WINDOW);
+        casesInWindow = 0;
+    }
+
+    /** Changes to the next mode, in which the pending cases run again. */
+    private void separate(String reason) {
+        pause();
+        pending.forEach(each -> each.outcome = CompletableFuture.completedFuture(Optional.empty()));
+        if (mode == Mode.THREADS) {
+            onThreads = Optional.of(reason);
+            mode = Mode.PROCESSES;
+        } else {
+            inProcesses = Optional.of(reason);
+            mode = Mode.ALONE;
         }
     }
 
-    /** Waits until no case is running. Their results stay in the pipeline. */
-    void drain() {
-        pending.forEach(each ->
-                each.outcome().exceptionally(ignored -> Optional.empty()).join());
+    private void startThreads() {
+        start(players, (player, next) -> player.play(next.testCase, Depth.SCREEN, excluded));
     }
 
-    /** Drops the cases that have not been taken, and waits for those that are running. */
+    /** This JVM then rests. It would take a core from them, and its working directory is on a disk. */
+    private void startWorkers(TestCase trialCase) {
+        Outcome expected = alone(trialCase).outcome();
+        if (!expected.failures().isEmpty()) {
+            return;
+        }
+        try {
+            while (workers.size() < players.size()) {
+                workers.add(new CaseWorker(rules, instances, excluded, new CaseWorker.Trial(trialCase, expected)));
+            }
+        } catch (IOException | UsageException e) {
+            separate("a worker JVM did not start: " + e.getMessage());
+            return;
+        }
+        start(workers, (worker, next) -> {
+            Outcome outcome = worker.screen(next.testCase, next.withState);
+            usedWorkers = true;
+            return outcome;
+        });
+    }
+
+    /** Gives each player or worker a thread, and passes them the cases that have not been played. */
+    private <T> void start(List<T> screeners, BiFunction<T, Pending, Outcome> screen) {
+        BlockingQueue<Optional<Pending>> queue = new LinkedBlockingQueue<>();
+        waiting = queue;
+        pending.stream()
+                .filter(each -> !each.outcome.isCompletedExceptionally()
+                        && each.outcome.join().isEmpty())
+                .forEach(this::dispatch);
+        for (T screener : screeners) {
+            var unused = DaemonThread.start("schism-cases", () -> serve(queue, next -> screen.apply(screener, next)));
+        }
+    }
+
+    /** Plays cases until one throws. The earlier ones have all begun by then, and taking that one pauses the rest. */
+    private static void serve(BlockingQueue<Optional<Pending>> queue, Function<Pending, Outcome> player) {
+        try {
+            for (Optional<Pending> next = queue.take(); next.isPresent(); next = queue.take()) {
+                try {
+                    next.get().outcome.complete(Optional.of(player.apply(next.get())));
+                } catch (RuntimeException | Error e) {
+                    next.get().outcome.completeExceptionally(e);
+                    return;
+                }
+            }
+            queue.add(Optional.empty());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Waits for the running cases, starts no others, and ends the workers. */
+    private void pause() {
+        if (waiting != null) {
+            List<Optional<Pending>> unplayed = new ArrayList<>();
+            waiting.drainTo(unplayed);
+            waiting.add(Optional.empty());
+            waiting = null;
+            unplayed.forEach(each -> each.orElseThrow().outcome.complete(Optional.empty()));
+        }
+        pending.forEach(
+                each -> each.outcome.exceptionally(ignored -> Optional.empty()).join());
+        workers.forEach(CaseWorker::close);
+        workers.clear();
+        beginWindow();
+    }
+
+    /** Drops the cases that have not been taken. Nothing runs until the next call of {@link #take}. */
     void discard() {
-        discarding.set(true);
-        drain();
+        pause();
         pending.clear();
-        discarding.set(false);
-    }
-
-    /** Discards the pending cases, and plays further ones one at a time. */
-    void serialize() {
-        discard();
-        parallel = false;
     }
 
     @Override
     public void close() {
         discard();
-        executor.shutdown();
         players.forEach(CasePlayer::close);
     }
 }

@@ -59,12 +59,19 @@ final class CasePlayer implements AutoCloseable {
     record Inspection(
             boolean sharesState, Set<String> externalState, TestCase successful, List<Counterexample> failures) {}
 
-    CasePlayer(Instances instances, List<ApplicationRequest> setUp, Duration callTimeout, Path scratch) {
+    /**
+     * What all cases of a check have in common.
+     *
+     * @param setUp the commands that each begins with
+     */
+    record Rules(List<ApplicationRequest> setUp, Duration callTimeout) {}
+
+    CasePlayer(Instances instances, Rules rules, Path scratch) {
         this.instances = instances;
         this.application = instances.application();
-        this.setUp = setUp;
+        this.setUp = rules.setUp();
         this.scratch = scratch;
-        watchdog = new Watchdog(callTimeout, "complete every future and callback, or raise callTimeout");
+        watchdog = new Watchdog(rules.callTimeout(), "complete every future and callback, or raise callTimeout");
     }
 
     /** Returns whether a call has timed out, after which nothing more can be played. */

@@ -1,5 +1,6 @@
 package io.schism.api.application;
 
+import java.io.Serializable;
 import java.util.List;
 
 /**
@@ -9,7 +10,7 @@ import java.util.List;
  * @param request the name of the command or query; empty for other kinds
  * @param choices what the generator drew when the step last ran
  */
-record CaseStep(Kind kind, String request, long seed, List<String> choices) {
+record CaseStep(Kind kind, String request, long seed, List<String> choices) implements Serializable {
     enum Kind {
         COMMAND,
         /** A query that every replica serves. */

@@ -1,11 +1,15 @@
 package io.schism.api.application;
 
 import io.schism.api.spi.request.RequestOutcomes;
+import java.io.Serializable;
 import java.util.HashMap;
 import java.util.Map;
 
 /** Counts what one case or a whole check without a cluster has compared. Not thread-safe. */
-final class CheckCounts {
+@SuppressWarnings("serial") // the maps are serializable
+final class CheckCounts implements Serializable {
+    private static final long serialVersionUID = 1L;
+
     /** The successful commands that a case needs to count as deep. */
     static final int DEEP = 3;
 

@@ -22,6 +22,10 @@ final class Instances {
         return application;
     }
 
+    Duration clockOffset() {
+        return clockOffset;
+    }
+
     /** Sets whether each further instance gets its own static fields. */
     void setIsolated(boolean value) {
         isolated = value;

@@ -87,8 +87,8 @@ public final class StandaloneCheck {
     }
 
     /**
-     * Sets how many cases run at once, up to 16. The default is one per core. If cases interfere through static fields,
-     * Schism continues on one thread by itself.
+     * Sets how many cases run at once, up to 16. The default is one per core. If cases interfere through static fields
+     * or files, Schism continues in as many processes by itself, or else on one thread.
      *
      * @throws UsageException unless it is positive
      */
@@ -136,7 +136,7 @@ public final class StandaloneCheck {
         instances.setIsolated(isolated);
         Path scratch = createScratch();
         StandaloneSearch search = new StandaloneSearch(
-                instances, seed, threads, () -> new CasePlayer(instances, List.copyOf(setUp), callTimeout, scratch));
+                instances, seed, threads, new CasePlayer.Rules(List.copyOf(setUp), callTimeout), scratch);
         Optional<Instance.Unsupported> stopped = Optional.empty();
         try (search) {
             search.search(

@@ -64,9 +64,7 @@ public final class StandaloneReport {
         if (instances.isolated()) {
             addRow("isolation", "each instance had its own static fields");
         }
-        search.interference()
-                .ifPresent(failure ->
-                        addRow("one thread", "because this happened only while cases ran in parallel: " + failure));
+        search.interference().ifPresent(this::describeInterference);
         if (!failures.isEmpty() && search.counts().opaqueRequests) {
             addRow("hint", "to show what binary requests hold, add describeRequests(...)");
         }
@@ -189,6 +187,13 @@ public final class StandaloneReport {
         if (failures.isEmpty() && !rare.isEmpty()) {
             addRow("rarely", rare + "; if they need earlier commands, give those to .check().setUp(...)");
         }
+    }
+
+    private void describeInterference(CasePipeline.Interference interference) {
+        addRow(
+                interference.usedWorkers() && interference.inProcesses().isEmpty() ? "processes" : "one thread",
+                "because this happened only while cases shared a JVM: " + interference.onThreads());
+        interference.inProcesses().ifPresent(reason -> addRow("no processes", "because of this: " + reason));
     }
 
     private void addParagraph(String firstLine) {

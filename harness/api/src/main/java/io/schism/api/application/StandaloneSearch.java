@@ -5,8 +5,8 @@ import io.schism.api.application.CasePlayer.Depth;
 import io.schism.api.application.CasePlayer.Outcome;
 import io.schism.api.application.CaseStep.Kind;
 import io.schism.base.InputException;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -39,27 +39,28 @@ final class StandaloneSearch implements AutoCloseable {
                     .toList());
 
     private final Instances instances;
-    private final CaseGenerator generator;
+    private final long seed;
     private final CasePlayer player;
     private final CasePipeline pipeline;
     private final Counterexamples found;
-    private final CheckCounts counts = new CheckCounts();
+    private CaseGenerator generator;
+    private CheckCounts counts = new CheckCounts();
 
-    /** By path, the fields that differ before any command. Written only before the first case. */
+    /** By path, the fields that differ before any command. Written only while no case runs. */
     private final Map<String, FieldDifference> excluded = new TreeMap<>();
 
     private final Set<String> diagnosed = new HashSet<>();
     private Optional<StateFields> initialState = Optional.empty();
     private Set<String> externalState = Set.of();
-    private Optional<String> interference = Optional.empty();
     private boolean triedIsolation;
     private boolean outOfTime;
 
-    StandaloneSearch(Instances instances, long seed, int threads, Supplier<CasePlayer> players) {
+    StandaloneSearch(Instances instances, long seed, int threads, CasePlayer.Rules rules, Path scratch) {
         this.instances = instances;
+        this.seed = seed;
         generator = new CaseGenerator(instances.application(), seed);
-        player = players.get();
-        pipeline = new CasePipeline(threads, players, excluded.keySet());
+        player = new CasePlayer(instances, rules, scratch);
+        pipeline = new CasePipeline(threads, instances, rules, scratch, excluded.keySet());
         found = new Counterexamples(instances.application(), this::play);
     }
 
@@ -83,9 +84,9 @@ final class StandaloneSearch implements AutoCloseable {
         return externalState;
     }
 
-    /** Returns a failure that appeared only while cases ran in parallel, after which they ran one at a time. */
-    Optional<String> interference() {
-        return interference;
+    /** Returns why cases did not stay on threads, if they did not. */
+    Optional<CasePipeline.Interference> interference() {
+        return pipeline.interference();
     }
 
     /** Returns whether the time limit ended the search before its last case. */
@@ -99,25 +100,65 @@ final class StandaloneSearch implements AutoCloseable {
      * @param isEnough tells whether the cases so far suffice for a valid verdict
      */
     void search(int cases, SearchTime time, BooleanSupplier isEnough) {
+        boolean isolated = instances.isolated();
         prepare();
         long start = System.nanoTime();
+        Supplier<Duration> elapsed = () -> Duration.ofNanos(System.nanoTime() - start);
+        if (screen(cases, time, elapsed, isEnough)) {
+            return;
+        }
+        // Cases that interfere can also hide a failure or change what succeeds, so all of them run again.
+        List<Counterexample> earlier = forgetFailures();
+        generator = new CaseGenerator(instances.application(), seed);
+        counts = new CheckCounts();
+        instances.setIsolated(isolated);
+        triedIsolation = false;
+        try {
+            prepare();
+            var unused = screen(cases, time, elapsed, isEnough);
+        } finally {
+            if (found.size() == 0) {
+                earlier.forEach(found::add);
+            }
+        }
+    }
+
+    /** Returns false as soon as cases turn out to interfere on threads. */
+    private boolean screen(int cases, SearchTime time, Supplier<Duration> elapsed, BooleanSupplier isEnough) {
+        boolean separated = interference().isPresent();
         long last = cases;
         int known = 0;
         while (counts.cases < last && !outOfTime) {
             while (pipeline.size() < Math.min(last - counts.cases, CasePipeline.CAPACITY)) {
-                pipeline.submit(generator.next());
+                pipeline.submit(generator.next(), !counts.stateChanged);
             }
-            examine(pipeline.take());
+            CasePipeline.Result result = pipeline.take(
+                    last - counts.cases,
+                    time.limit().minus(elapsed.get()),
+                    outcome -> !diagnosed.containsAll(ids(outcome.failures())));
+            if (!separated && interference().isPresent()) {
+                return false;
+            }
+            examine(result);
             if (found.size() != known) {
                 known = found.size();
                 last = known == 0 ? cases : Math.min(cases, counts.cases + CASES_AFTER_FAILURE);
             }
             outOfTime = counts.cases < last
-                    && time.isOver(
-                            Duration.ofNanos(System.nanoTime() - start),
-                            () -> found.size() > 0 || isEnough.getAsBoolean());
+                    && time.isOver(elapsed.get(), () -> found.size() > 0 || isEnough.getAsBoolean());
         }
         pipeline.discard();
+        return true;
+    }
+
+    /** Drops the failures so far and the pending cases, and returns the failures. */
+    private List<Counterexample> forgetFailures() {
+        List<Counterexample> failures =
+                found.groups().stream().flatMap(List::stream).toList();
+        found.clear();
+        diagnosed.clear();
+        pipeline.discard();
+        return failures;
     }
 
     private void prepare() {
@@ -125,6 +166,7 @@ final class StandaloneSearch implements AutoCloseable {
         CasePlayer.Inspection inspection = player.inspect(everyRequest);
         generator.learn(inspection.successful());
         externalState = inspection.externalState();
+        pipeline.setTrial(everyRequest);
         instances.setIsolated(instances.isolated() || inspection.sharesState());
 
         Outcome bare = player.playBare(WITHOUT_COMMANDS);
@@ -133,29 +175,30 @@ final class StandaloneSearch implements AutoCloseable {
                 .filter(difference -> !difference.field().isEmpty())
                 .forEach(difference -> excluded.put(difference.path(), difference));
         // Where instances shared their state, the search finds any real failure again with separate ones.
-        diagnoseIfNew(everyRequest, inspection.sharesState() ? List.of() : inspection.failures(), false);
+        diagnoseIfNew(everyRequest, inspection.sharesState() ? List.of() : inspection.failures());
         diagnoseIfNew(
                 WITHOUT_COMMANDS,
                 bare.failures().stream()
                         .filter(each -> each.failure().difference().isEmpty())
-                        .toList(),
-                false);
+                        .toList());
     }
 
     private void examine(CasePipeline.Result result) {
-        result.interference().ifPresent(this::runSerially);
         Outcome outcome = result.outcome();
         generator.learn(outcome.successful());
         counts.addCase(outcome.counts(), outcome.successful().steps().size());
         counts.stateChanged = counts.stateChanged || changesState(outcome);
-        diagnoseIfNew(result.testCase(), outcome.failures(), pipeline.parallel());
+        diagnoseIfNew(result.testCase(), outcome.failures());
     }
 
-    private void diagnoseIfNew(TestCase testCase, List<Counterexample> failures, boolean ranBesideOthers) {
-        if (diagnosed.addAll(failures.stream().map(each -> each.failure().id()).toList())) {
-            pipeline.drain();
-            diagnose(testCase, failures, ranBesideOthers);
+    private void diagnoseIfNew(TestCase testCase, List<Counterexample> failures) {
+        if (diagnosed.addAll(ids(failures))) {
+            diagnose(testCase, failures);
         }
+    }
+
+    private static List<String> ids(List<Counterexample> failures) {
+        return failures.stream().map(each -> each.failure().id()).toList();
     }
 
     private boolean changesState(Outcome outcome) {
@@ -165,15 +208,11 @@ final class StandaloneSearch implements AutoCloseable {
                         .anyMatch(difference -> !excluded.containsKey(difference.path()));
     }
 
-    /** Plays a failing case again. A failure that does not recur still counts, unless other cases ran beside it. */
-    private void diagnose(TestCase testCase, List<Counterexample> screened, boolean ranBesideOthers) {
+    /** Plays a failing case again. A failure that does not recur still counts. */
+    private void diagnose(TestCase testCase, List<Counterexample> screened) {
         List<Counterexample> failures = play(testCase, Depth.DIAGNOSE);
         for (int attempt = 0; attempt < PROBES && failures.isEmpty(); attempt++) {
             failures = play(testCase, Depth.SCREEN);
-        }
-        if (failures.isEmpty() && ranBesideOthers) {
-            runSerially(screened.get(0).failure().message());
-            return;
         }
         (failures.isEmpty() ? screened : failures).forEach(found::add);
         Optional<Counterexample> onLeader = failures.stream()
@@ -183,12 +222,6 @@ final class StandaloneSearch implements AutoCloseable {
             triedIsolation = true;
             isolateIfCausedByStaticFields(onLeader.get());
         }
-    }
-
-    private void runSerially(String reason) {
-        interference = Optional.of(reason);
-        diagnosed.clear();
-        pipeline.serialize();
     }
 
     /**
@@ -208,12 +241,8 @@ final class StandaloneSearch implements AutoCloseable {
             instances.setIsolated(false);
         }
         if (instances.isolated()) {
-            List<TestCase> failing = new ArrayList<>();
-            found.groups().forEach(group -> group.forEach(each -> failing.add(each.testCase())));
-            found.clear();
-            diagnosed.clear();
-            pipeline.discard();
-            failing.stream()
+            forgetFailures().stream()
+                    .map(Counterexample::testCase)
                     .distinct()
                     .forEach(testCase -> play(testCase, Depth.DIAGNOSE).forEach(found::add));
         }

@@ -243,7 +243,18 @@ class StandaloneSearchTest {
                 .contains("(snapshot-files) after", "the follower sends the snapshot that it has loaded");
     }
 
-    /** Fails once if a second thread applies a command while one waits for it, like code with a static buffer. */
+    /** Fails once if a second thread arrives while one waits for it, like code with a static buffer. */
+    static void failIfJoined(CountDownLatch others) {
+        others.countDown();
+        try {
+            if (others.getCount() == 1 && others.await(1, TimeUnit.MINUTES)) {
+                throw new IllegalStateException("the buffer was overwritten");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     static final class Unsynchronized extends Bank {
         static volatile CountDownLatch meeting = new CountDownLatch(0);
 
@@ -253,15 +264,7 @@ class StandaloneSearchTest {
 
         @Override
         public synchronized long takeSnapshot() throws IOException {
-            CountDownLatch others = meeting;
-            others.countDown();
-            try {
-                if (others.getCount() == 1 && others.await(1, TimeUnit.MINUTES)) {
-                    throw new IllegalStateException("the buffer was overwritten");
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
+            failIfJoined(meeting);
             return super.takeSnapshot();
         }
     }
@@ -295,7 +298,7 @@ class StandaloneSearchTest {
     }
 
     @Test
-    void continuesOnOneThreadIfCasesInterfereAndStillFindsABug() {
+    void separatesCasesThatInterfereAndStillFindsABug() {
         for (Bug bug : List.of(Bug.NONE, Bug.INSTALL_MERGES)) {
             Unsynchronized.meeting = new CountDownLatch(2);
             StandaloneReport report = quick(Bank.application(directory -> new Unsynchronized(bug)))
@@ -305,7 +308,7 @@ class StandaloneSearchTest {
             assertThat(report.verdict()).isEqualTo(bug == Bug.NONE ? Verdict.VALID : Verdict.INVALID);
             assertThat(report.failures()).noneMatch(failure -> failure.thrown().isPresent());
             if (bug == Bug.NONE) {
-                assertThat(report.toString()).containsPattern("one thread .* the buffer was overwritten");
+                assertThat(report.toString()).containsPattern("(one thread|processes) .* the buffer was overwritten");
             }
         }
     }
