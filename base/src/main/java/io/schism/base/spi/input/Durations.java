@@ -15,39 +15,40 @@ public final class Durations {
     /** Example durations for error messages. */
     public static final String EXAMPLES = "500ms, 1.5s or 1m30s";
 
-    /** Nanoseconds per unit, in the order of the pattern's groups. */
+    /** Nanoseconds per unit, in the order of the groups that capture the units. */
     private static final long[] NANOS = {3_600_000_000_000L, 60_000_000_000L, 1_000_000_000, 1_000_000, 1_000, 1};
 
-    /** Matches a duration with at least one unit ({@code h}, {@code m}, {@code s}, …), each used at most once. */
-    private static final Pattern PATTERN =
-            Pattern.compile("(-?)(?=.)" + part("h") + part("m") + part("s") + part("ms") + part("[uµμ]s") + part("ns"));
-
-    private static final BigDecimal MAX_NANOS = BigDecimal.valueOf(Long.MAX_VALUE);
+    /** Matches an amount and its unit. A duration has at least one, in descending order of units. */
+    private static final Pattern PART =
+            Pattern.compile("(\\d{1,12}+(?:\\.\\d{1,9}+)?+|\\.\\d{1,9}+)(?:(h)|(m)(?!s)|(s)|(ms)|([uµμ]s)|(ns))");
 
     private Durations() {}
 
-    private static String part(String unit) {
-        return "(?:(\\d{1,12}(?:\\.\\d{1,9})?|\\.\\d{1,9})" + unit + ")?";
-    }
-
     /** Parses a duration. Returns empty if it is malformed, has fractional nanoseconds or exceeds 292 years. */
     public static Optional<Duration> parse(String text) {
-        Matcher matcher = PATTERN.matcher(text);
-        if (!matcher.matches()) {
-            return Optional.empty();
-        }
+        boolean negative = text.startsWith("-");
+        Matcher part = PART.matcher(text);
         BigDecimal nanos = BigDecimal.ZERO;
-        for (int unit = 0; unit < NANOS.length; unit++) {
-            String amount = matcher.group(unit + 2);
-            if (amount != null) {
-                nanos = nanos.add(new BigDecimal(amount).multiply(BigDecimal.valueOf(NANOS[unit])));
+        int position = negative ? 1 : 0;
+        int unit = 0;
+        do {
+            if (!part.region(position, text.length()).lookingAt()) {
+                return Optional.empty();
             }
-        }
-        if (nanos.stripTrailingZeros().scale() > 0 || nanos.compareTo(MAX_NANOS) > 0) {
+            while (unit < NANOS.length && part.start(unit + 2) < 0) {
+                unit++;
+            }
+            if (unit == NANOS.length) {
+                return Optional.empty();
+            }
+            nanos = nanos.add(new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(NANOS[unit++])));
+            position = part.end();
+        } while (position < text.length());
+        try {
+            return Optional.of(Duration.ofNanos(negative ? -nanos.longValueExact() : nanos.longValueExact()));
+        } catch (ArithmeticException fractionalOrTooLong) {
             return Optional.empty();
         }
-        Duration duration = Duration.ofNanos(nanos.longValueExact());
-        return Optional.of(matcher.group(1).isEmpty() ? duration : duration.negated());
     }
 
     /** Formats a duration as an integer in the largest exact unit up to seconds. The inverse of {@link #parse}. */

@@ -91,13 +91,13 @@ public final class LineSplitter {
                 partial.trimToSize();
                 overflow.accept(start);
             }
-            if (!dropping) {
-                partial.append(piece.substring(from, from + Math.min(end - from, room)));
-            }
+            String part = dropping ? "" : piece.substring(from, from + Math.min(end - from, room));
             offset += end - from;
             if (newline >= 0) {
                 offset++;
-                emit(sink);
+                emit(part, sink);
+            } else {
+                partial.append(part);
             }
             from = end + 1;
         }
@@ -106,12 +106,12 @@ public final class LineSplitter {
     /** Passes on a last line that has no line break. */
     public void finish(LineSink sink) throws IOException {
         if (!partial.isEmpty()) {
-            emit(sink);
+            emit("", sink);
         }
     }
 
-    private void emit(LineSink sink) throws IOException {
-        String line = partial.toString();
+    private void emit(String rest, LineSink sink) throws IOException {
+        String line = partial.isEmpty() ? rest : partial.append(rest).toString();
         partial.setLength(0);
         lines++;
         if (dropping) {

@@ -19,8 +19,9 @@ public record LogLine(Optional<Instant> timestamp, Level level, String message) 
     private static final int HEADER_LENGTH = 160;
 
     private static final Pattern LEVEL = Pattern.compile(
-            "\\[?\\b(TRACE|DEBUG|INFO|WARN|WARNING|ERROR|SEVERE|FATAL|CRITICAL|TRAC|DEBU|ERRO|FATA|PANI)\\b[]:]? *"
-                    + "|\\blevel\"?[=:]\"?(\\w+)");
+            "(?=[A-\\[l])(?:" // spares most characters the alternatives
+                    + "\\[?\\b(TRACE|DEBUG|INFO|WARN|WARNING|ERROR|SEVERE|FATAL|CRITICAL|TRAC|DEBU|ERRO|FATA|PANI)\\b[]:]? *"
+                    + "|\\blevel\"?[=:]\"?(\\w+))");
 
     /** The severity of a line, in ascending order. */
     public enum Level {

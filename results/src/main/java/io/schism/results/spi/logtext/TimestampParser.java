@@ -21,13 +21,21 @@ public final class TimestampParser {
 
     private static final Pattern EPOCH = Pattern.compile("\\d{10}(?:\\d{3}){1,3}");
     private static final Pattern ZAP_FIELD = Pattern.compile("\"ts\\\\*\"\\s*:\\s*(?:(\\d{9,10}(?:\\.\\d+)?)|\\\\*\")");
-    private static final String MONTH_AND_DAY = "[-/](?<month>\\d\\d)[-/](?<day>\\d\\d)[T ]";
-    private static final String TIME = "(?<time>\\d\\d:\\d\\d:\\d\\d(?:[.,]\\d{1,9})?)(?<offset>Z|[+-]\\d\\d:?\\d\\d)?";
-    private static final Pattern COMPLETE = Pattern.compile("(?<year>\\d{4})" + MONTH_AND_DAY + TIME);
+    /** What may precede the time of day at the start of a line. */
     private static final Pattern LEADING = Pattern.compile("(?:raft|\\[[^\\]:]*+\\] ?|\\[|[A-Z]++:? ++){0,3}"
-            + "(?:(?<year>\\d{4}|\\d\\d)" + MONTH_AND_DAY
+            + "(?:(?<year>\\d{4}|\\d\\d)[-/]\\d\\d[-/]\\d\\d[T ]"
             + "|(?<monthName>" + String.join("|", MONTHS) + ") +(?<syslogDay>\\d\\d?) )?"
-            + TIME);
+            + "(?=\\d\\d:\\d\\d:\\d\\d)");
+
+    /** The {@linkplain #hasShape shape} of the usual timestamp. Every line has one, and a pattern is slow. */
+    private static final String COMPLETE = "0000-00-00T00:00:00";
+
+    private static final List<String> OFFSETS = List.of("Z", "+00:00", "+0000");
+    private static final int DATE_LENGTH = COMPLETE.indexOf('T') + 1;
+    private static final int NANO_DIGITS = 9;
+
+    private final Matcher zap = ZAP_FIELD.matcher("");
+    private final Matcher leading = LEADING.matcher("");
 
     /** The date of the previous line. At first, it is such that a date without a year falls into the past year. */
     private LocalDate recent = LocalDate.now(ZoneOffset.UTC).minusDays(180);
@@ -40,13 +48,18 @@ public final class TimestampParser {
 
     /** Returns the first timestamp with a complete date. One without an offset is read in this machine's time zone. */
     public static Optional<Located> firstIn(String text) {
-        Matcher found = COMPLETE.matcher(text);
-        if (!found.find()) {
+        int firstColon = COMPLETE.indexOf(':');
+        int colon = text.indexOf(':', firstColon);
+        while (colon >= 0 && !hasShape(text, colon - firstColon, COMPLETE)) {
+            colon = text.indexOf(':', colon + 1);
+        }
+        if (colon < 0) {
             return Optional.empty();
         }
+        int start = colon - firstColon;
         try {
-            Instant instant = instant(statedDate(found), found, ZoneId.systemDefault());
-            return Optional.of(new Located(instant, found.start(), found.end()));
+            return Optional.of(
+                    locate(text, start, start + DATE_LENGTH, statedDate(text, start, 4), ZoneId.systemDefault()));
         } catch (DateTimeException notATimestamp) {
             return Optional.empty();
         }
@@ -63,56 +76,111 @@ public final class TimestampParser {
      */
     public Optional<Instant> parse(String line) {
         guessed = false;
-        if (EPOCH.matcher(line).matches()) {
+        if (line.length() < 20 && EPOCH.matcher(line).matches()) {
             return Optional.of(Instant.ofEpochMilli(Long.parseLong(line.substring(0, 13))));
         }
-        Matcher zap = ZAP_FIELD.matcher(line);
-        boolean hasField = zap.find();
-        if (hasField && zap.group(1) != null) {
+        int field = line.indexOf("\"ts");
+        boolean hasField = field >= 0 && zap.reset(line).find(field);
+        if (hasField && zap.start(1) >= 0) {
             return Optional.of(Instant.ofEpochMilli(Math.round(Double.parseDouble(zap.group(1)) * 1000)));
         }
-        Matcher found = LEADING.matcher(line);
-        if (!found.region(hasField ? zap.end() : 0, line.length()).lookingAt()) {
+        int start = hasField ? zap.end() : 0;
+        boolean complete = hasShape(line, start, COMPLETE);
+        if (!complete && !leading.reset(line).region(start, line.length()).lookingAt()) {
             return Optional.empty();
         }
         try {
-            recent = date(found);
+            knowsYear |= complete || leading.start("year") >= 0;
+            recent = complete ? statedDate(line, start, 4) : leadingDate(line);
             guessed = !knowsYear;
-            return Optional.of(instant(recent, found, ZoneOffset.UTC))
-                    .filter(time -> recent.getYear() > 2000); // otherwise the clock was not set yet
+            Located found = locate(line, start, complete ? start + DATE_LENGTH : leading.end(), recent, ZoneOffset.UTC);
+            // In an earlier year, the clock was not set yet.
+            return recent.getYear() > 2000 ? Optional.of(found.instant) : Optional.empty();
         } catch (DateTimeException notATimestamp) {
             return Optional.empty();
         }
     }
 
-    private LocalDate date(Matcher found) {
-        if (found.group("year") != null) {
-            knowsYear = true;
-            return statedDate(found);
+    private LocalDate leadingDate(String line) {
+        int year = leading.start("year");
+        if (year >= 0) {
+            return statedDate(line, year, leading.end("year") - year);
         }
-        if (found.group("monthName") == null) {
+        String month = leading.group("monthName");
+        if (month == null) {
             return recent;
         }
-        MonthDay day =
-                MonthDay.of(MONTHS.indexOf(found.group("monthName")) + 1, Integer.parseInt(found.group("syslogDay")));
+        MonthDay day = MonthDay.of(MONTHS.indexOf(month) + 1, Integer.parseInt(leading.group("syslogDay")));
+        if (day.getMonth() == recent.getMonth()) {
+            return day.atYear(recent.getYear());
+        }
         return Stream.of(-1, 0, 1)
                 .map(years -> day.atYear(recent.getYear() + years))
                 .min(Comparator.comparing(date -> Math.abs(date.toEpochDay() - recent.toEpochDay())))
                 .orElseThrow();
     }
 
-    private static LocalDate statedDate(Matcher found) {
-        String year = found.group("year");
+    private static LocalDate statedDate(String text, int start, int yearDigits) {
+        int month = start + yearDigits + 1;
         return LocalDate.of(
-                Integer.parseInt(year.length() == 2 ? "20" + year : year),
-                Integer.parseInt(found.group("month")),
-                Integer.parseInt(found.group("day")));
+                number(text, start, yearDigits) + (yearDigits == 2 ? 2000 : 0),
+                number(text, month, 2),
+                number(text, month + 3, 2));
     }
 
-    private static Instant instant(LocalDate date, Matcher found, ZoneId defaultZone) {
-        String offset = found.group("offset");
-        return date.atTime(LocalTime.parse(found.group("time").replace(',', '.')))
-                .atZone(offset == null ? defaultZone : ZoneOffset.of(offset))
-                .toInstant();
+    /** Reads the time of day at index {@code time}, and the fraction and the offset that may follow it. */
+    private static Located locate(String text, int start, int time, LocalDate date, ZoneId defaultZone) {
+        int end = time + "00:00:00".length();
+        int nanos = 0;
+        if (hasShape(text, end, ".0")) {
+            end++;
+            for (int place = 0; place < NANO_DIGITS; place++) {
+                nanos = 10 * nanos + (end < text.length() && isDigit(text.charAt(end)) ? text.charAt(end++) - '0' : 0);
+            }
+        }
+        LocalTime local =
+                LocalTime.of(number(text, time, 2), number(text, time + 3, 2), number(text, time + 6, 2), nanos);
+        for (String shape : OFFSETS) {
+            if (hasShape(text, end, shape)) {
+                ZoneOffset offset = ZoneOffset.of(text.substring(end, end + shape.length()));
+                return new Located(date.atTime(local).toInstant(offset), start, end + shape.length());
+            }
+        }
+        return new Located(date.atTime(local).atZone(defaultZone).toInstant(), start, end);
+    }
+
+    /** Compares the text at an index with an example, whose digits and separators stand for all of their kind. */
+    private static boolean hasShape(String text, int start, String shape) {
+        if (start + shape.length() > text.length()) {
+            return false;
+        }
+        for (int i = 0; i < shape.length(); i++) {
+            char c = text.charAt(start + i);
+            boolean fits =
+                    switch (shape.charAt(i)) {
+                        case '0' -> isDigit(c);
+                        case '-' -> c == '-' || c == '/';
+                        case 'T' -> c == 'T' || c == ' ';
+                        case '.' -> c == '.' || c == ',';
+                        case '+' -> c == '+' || c == '-';
+                        default -> c == shape.charAt(i);
+                    };
+            if (!fits) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean isDigit(char c) {
+        return c >= '0' && c <= '9';
+    }
+
+    private static int number(String text, int start, int digits) {
+        int number = 0;
+        for (int i = start; i < start + digits; i++) {
+            number = 10 * number + text.charAt(i) - '0';
+        }
+        return number;
     }
 }

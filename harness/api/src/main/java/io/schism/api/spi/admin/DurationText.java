@@ -26,8 +26,16 @@ public final class DurationText {
      * not a duration.
      */
     public static Optional<Duration> logged(Pattern pattern, String line) {
+        return logged(pattern, line, 0);
+    }
+
+    /** Like {@link #logged(Pattern, String)}, but searches from an index; empty if that is negative. */
+    public static Optional<Duration> logged(Pattern pattern, String line, int from) {
+        if (from < 0) {
+            return Optional.empty();
+        }
         Matcher matcher = pattern.matcher(line);
-        if (!matcher.find()) {
+        if (!matcher.find(from)) {
             return Optional.empty();
         }
         Duration sum = Duration.ZERO;

@@ -1,6 +1,8 @@
 package io.schism.api.spi.admin;
 
 import io.schism.api.system.timeouts.LogEvent.Symptom.Kind;
+import io.schism.base.spi.text.Fragments;
+import io.schism.base.spi.text.IndexedText;
 import io.schism.results.spi.logtext.LogLine.Level;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Classifies a system's log messages by the fragments in a resource. Immutable.
@@ -21,16 +24,35 @@ import java.util.Optional;
  * errors]} occur in the logs of other programs too.
  */
 public final class LogVocabulary {
-    private record Rule(Kind kind, String scope, List<String> parts) {
-        boolean matches(String message) {
-            return message.contains(parts.get(0)) && parts.stream().allMatch(message::contains);
+    private record Rule(Kind kind, String scope, List<String> parts) {}
+
+    /** Some of the rules, with the first part of each. */
+    private record Rules(List<Rule> rules, Fragments starts) {
+        static Rules of(Stream<Rule> selected) {
+            List<Rule> rules = selected.toList();
+            return new Rules(
+                    rules,
+                    new Fragments(rules.stream().map(rule -> rule.parts.get(0)).toList()));
+        }
+
+        Optional<Kind> firstMatch(IndexedText message) {
+            for (int i = starts.nextIn(message, 0); i >= 0; i = starts.nextIn(message, i + 1)) {
+                Rule rule = rules.get(i);
+                if (rule.parts.size() == 1 || rule.parts.stream().allMatch(message::contains)) {
+                    return Optional.of(rule.kind);
+                }
+            }
+            return Optional.empty();
         }
     }
 
-    private final List<Rule> rules = new ArrayList<>();
+    private final Rules all;
+    private final Rules own;
+    private final Rules info;
 
     /** Reads {@code log-messages.txt} from the package of a class. */
     public LogVocabulary(Class<?> owner) {
+        List<Rule> rules = new ArrayList<>();
         try (InputStream bytes = Objects.requireNonNull(owner.getResourceAsStream("log-messages.txt"))) {
             String[] section = {};
             for (String line : new String(bytes.readAllBytes(), StandardCharsets.UTF_8)
@@ -46,11 +68,14 @@ public final class LogVocabulary {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        all = Rules.of(rules.stream());
+        own = Rules.of(rules.stream().filter(rule -> !rule.scope.equals("errors")));
+        info = Rules.of(rules.stream().filter(rule -> rule.scope.equals("info")));
     }
 
     /** Returns whether a message shows that this system wrote it. */
-    public boolean isOwn(String message) {
-        return rules.stream().anyMatch(rule -> !rule.scope.equals("errors") && rule.matches(message));
+    public boolean isOwn(IndexedText message) {
+        return own.firstMatch(message).isPresent();
     }
 
     /**
@@ -58,15 +83,12 @@ public final class LogVocabulary {
      *
      * @param level empty if the line does not state it
      */
-    public Optional<Kind> classify(String message, Optional<Level> level) {
+    public Optional<Kind> classify(IndexedText message, Optional<Level> level) {
         boolean routine =
                 level.filter(stated -> stated.compareTo(Level.WARN) < 0).isPresent();
-        for (Rule rule : rules) {
-            if ((!routine || rule.scope.equals("info")) && rule.matches(message)) {
-                return Optional.of(rule.kind);
-            }
-        }
-        return level.filter(any -> !routine)
-                .map(stated -> stated == Level.WARN ? Kind.UNKNOWN_WARNING : Kind.UNKNOWN_ERROR);
+        return (routine ? info : all)
+                .firstMatch(message)
+                .or(() -> level.filter(any -> !routine)
+                        .map(stated -> stated == Level.WARN ? Kind.UNKNOWN_WARNING : Kind.UNKNOWN_ERROR));
     }
 }

@@ -4,29 +4,30 @@ import static io.schism.api.spi.admin.DurationText.JSON_VALUE;
 import static io.schism.api.spi.admin.DurationText.LOGGED;
 
 import io.schism.api.spi.admin.DurationText;
+import io.schism.api.spi.admin.IndexedLogParser;
 import io.schism.api.spi.admin.LogVocabulary;
 import io.schism.api.spi.system.ConfigurationImport;
 import io.schism.api.system.SystemOptions;
 import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.LogEvent;
 import io.schism.api.system.timeouts.LogEvent.Symptom;
-import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.base.spi.text.IndexedText;
 import io.schism.etcd.internal.configuration.EtcdImport;
 import io.schism.results.spi.logtext.LogLine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Timer;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** etcd's {@code --heartbeat-interval} and {@code --election-timeout}, and what its logs and metrics say about them. */
-final class EtcdTimeouts implements TimeoutModel, ConfigurationImport {
+final class EtcdTimeouts implements IndexedLogParser, ConfigurationImport {
     private static final LogVocabulary VOCABULARY = new LogVocabulary(EtcdTimeouts.class);
     /** The default {@code --leader-elect-renew-deadline} of Kubernetes controllers. */
     private static final Duration RENEW_DEADLINE = Duration.ofSeconds(10);
@@ -80,10 +81,10 @@ final class EtcdTimeouts implements TimeoutModel, ConfigurationImport {
     private static final Pattern CLUSTER_ID = Pattern.compile(
             "(?:\"cluster-id" + JSON_VALUE + "|starting member \\S+ in cluster )([1-9a-f]\\p{XDigit}*+)");
 
-    private static final Pattern OWN_LINE = Pattern.compile(
-            "[\"\\t ](?:etcdserver|etcdmain|embed|mvcc|rafthttp|wal|fileutil|traceutil|v3rpc|v3compactor|etcdhttp|membership)/\\w+\\.go"
-                    + "|\\d [INWEC] \\| ");
-    /** These make up most of a log, and are faster to find than {@link #OWN_LINE}. */
+    private static final Pattern OWN_CALLER = Pattern.compile(
+            "[\"\\t ](?:etcdserver|etcdmain|embed|mvcc|rafthttp|wal|fileutil|traceutil|v3rpc|v3compactor|etcdhttp|membership)/\\w+\\.go");
+    private static final Pattern CAPNSLOG_HEADER = Pattern.compile("\\d [INWEC] \\| ");
+    /** These make up most of a log, and are faster to find than {@link #OWN_CALLER}. */
     private static final String[] OWN_MESSAGES = {
         "scheduled compaction", "request took too long", "is starting a new election", "\"traceutil/trace.go"
     };
@@ -168,24 +169,22 @@ final class EtcdTimeouts implements TimeoutModel, ConfigurationImport {
     }
 
     @Override
-    public List<LogEvent> parseLog(String line) {
+    public List<LogEvent> parseLog(IndexedText line) {
+        String text = line.text();
         List<LogEvent> events = new ArrayList<>();
-        Optional<String> id = find(ID, line, "member", "term", "stepped down");
+        Optional<String> id = writerId(line);
         Optional<String> name = find(NAME, line, "etcd server", "name = ", "published");
         if (id.isPresent() || name.isPresent()) {
             events.add(new LogEvent.Identity(id, name));
         }
-        if (containsAny(line, OWN_MESSAGES) || OWN_LINE.matcher(line).find()) {
-            events.add(new LogEvent.Routine(containsAny(line, "\"info\"", "\tinfo\t", " I | ", "compaction"), ""));
+        if (isOwn(line)) {
+            events.add(new LogEvent.Routine(line.containsAny("\"info\"", "\tinfo\t", " I | ", "compaction"), ""));
         }
-        if (line.contains("heartbeat")) {
-            DurationText.logged(HEARTBEAT, line).map(LogEvent.Heartbeat::new).ifPresent(events::add);
-        }
-        if (line.contains("election")) {
-            DurationText.logged(ELECTION_TIMEOUT, line)
-                    .map(LogEvent.ElectionTimeout::new)
-                    .ifPresent(events::add);
-        }
+        DurationText.logged(
+                        HEARTBEAT, text, line.indexOfAny("\"heartbeat-interval", "on time (exceeded", " heartbeat = "))
+                .ifPresent(interval -> events.add(new LogEvent.Heartbeat(interval)));
+        DurationText.logged(ELECTION_TIMEOUT, text, line.indexOfAny("\"election-timeout", " election = "))
+                .ifPresent(timeout -> events.add(new LogEvent.ElectionTimeout(timeout)));
         find(PRE_VOTE, line, "pre-vote")
                 .ifPresent(value -> events.add(new LogEvent.PreVote(Boolean.parseBoolean(value))));
         find(VOTERS, line, "voters").ifPresent(ids -> events.add(new LogEvent.Voters(ids.split(" ", -1).length)));
@@ -196,21 +195,20 @@ final class EtcdTimeouts implements TimeoutModel, ConfigurationImport {
             }
         }
         events.addAll(symptoms(line));
-        Matcher term = TERM.matcher(line);
-        if (line.contains("term") && term.find()) {
+        MatchResult term = search(TERM, line, line.indexOfAny("became ", "lost leader ", "[term:", "], term:"));
+        if (term != null) {
             events.add(new LogEvent.Term(Long.parseLong(term.group(2)), Optional.ofNullable(term.group(1))));
-        } else if (containsAny(line, "slow fdatasync", "sync duration of")) {
-            events.add(stall(line, SLOW_SYNC, LogEvent.Stall.Kind.FSYNC));
+        } else if (line.containsAny("slow fdatasync", "sync duration of")) {
+            events.add(stall(text, SLOW_SYNC, LogEvent.Stall.Kind.FSYNC));
         } else if (line.contains("failed to send out heartbeat")) {
-            events.add(stall(line, LATE_HEARTBEAT, LogEvent.Stall.Kind.LATE_HEARTBEAT));
-        } else if (containsAny(line, "raft.node: ", " changed leader from ", " became leader at term")) {
-            events.add(leader(line));
-        } else if (containsAny(line, "closing etcd server", "signal, shutting down")) {
+            events.add(stall(text, LATE_HEARTBEAT, LogEvent.Stall.Kind.LATE_HEARTBEAT));
+        } else if (line.containsAny("raft.node: ", " changed leader from ", " became leader at term")) {
+            events.add(leader(text));
+        } else if (line.containsAny("closing etcd server", "signal, shutting down")) {
             events.add(new LogEvent.Stop());
         } else if (line.contains("since quorum is not active")) {
             events.add(new LogEvent.QuorumLost());
-        } else if (containsAny(
-                line,
+        } else if (line.containsAny(
                 "starts to transfer leadership",
                 "leadership transfer starting",
                 "and starts an election to get leadership")) {
@@ -221,57 +219,113 @@ final class EtcdTimeouts implements TimeoutModel, ConfigurationImport {
         return events;
     }
 
+    private static Optional<String> writerId(IndexedText line) {
+        if (!line.containsAny("member", "term", "stepped down")) {
+            return Optional.empty();
+        }
+        return line.containsAny(" became ", " stepped down", " [term")
+                ? firstGroup(ID, line, 0)
+                : findAt(ID, line, "\"local-member-id", "raft.node: ", "newRaft ", "starting member ");
+    }
+
+    private static boolean isOwn(IndexedText line) {
+        return line.containsAny(OWN_MESSAGES)
+                || search(CAPNSLOG_HEADER, line, levelStart(line.indexOf(" | "))) != null
+                || hasOwnCaller(line.text());
+    }
+
+    /** Tries {@link #OWN_CALLER} only before the last directory of each Go file. */
+    private static boolean hasOwnCaller(String line) {
+        int file = line.indexOf(".go");
+        while (file >= 0) {
+            int start = line.lastIndexOf('/', file) - 1;
+            while (start >= 0 && Character.isLetterOrDigit(line.charAt(start))) {
+                start--;
+            }
+            if (start >= 0
+                    && OWN_CALLER.matcher(line).region(start, line.length()).lookingAt()) {
+                return true;
+            }
+            int slash = line.indexOf('/', file);
+            file = slash < 0 ? -1 : line.indexOf(".go", slash);
+        }
+        return false;
+    }
+
+    /** Returns where the match of a level may start, given the index of its marker, which capnslog prints last. */
+    private static int levelStart(int marker) {
+        return marker < 0 ? -1 : Math.max(0, marker - "0 I".length());
+    }
+
     /** Returns what a line says about the health of the cluster, apart from stalls and leaders. */
-    private static List<LogEvent> symptoms(String line) {
+    private static List<LogEvent> symptoms(IndexedText line) {
         List<LogEvent> events = new ArrayList<>();
         find(REMOVED, line, "removed member")
                 .ifPresent(peer -> events.addAll(List.of(
                         new LogEvent.Routine(false, ""),
                         new Symptom(Symptom.Kind.PEER_REMOVED, peer, "", Duration.ZERO))));
-        find(CLUSTER_ID, line, "cluster-id", "in cluster")
+        findAt(CLUSTER_ID, line, "\"cluster-id", "starting member ")
                 .map(LogEvent.ClusterId::new)
                 .ifPresent(events::add);
-        if (containsAny(line, "became candidate at", "became pre-candidate at")) {
+        if (line.containsAny("became candidate at", "became pre-candidate at")) {
             events.add(new LogEvent.Campaign(line.contains("pre-candidate")));
         }
-        Matcher higher = HIGHER_TERM.matcher(line);
-        if (line.contains("higher term") && higher.find()) {
+        MatchResult higher = search(HIGHER_TERM, line, line.indexOf("received a MsgAppResp"));
+        if (higher != null) {
             events.add(new LogEvent.HigherTerm(higher.group(1), Long.parseLong(higher.group(2))));
         }
         return events;
     }
 
     /** Adds what the vocabulary says about a line. Keys and values in its other fields must not pass for a message. */
-    private static void classify(String line, List<LogEvent> events) {
-        Matcher header = LEVEL.matcher(line);
-        Optional<String> level = header.find()
-                ? IntStream.rangeClosed(1, header.groupCount())
-                        .mapToObj(header::group)
-                        .filter(Objects::nonNull)
-                        .findFirst()
-                        .map(name -> CAPNSLOG_LEVELS.getOrDefault(name, name))
-                : Optional.empty();
-        Optional<String> field = find(ERROR, line, "\"error\"", "\"alarm\"", "\"reason\"");
-        String message = find(MESSAGE, line, "\"msg\"")
-                .map(text -> text + field.map(": "::concat).orElse(""))
-                .orElseGet(() -> line.substring(level.isPresent() ? header.end() : 0));
-        boolean fatal = level.filter(List.of("fatal", "panic")::contains).isPresent();
-        VOCABULARY.classify(message, level.map(LogLine.Level::named)).ifPresent(found -> {
-            if (VOCABULARY.isOwn(message)) {
+    private static void classify(IndexedText line, List<LogEvent> events) {
+        String text = line.text();
+        boolean leading = text.startsWith("raft") || text.startsWith("panic") || text.startsWith("fatal");
+        MatchResult header = search(
+                LEVEL,
+                line,
+                leading || text.startsWith("{\"level") ? 0 : levelStart(line.indexOfAny("\"level\"", "\t", " | ")));
+        Optional<String> level = Optional.ofNullable(header).map(EtcdTimeouts::levelName);
+        Optional<String> field = findAt(ERROR, line, "\"error\"", "\"alarm\"", "\"reason\"");
+        String message = findAt(MESSAGE, line, "\"msg\"")
+                .map(stated -> field.isEmpty() ? stated : stated + ": " + field.get())
+                .orElseGet(() -> text.substring(header == null ? 0 : header.end()));
+        IndexedText indexed = line.derive(message);
+        boolean fatal = level.filter(name -> name.equals("fatal") || name.equals("panic"))
+                .isPresent();
+        VOCABULARY.classify(indexed, level.map(LogLine.Level::named)).ifPresent(found -> {
+            if (VOCABULARY.isOwn(indexed)) {
                 events.add(new LogEvent.Routine(false, ""));
             }
             Symptom.Kind kind =
                     fatal && found.compareTo(Symptom.Kind.FATAL_ERROR) > 0 ? Symptom.Kind.FATAL_ERROR : found;
             String detail = fatal || kind.isUnexplained()
                     ? message
-                    : field.or(() -> find(TEXT_ERROR, message, "error", "connect"))
+                    : field.or(() -> findAt(TEXT_ERROR, indexed, "error", "could not connect: "))
                             .orElse("");
             events.add(new Symptom(
                     kind,
-                    find(PEER, line, "peer", "member", "Msg", "dropped").orElse(""),
+                    peer(line),
                     detail,
-                    DurationText.logged(TOOK, line).orElse(Duration.ZERO)));
+                    DurationText.logged(TOOK, text, line.indexOfAny("\"took", "\"timeout", "too long "))
+                            .orElse(Duration.ZERO)));
         });
+    }
+
+    private static String levelName(MatchResult header) {
+        int group = 1;
+        while (header.start(group) < 0) {
+            group++;
+        }
+        String name = header.group(group);
+        return CAPNSLOG_LEVELS.getOrDefault(name, name);
+    }
+
+    private static String peer(IndexedText line) {
+        return line.containsAny("peer", "member", "dropped", "Msg")
+                ? findAt(PEER, line, "peer", "remote-member", "member ", "Vote from", "dropped Msg", "internal raft")
+                        .orElse("")
+                : "";
     }
 
     private static LogEvent stall(String line, List<Pattern> patterns, LogEvent.Stall.Kind kind) {
@@ -296,21 +350,27 @@ final class EtcdTimeouts implements TimeoutModel, ConfigurationImport {
     }
 
     /** Returns the first capture group. The markers spare most lines the slow search. */
-    private static Optional<String> find(Pattern pattern, String line, String... markers) {
-        if (!containsAny(line, markers)) {
-            return Optional.empty();
-        }
-        Matcher found = pattern.matcher(line);
-        return found.find() ? Optional.of(found.group(1)) : Optional.empty();
+    private static Optional<String> find(Pattern pattern, IndexedText line, String... markers) {
+        return firstGroup(pattern, line, line.containsAny(markers) ? 0 : -1);
     }
 
-    private static boolean containsAny(String line, String... markers) {
-        for (String marker : markers) {
-            if (line.contains(marker)) {
-                return true;
-            }
+    /** Returns the first capture group of a pattern whose every match begins with one of the {@code starts}. */
+    private static Optional<String> findAt(Pattern pattern, IndexedText line, String... starts) {
+        return firstGroup(pattern, line, line.indexOfAny(starts));
+    }
+
+    private static Optional<String> firstGroup(Pattern pattern, IndexedText line, int from) {
+        MatchResult found = search(pattern, line, from);
+        return found == null ? Optional.empty() : Optional.of(found.group(1));
+    }
+
+    /** Returns the first match from an index; null if there is none, or if the index is negative. */
+    private static @Nullable MatchResult search(Pattern pattern, IndexedText line, int from) {
+        if (from < 0) {
+            return null;
         }
-        return false;
+        Matcher found = pattern.matcher(line.text());
+        return found.find(from) ? found : null;
     }
 
     @Override

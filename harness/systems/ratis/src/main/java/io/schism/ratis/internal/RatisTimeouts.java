@@ -3,11 +3,12 @@ package io.schism.ratis.internal;
 import static io.schism.api.spi.admin.DurationText.LOGGED;
 
 import io.schism.api.spi.admin.DurationText;
+import io.schism.api.spi.admin.IndexedLogParser;
 import io.schism.api.spi.admin.LogVocabulary;
 import io.schism.api.system.timeouts.DeploymentProfile;
 import io.schism.api.system.timeouts.LogEvent;
-import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.api.system.timeouts.Timeouts;
+import io.schism.base.spi.text.IndexedText;
 import io.schism.results.spi.logtext.LogLine;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
  * Ratis's {@code raft.server.rpc.timeout.min} and {@code max}, and what its logs say about them. An idle leader sends a
  * heartbeat every half of the minimum, so the minimum is two {@linkplain Timeouts#heartbeat heartbeat intervals}.
  */
-final class RatisTimeouts implements TimeoutModel {
+final class RatisTimeouts implements IndexedLogParser {
     private static final LogVocabulary VOCABULARY = new LogVocabulary(RatisTimeouts.class);
     /** The default of {@code raft.server.close.threshold}: a server shuts down after a longer JVM pause. */
     private static final Duration CLOSE_THRESHOLD = Duration.ofSeconds(60);
@@ -50,12 +51,15 @@ final class RatisTimeouts implements TimeoutModel {
 
     private static final Pattern NEW_GROUP = Pattern.compile("new RaftServerImpl for (group-\\w++)");
     private static final Pattern VOTERS = Pattern.compile("set configuration [^\\[]*+\\[([^\\]\\[]++)\\]");
-    private static final Pattern FAILED_CAMPAIGN = Pattern.compile("(?:: result|Election) (?:REJECTED|TIMEOUT)");
+    private static final String[] FAILED_CAMPAIGN = {
+        ": result REJECTED", ": result TIMEOUT", "Election REJECTED", "Election TIMEOUT"
+    };
     private static final Pattern LONG_SLEEP = Pattern.compile("Unexpected long sleep.* took extra " + LOGGED);
     private static final Pattern SILENCE = Pattern.compile("lastRpc(?:Elapsed)?Time:" + LOGGED);
     private static final Pattern ERROR = Pattern.compile("(?:Exception|Error): (?!.*(?:Exception|Error): )(.+)");
-    private static final Pattern CLOSED =
-            Pattern.compile("UNAVAILABLE: (?:io exception|Network closed)|Connection refused");
+    private static final String[] CLOSED = {
+        "UNAVAILABLE: io exception", "UNAVAILABLE: Network closed", "Connection refused"
+    };
 
     /** The first line of a stack trace, or of its cause. */
     private static final Pattern THROWN =
@@ -144,26 +148,28 @@ final class RatisTimeouts implements TimeoutModel {
     }
 
     @Override
-    public List<LogEvent> parseLog(String line) {
-        if (line.startsWith("{\"level\"") || line.startsWith("\tat ")) {
+    public List<LogEvent> parseLog(IndexedText line) {
+        String text = line.text();
+        if (text.startsWith("{\"level\"") || text.startsWith("\tat ")) {
             return List.of(); // the bulk of other logs, and of stack traces
         }
         List<LogEvent> events = new ArrayList<>();
-        Matcher writer = WRITER.matcher(line);
-        boolean thrown = THROWN.matcher(line).lookingAt(); // may quote another member
+        Matcher writer = WRITER.matcher(text);
+        boolean thrown =
+                line.containsAny("Exception", "Error") && THROWN.matcher(text).lookingAt(); // may quote another member
         boolean named = !thrown
                 && line.contains("group-")
-                && (writer.find() || writer.usePattern(THREAD).find(0));
+                && (findWriter(writer, line) || writer.usePattern(THREAD).find(0));
         if (named) {
             events.add(new LogEvent.Identity(Optional.of(writer.group(1)), Optional.of(writer.group(1))));
         }
         Optional<String> group = named
                 ? Optional.of(writer.group(2))
-                : line.contains("for group-") ? find(NEW_GROUP, line) : Optional.empty();
+                : line.contains("for group-") ? find(NEW_GROUP, text) : Optional.empty();
         if (group.isPresent()
                 || line.contains("@group-")
                 || line.contains("org.apache.ratis")
-                || PAUSE_DETAIL.matcher(line).lookingAt()) {
+                || PAUSE_DETAIL.matcher(text).lookingAt()) {
             events.add(new LogEvent.Routine(line.contains("INFO"), group.orElse("")));
         }
         if (!events.addAll(events(line))) {
@@ -172,9 +178,30 @@ final class RatisTimeouts implements TimeoutModel {
         return List.copyOf(events);
     }
 
+    /** Finds the first match of {@link #WRITER}. Tries only the words that name a group, each from its delimiter. */
+    private static boolean findWriter(Matcher writer, IndexedText line) {
+        String text = line.text();
+        int group = line.indexOf("group-");
+        while (group >= 0) {
+            int start = text.lastIndexOf(' ', group);
+            while (start > 0 && text.charAt(start) == ' ') {
+                start--;
+            }
+            if (writer.useAnchoringBounds(false)
+                    .region(Math.max(0, start), text.length())
+                    .lookingAt()) {
+                return true;
+            }
+            int next = text.indexOf(' ', group);
+            group = next < 0 ? -1 : text.indexOf("group-", next);
+        }
+        return false;
+    }
+
     /** Adds what the vocabulary says about a line, which may be one of the product that embeds Ratis. */
-    private static void classify(String line, boolean thrown, String peer, List<LogEvent> events) {
-        LogLine parsed = LogLine.ofText(line);
+    private static void classify(IndexedText line, boolean thrown, String peer, List<LogEvent> events) {
+        String text = line.text();
+        LogLine parsed = LogLine.ofText(text);
         VOCABULARY
                 .classify(line, Optional.of(parsed.level()).filter(any -> !thrown))
                 .filter(kind -> !thrown || !kind.isUnexplained())
@@ -187,34 +214,44 @@ final class RatisTimeouts implements TimeoutModel {
                     }
                     String detail = kind.isUnexplained()
                             ? HEADER.matcher(parsed.message()).replaceFirst("")
-                            : find(ERROR, line).orElse("");
+                            : error(line);
                     events.add(new LogEvent.Symptom(
                             kind,
                             peer,
                             detail,
-                            DurationText.logged(SILENCE, line).orElse(Duration.ZERO)));
-                    if (!peer.isEmpty() && CLOSED.matcher(line).find()) {
+                            DurationText.logged(SILENCE, text, line.indexOf("lastRpc"))
+                                    .orElse(Duration.ZERO)));
+                    if (!peer.isEmpty() && line.containsAny(CLOSED)) {
                         events.add(new LogEvent.PeerClosed(peer));
                     }
                 });
     }
 
     /** Returns whether Ratis wrote a line. The product's own lines may quote its exceptions. */
-    private static boolean isOwn(String line) {
-        return WRITER.matcher(line).find() || LOGGER.matcher(line).find() || VOCABULARY.isOwn(line);
+    private static boolean isOwn(IndexedText line) {
+        return findWriter(WRITER.matcher(line.text()), line)
+                || LOGGER.matcher(line.text()).find()
+                || VOCABULARY.isOwn(line);
     }
 
-    private static List<LogEvent> events(String line) {
-        if (line.contains("@group-") && line.endsWith(": shutdown")) {
+    private static String error(IndexedText line) {
+        int from = line.indexOfAny("Exception: ", "Error: ");
+        Matcher error = ERROR.matcher(line.text());
+        return from >= 0 && error.find(from) ? error.group(1) : "";
+    }
+
+    private static List<LogEvent> events(IndexedText line) {
+        String text = line.text();
+        if (line.contains("@group-") && text.endsWith(": shutdown")) {
             return List.of(new LogEvent.Stop());
         }
         if (line.contains("pause in JVM")) {
-            return List.of(DurationText.logged(PAUSE, line)
+            return List.of(DurationText.logged(PAUSE, text)
                     .<LogEvent>map(length -> new LogEvent.Stall(length, LogEvent.Stall.Kind.PAUSE))
                     .orElseGet(LogEvent.Malformed::new));
         }
         if (line.contains("Unexpected long sleep")) {
-            return DurationText.logged(LONG_SLEEP, line)
+            return DurationText.logged(LONG_SLEEP, text)
                     .<LogEvent>map(length -> new LogEvent.Stall(length, LogEvent.Stall.Kind.PAUSE))
                     .stream()
                     .toList();
@@ -223,21 +260,21 @@ final class RatisTimeouts implements TimeoutModel {
                 || (line.contains("changes role") && line.contains("LOST_MAJORITY"))) {
             return List.of(new LogEvent.QuorumLost());
         }
-        if (line.contains("LeaderElection") && FAILED_CAMPAIGN.matcher(line).find()) {
+        if (line.contains("LeaderElection") && line.containsAny(FAILED_CAMPAIGN)) {
             return List.of(new LogEvent.Campaign(true));
         }
         if (line.contains("set configuration")) {
-            return find(VOTERS, line).<LogEvent>map(peers -> new LogEvent.Voters(peers.split(", ", -1).length)).stream()
+            return find(VOTERS, text).<LogEvent>map(peers -> new LogEvent.Voters(peers.split(", ", -1).length)).stream()
                     .toList();
         }
         if (line.contains(": change Leader from ")) {
-            return leader(line);
+            return leader(text);
         }
         if (line.contains("start as a follower") || line.contains("for startAsFollower")) {
             return List.of(new LogEvent.Start(line.contains("start as") ? 0 : 1));
         }
         if (line.contains("@group-") && line.contains(": changes role from")) {
-            return TERM.matcher(line)
+            return TERM.matcher(text)
                     .results()
                     .<LogEvent>map(term -> new LogEvent.Term(Long.parseLong(term.group(1)), Optional.empty()))
                     .toList();
@@ -247,10 +284,10 @@ final class RatisTimeouts implements TimeoutModel {
         }
         if (line.contains("rpc.timeout.")) {
             return Stream.<LogEvent>concat(
-                            DurationText.logged(MIN, line)
+                            DurationText.logged(MIN, text)
                                     .map(min -> new LogEvent.Heartbeat(min.dividedBy(2)))
                                     .stream(),
-                            DurationText.logged(MAX, line).map(LogEvent.ElectionTimeout::new).stream())
+                            DurationText.logged(MAX, text).map(LogEvent.ElectionTimeout::new).stream())
                     .toList();
         }
         return List.of();

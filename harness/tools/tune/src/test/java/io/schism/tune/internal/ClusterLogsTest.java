@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +60,24 @@ class ClusterLogsTest {
             })
     void readsThePausesOfEveryKindOfLog(String line, long millis) throws IOException {
         assertThat(read(line).pauses()).containsExactly(Duration.ofMillis(millis));
+    }
+
+    /** The log spans many of the batches that are interpreted in parallel. */
+    @Test
+    void readsEveryLineOfALongLogInOrder() throws IOException {
+        StringBuilder log = new StringBuilder();
+        List<String> damaged = new ArrayList<>();
+        for (int number = 1; number <= 4_000; number++) {
+            log.append("2026-02-03 08:12:03.000123 I | mvcc: ").append("x ".repeat(200));
+            if (number % 100 == 0) {
+                log.append('\uFFFD');
+                damaged.add(directory.resolve("n1.log") + ":" + number);
+            }
+            log.append('\n');
+        }
+        Path file = Files.writeString(directory.resolve("n1.log"), log);
+
+        assertThat(ClusterLogs.read(List.of(file), SYSTEMS).get(0).unparsed()).isEqualTo(damaged);
     }
 
     @Test

@@ -24,6 +24,7 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import shaded.schism.com.fasterxml.jackson.core.JsonProcessingException;
 import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
 import shaded.schism.com.fasterxml.jackson.databind.MappingIterator;
@@ -46,16 +47,23 @@ public final class LogEnvelopes {
     private static final String TIME =
             "(?<time>\\d{4}-\\d\\d-\\d\\d[T ][\\d:.]++(?:Z|[+-][\\d:]++)?|\\w{3} +\\d\\d? [\\d:.]{8,}+)";
 
-    /** Each prefix has a time and an origin, either of which may be empty. */
+    private static final Pattern LEADING_TIME = Pattern.compile(TIME);
+
+    /** The rest of the prefixes that begin with a time. Each has an origin, which may be empty. */
+    private static final List<Pattern> AFTER_TIME = Stream.of(
+                    " (?<origin>)std(?:out|err) [FP] ", // CRI
+                    " (?<origin>\\{(?!\")[^}]*+\\}) ++", // logcli
+                    " (?![A-Z]+ )(?<origin>[\\w.-]++) [\\w./@-]++(?:\\[\\d++\\])?: ", // journalctl, syslog
+                    "(?<origin>)\\s(?=\\{|(?:raft)?\\d{4}[-/])") // kubectl logs --timestamps
+            .map(Pattern::compile)
+            .toList();
+
+    /** The other prefixes. Each has a time and an origin, either of which may be empty. */
     private static final List<Pattern> PREFIXES = Stream.of(
                     "(?<time>)\\[pod/(?<origin>[^/]++)/[^\\]]*+\\] ", // kubectl logs --prefix
-                    TIME + " (?<origin>)std(?:out|err) [FP] ", // CRI
-                    TIME + " (?<origin>\\{(?!\")[^}]*+\\}) ++", // logcli
-                    TIME + " (?![A-Z]+ )(?<origin>[\\w.-]++) [\\w./@-]++(?:\\[\\d++\\])?: ", // journalctl, syslog
                     "(?:\\w{3} " + TIME
                             + " \\S++|\\d{10}\\.\\d++) (?<origin>\\S++) \\S+: ", // journalctl -o short-full or -unix
                     "(?<time>\\d{13})(?<origin>)\\t", // Grafana's text export
-                    TIME + "(?<origin>)\\s(?=\\{|(?:raft)?\\d{4}[-/])", // kubectl logs --timestamps
                     // talosctl, Docker Compose
                     "(?<time>)(?<origin>\\p{Alnum}[\\w.:-]{0,252})(?::| ++\\|) (?=\\{|(?:raft)?\\d{4}[-/])",
                     "(?<time>)(?<origin>\\p{Alpha}[\\w.-]{0,252}[-_]\\d++) ++\\| ", // Docker Compose, before a stack
@@ -84,6 +92,11 @@ public final class LogEnvelopes {
             String origin, Optional<Instant> time, String text, long number, boolean guessedYear, String line) {}
 
     private final TimestampParser times = new TimestampParser();
+    private final Matcher leadingTime = LEADING_TIME.matcher("");
+    private final List<Matcher> afterTime = matchers(AFTER_TIME);
+    private final List<Matcher> prefixes = matchers(PREFIXES);
+    private final Matcher zapRecord = ZAP_RECORD.matcher("");
+    private final Matcher part = CRI_PART.matcher("");
     private final StringBuilder partial = new StringBuilder();
     private final Predicate<String> wanted;
     private final Consumer<Message> consumer;
@@ -182,11 +195,13 @@ public final class LogEnvelopes {
     }
 
     private void line(String colored) {
-        String line = Texts.withoutColors(colored).replace('\u00a0', ' '); // a browser copies spaces as no-break ones
+        String line = Texts.withoutColors(colored);
+        if (line.indexOf('\u00a0') >= 0) { // a browser copies spaces as no-break ones
+            line = line.replace('\u00a0', ' ');
+        }
         raw = line;
         number++;
-        Matcher part = CRI_PART.matcher(line);
-        if (part.lookingAt()) {
+        if (line.startsWith(" std", line.indexOf(' ')) && part.reset(line).lookingAt()) {
             partial.append(partial.isEmpty() ? line : line.substring(part.end()));
             if (part.group(1).equals("F") || partial.length() > InputLimit.LOG_LINE_LENGTH.value()) {
                 unwrap("", "", partial.toString(), 0);
@@ -211,7 +226,7 @@ public final class LogEnvelopes {
     private void unwrap(String origin, String time, String colored, int depth) {
         String text = Texts.withoutColors(colored); // an envelope may have escaped the codes
         // Most lines are zap's own records, which need not be searched for an envelope.
-        boolean wrapped = depth < MAX_DEPTH && !ZAP_RECORD.matcher(text).lookingAt();
+        boolean wrapped = depth < MAX_DEPTH && !zapRecord.reset(text).lookingAt();
         if (wrapped && text.startsWith("{")) {
             JsonNode parsed = json(text);
             JsonNode record = parsed.has("_source") ? parsed.get("_source") : parsed; // a hit of Elasticsearch
@@ -228,20 +243,13 @@ public final class LogEnvelopes {
                 return;
             }
         }
-        for (Pattern pattern : wrapped ? PREFIXES : List.<Pattern>of()) {
-            Matcher prefix = pattern.matcher(text);
-            if (prefix.lookingAt()) {
-                String named = prefix.group("origin");
-                if (named.startsWith("{")) {
-                    named = field(Json.plainMapper().valueToTree(MetricsFile.labels(named)), ORIGIN_FIELDS);
-                }
-                unwrap(
-                        or(origin, named),
-                        or(Objects.toString(prefix.group("time"), ""), time),
-                        text.substring(prefix.end()),
-                        depth + 1);
-                return;
-            }
+        Prefix prefix = wrapped ? prefix(text) : null;
+        if (prefix != null) {
+            String named = prefix.origin.startsWith("{")
+                    ? field(Json.plainMapper().valueToTree(MetricsFile.labels(prefix.origin)), ORIGIN_FIELDS)
+                    : prefix.origin;
+            unwrap(or(origin, named), or(prefix.time, time), text.substring(prefix.end), depth + 1);
+            return;
         }
         if (!text.isBlank()) {
             consumer.accept(new Message(
@@ -252,6 +260,28 @@ public final class LogEnvelopes {
                     times.guessedYear(),
                     raw));
         }
+    }
+
+    private record Prefix(String origin, String time, int end) {}
+
+    private @Nullable Prefix prefix(String text) {
+        if (leadingTime.reset(text).lookingAt()) {
+            for (Matcher rest : afterTime) {
+                if (rest.reset(text).region(leadingTime.end(), text.length()).lookingAt()) {
+                    return new Prefix(rest.group("origin"), leadingTime.group(), rest.end());
+                }
+            }
+        }
+        for (Matcher prefix : prefixes) {
+            if (prefix.reset(text).lookingAt()) {
+                return new Prefix(prefix.group("origin"), Objects.toString(prefix.group("time"), ""), prefix.end());
+            }
+        }
+        return null;
+    }
+
+    private static List<Matcher> matchers(List<Pattern> patterns) {
+        return patterns.stream().map(pattern -> pattern.matcher("")).toList();
     }
 
     private static List<String> cells(String line) {
@@ -271,11 +301,15 @@ public final class LogEnvelopes {
     }
 
     private static String field(JsonNode record, List<String> names) {
-        // The Elastic Common Schema nests the name of a host or pod.
-        return names.stream()
-                .map(record::findPath)
-                .map(value -> (value.isObject() ? value.path("name") : value).asText())
-                .reduce("", LogEnvelopes::or);
+        for (String name : names) {
+            JsonNode value = record.findPath(name);
+            // The Elastic Common Schema nests the name of a host or pod.
+            String text = (value.isObject() ? value.path("name") : value).asText();
+            if (!text.isEmpty()) {
+                return text;
+            }
+        }
+        return "";
     }
 
     private static String or(String preferred, String fallback) {

@@ -65,9 +65,9 @@ final class Interleaving {
             Optional<TimestampParser.Located> inner = TimestampParser.firstIn(text);
             time = inner.map(TimestampParser.Located::instant);
             start = inner.map(TimestampParser.Located::start).orElse(0);
-        } else if (!text.startsWith("{")) {
+        } else if (text.indexOf('{') > 0) {
             Matcher record = ZAP_RECORD.matcher(text);
-            start = record.find() ? record.start() : 0;
+            start = record.find(text.indexOf('{')) ? record.start() : 0;
         }
         if (time.isEmpty()) {
             return;

@@ -24,7 +24,7 @@ final class LogQuotes {
 
     /** Returns what the lines of one logging call have in common. */
     static String template(String message) {
-        String masked = VARIABLE.matcher(message).replaceAll("#");
+        String masked = message.isEmpty() ? message : VARIABLE.matcher(message).replaceAll("#");
         return masked.substring(0, Math.min(masked.length(), MAX_QUOTE_LENGTH / 2));
     }
 

@@ -6,10 +6,12 @@ import io.schism.api.system.timeouts.LogEvent.Symptom;
 import io.schism.api.system.timeouts.TimeoutModel;
 import io.schism.base.InputException;
 import io.schism.base.spi.text.Formats;
+import io.schism.base.spi.text.IndexedText;
 import io.schism.base.spi.text.TextFiles;
 import io.schism.core.spi.configuration.Configuration;
 import io.schism.tune.internal.input.InputFiles;
 import io.schism.tune.internal.input.LogEnvelopes;
+import io.schism.tune.internal.observation.LineInterpreter.Reading;
 import io.schism.tune.internal.observation.LogTimeline.Entry;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -36,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -46,22 +49,11 @@ import shaded.schism.org.apache.commons.io.IOUtils;
 final class LogSources {
     private static final Pattern ROTATION = Pattern.compile(
             "(?:/\\d+(?=\\.log)|[-._]previous|[-._]\\d{4}-?\\d\\d-?\\d\\d[^/]*?)?(?:\\.(?:log|txt|json|csv|gz)[^/]*)?$");
-    /** Fragments of messages about stalls and elections, and encoded text. Banners and markers have neither. */
-    private static final Pattern RELEVANT = Pattern.compile(
-            "at term|\\[term|fdatasync|sync duration|out heartbeat|pause in|\\btook\\b|[A-Za-z0-9+/]{80}");
-    /** The formats of Kubernetes and k3s, which share a log with an embedded etcd. */
-    private static final Pattern FOREIGN = Pattern.compile("[IWEF]\\d{4} [\\d:.]++ |time=\"|Trace\\[\\d");
-    /** Binary data, or a JSON record that lacks its beginning or ends before its message does. */
-    private static final Pattern DAMAGED =
-            Pattern.compile("[^\\x00-\\x08\\x{FFFD}]*+.|\\{(?!.*\\}$)(?!.*\"msg\":\"[^\"]*\")|[^{]*\":\"");
 
     private static final Pattern CONFIGURATION = Pattern.compile("(?:\\.(?:ya?ml|xml|properties|conf|env)|/config)$");
     private static final int MAX_CONFIGURATION_LENGTH = 1 << 20;
     private static final int MAX_FOREIGN_LINES = 200;
     private static final List<String> HINTS = List.of("raft", "Raft", "group-", "pause", "\"caller", " | ");
-
-    /** Identifies warnings in the systemd journal, which does not print log levels. */
-    private static final Pattern FAILURE = Pattern.compile("\\b(?:failed|error|cannot|could not|unable|rejected)\\b");
 
     /**
      * What the messages of a source have in common.
@@ -133,7 +125,7 @@ final class LogSources {
     }
 
     private final Map<String, TimeoutModel> systems;
-    private final List<DeploymentProfile> deployments;
+    private final LineInterpreter interpreter;
     private final List<Source> sources = new ArrayList<>();
     private final Set<String> logShapes = new HashSet<>();
     private final Set<String> logDirectories = new HashSet<>();
@@ -157,9 +149,7 @@ final class LogSources {
 
     LogSources(Map<String, TimeoutModel> systems) {
         this.systems = systems;
-        deployments = systems.values().stream()
-                .flatMap(model -> model.deployments().stream())
-                .toList();
+        interpreter = new LineInterpreter(systems);
     }
 
     /**
@@ -243,7 +233,7 @@ final class LogSources {
         foreignLines = 0;
         traces.clear();
         try {
-            LogEnvelopes.read(file, content, this::mayBeOwn, message -> accept(found, file, stem, message));
+            readLog(file, content, reading -> accept(found, file, stem, reading));
         } catch (IOException e) {
             failures.put(file, e);
             (recognized(found.values()).isEmpty() ? damaged : unreadable).add(file);
@@ -259,12 +249,27 @@ final class LogSources {
             logShapes.add(shape(file));
             own.get(0).unparsed.addAll(unparsed);
             // A deployment that the path names outweighs any that the lines name.
-            deployments.stream()
-                    .filter(deployment -> deployment.isNamedIn(file))
+            interpreter
+                    .deploymentsNamedIn(new IndexedText(file))
                     .forEach(deployment ->
                             own.forEach(source -> source.linesByDeployment.put(deployment, (long) Integer.MAX_VALUE)));
         } else {
             (unparsed.isEmpty() ? skipped : damaged).add(file);
+        }
+    }
+
+    private void readLog(String file, InputStream content, Consumer<Reading> consumer) throws IOException {
+        ParallelInterpretation parallel = new ParallelInterpretation(interpreter, consumer);
+        try {
+            LogEnvelopes.read(file, content, this::mayBeOwn, message -> {
+                if (foreignLines < 0) {
+                    parallel.add(message);
+                } else {
+                    consumer.accept(interpreter.interpret(message)); // decides whether the next line is skimmed
+                }
+            });
+        } finally {
+            parallel.flush();
         }
     }
 
@@ -315,26 +320,23 @@ final class LogSources {
         return file.substring(0, file.lastIndexOf('/') + 1);
     }
 
-    private void accept(Map<Key, Source> found, String file, String stem, LogEnvelopes.Message message) {
-        Reading reading = interpret(message);
-        foreignLines = reading.system.isPresent() || foreignLines < 0 ? -1 : foreignLines + 1;
+    private void accept(Map<Key, Source> found, String file, String stem, Reading reading) {
+        LogEnvelopes.Message message = reading.message();
+        foreignLines = reading.system().isPresent() || foreignLines < 0 ? -1 : foreignLines + 1;
         Instant time = message.time().orElse(lastTime); // as for a stack trace
         lastTime = time;
         String family = message.origin().isEmpty() ? stem : message.origin();
-        List<LogEvent> events =
-                traces.computeIfAbsent(family, any -> new StackTraceContext()).complete(message.text(), reading.events);
+        List<LogEvent> events = traces.computeIfAbsent(family, any -> new StackTraceContext())
+                .complete(message.text(), reading.events());
         Key key = new Key(family, group(family, events, time), message.guessedYear());
         Source source = found.computeIfAbsent(key, any -> new Source(key, file));
-        String location = file + ":" + message.number();
-        if (events.contains(new LogEvent.Malformed()) || isUnread(message, reading.system.isPresent())) {
-            source.unparsed.add(location);
+        if (reading.unread() || events.contains(new LogEvent.Malformed())) {
+            source.unparsed.add(file + ":" + message.number());
         }
-        deployments.stream()
-                .filter(deployment -> deployment.isNamedIn(message.line()))
-                .forEach(deployment -> source.linesByDeployment.merge(deployment, 1L, Long::sum));
-        reading.system.ifPresent(system -> source.linesBySystem.merge(system, 1L, Long::sum));
+        reading.deployments().forEach(deployment -> source.linesByDeployment.merge(deployment, 1L, Long::sum));
+        reading.system().ifPresent(system -> source.linesBySystem.merge(system, 1L, Long::sum));
         // A product that embeds the system shows that it runs. Another program in a journal does not.
-        if (reading.system.isPresent()
+        if (reading.system().isPresent()
                 || (lastGroups.containsKey(family) && message.origin().isEmpty())) {
             message.time()
                     .map(own -> new Period(own, own))
@@ -354,41 +356,15 @@ final class LogSources {
                         writer,
                         event instanceof Symptom ? time : message.time().orElse(LogTimeline.UNDATED),
                         event,
-                        location,
+                        file + ":" + message.number(),
                         message.text()));
             }
         }
-        if (reading.system.isPresent()) {
+        if (reading.system().isPresent()) {
             source.interleaving.add(message, writer);
         } else {
             source.interleaving.addOther(message);
         }
-    }
-
-    /** The events of a line, and the system that wrote it, if the line shows that. */
-    private record Reading(Optional<String> system, List<LogEvent> events) {}
-
-    private Reading interpret(LogEnvelopes.Message message) {
-        String text = message.text();
-        List<LogEvent> symptoms = List.of();
-        if (FOREIGN.matcher(text).lookingAt()) {
-            return new Reading(Optional.empty(), symptoms);
-        }
-        for (Map.Entry<String, TimeoutModel> system : systems.entrySet()) {
-            List<LogEvent> events = system.getValue().parseLog(text);
-            boolean tagged = message.line().contains(" " + system.getKey() + "["); // by syslog
-            if (tagged
-                    && events.isEmpty()
-                    && !text.startsWith("{")
-                    && FAILURE.matcher(text).find()) {
-                events = List.of(new Symptom(Symptom.Kind.AFTERMATH, "", text, Duration.ZERO));
-            }
-            if (events.stream().anyMatch(event -> tagged || !(event instanceof Symptom))) {
-                return new Reading(Optional.of(system.getKey()), events);
-            }
-            symptoms = symptoms.isEmpty() ? events : symptoms;
-        }
-        return new Reading(Optional.empty(), symptoms);
     }
 
     /** Returns the group that a line is about. A setting belongs to the group that is being created. */
@@ -405,15 +381,5 @@ final class LogSources {
             }
         }
         return "";
-    }
-
-    /** Returns whether a line is damaged or in an unknown format, and so may hide a stall or an election. */
-    private static boolean isUnread(LogEnvelopes.Message message, boolean recognized) {
-        String text = message.text();
-        return !FOREIGN.matcher(text).lookingAt()
-                && (DAMAGED.matcher(text).lookingAt()
-                        || (!recognized
-                                && message.time().isEmpty()
-                                && RELEVANT.matcher(text).find()));
     }
 }

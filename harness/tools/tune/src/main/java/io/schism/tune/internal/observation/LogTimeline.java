@@ -9,12 +9,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -54,6 +56,7 @@ final class LogTimeline {
 
     private final TimeoutModel model;
     private final Map<Class<?>, NavigableMap<Instant, List<Entry<LogEvent>>>> byType = new HashMap<>();
+    private final Set<LogEvent.Symptom.Kind> kinds = EnumSet.noneOf(LogEvent.Symptom.Kind.class);
 
     LogTimeline(List<Entry<LogEvent>> entries, TimeoutModel model) {
         this.model = model;
@@ -64,6 +67,9 @@ final class LogTimeline {
                 .thenComparing(Entry::member, Comparator.reverseOrder())
                 .thenComparing(entry -> entry.event.toString());
         for (Entry<LogEvent> entry : entries.stream().sorted(order).toList()) {
+            if (entry.event instanceof LogEvent.Symptom symptom) {
+                kinds.add(symptom.kind());
+            }
             if (!isKnown(entry)) {
                 byType.computeIfAbsent(entry.event.getClass(), type -> new TreeMap<>())
                         .computeIfAbsent(entry.time, time -> new ArrayList<>())
@@ -117,7 +123,8 @@ final class LogTimeline {
     /** Returns the events of one type from one time to another, including both. */
     <E extends LogEvent> Stream<Entry<E>> between(Class<E> type, Instant from, Instant to) {
         NavigableMap<Instant, List<Entry<LogEvent>>> events = byType.get(type);
-        return events == null || from.isAfter(to)
+        Instant first = events == null ? null : events.ceilingKey(from);
+        return events == null || first == null || first.isAfter(to)
                 ? Stream.empty()
                 : events.subMap(from, true, to, true).values().stream()
                         .flatMap(List::stream)
@@ -126,7 +133,9 @@ final class LogTimeline {
     }
 
     Stream<Entry<LogEvent.Symptom>> symptoms(LogEvent.Symptom.Kind kind, Instant from, Instant to) {
-        return between(LogEvent.Symptom.class, from, to).filter(line -> line.event.kind() == kind);
+        return kinds.contains(kind)
+                ? between(LogEvent.Symptom.class, from, to).filter(line -> line.event.kind() == kind)
+                : Stream.empty();
     }
 
     /** Returns whether a member logged an event of this type between two times. */

@@ -18,7 +18,7 @@ final class StackTraceContext {
 
     /** Returns the events of the log's next line, completed from the message that it continues, if any. */
     List<LogEvent> complete(String line, List<LogEvent> events) {
-        if (!CONTINUATION.matcher(line).lookingAt()) {
+        if (line.startsWith("{") || !CONTINUATION.matcher(line).lookingAt()) {
             header = events;
             return events;
         }
