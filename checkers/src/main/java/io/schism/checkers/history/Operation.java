@@ -128,9 +128,11 @@ public record Operation(
         /** The outcome is indeterminate: the operation may have taken effect, may do so later, or may never do so. */
         INFO;
 
+        private final String word = name().toLowerCase(Locale.ROOT);
+
         /** Returns the id used in files: {@code invoke}, {@code ok}, {@code fail} or {@code info}. */
         public String word() {
-            return name().toLowerCase(Locale.ROOT);
+            return word;
         }
     }
 

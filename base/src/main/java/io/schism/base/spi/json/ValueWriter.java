@@ -25,7 +25,7 @@ public final class ValueWriter {
             generator.writeString(Secrets.mask(text));
         } else if (value instanceof List<?> list) {
             generator.writeStartArray();
-            for (int i = 0; i < list.size(); i++) {
+            for (int i = 0, size = list.size(); i < size; i++) {
                 write(generator, list.get(i));
             }
             generator.writeEndArray();

@@ -217,6 +217,9 @@ public final class Secrets {
 
     /** Returns a text with a reference in place of each echo of a secret. Texts that differ remain different. */
     public static String mask(String text) {
+        if (known.isEmpty() && PLACES.isEmpty()) {
+            return text;
+        }
         String masked = blankPlaces(text);
         for (Secret secret : known) {
             masked = secret.echo().replaceIn(masked, echo -> reference(secret.variable()));

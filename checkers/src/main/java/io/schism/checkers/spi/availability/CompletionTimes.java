@@ -77,7 +77,9 @@ final class CompletionTimes {
         }
         add(invocation, operation);
         if (!OperationKind.isLocalRead(invocation)) {
-            kinds.forEach(tracker -> tracker.accept(invocation, operation, kind, first));
+            for (int i = 0; i < kinds.size(); i++) {
+                kinds.get(i).accept(invocation, operation, kind, first);
+            }
         }
         if (++operations % OPERATIONS_BETWEEN_CLEANUPS == 0) {
             thinOut(latest - HORIZON_NANOS);

@@ -43,6 +43,8 @@ record Unavailability(
         /** Each node on its own, so that the writes of another do not excuse those that it declines. */
         private final Map<String, ServedWrites> writesByNode = new HashMap<>();
 
+        private final Function<String, ServedWrites> newNode;
+
         private int pendingCount;
         private long quietSince = -1;
         private boolean otherKindServed;
@@ -51,6 +53,7 @@ record Unavailability(
             this.kind = kind;
             this.nodeOf = nodeOf;
             this.writes = new ServedWrites(nodeOf, this::serve);
+            this.newNode = node -> new ServedWrites(nodeOf, this::serveAtNode);
         }
 
         private void serve(Operation completion) {
@@ -88,9 +91,7 @@ record Unavailability(
             }
             if (kind == OperationKind.WRITE) {
                 writes.accept(invocation, event);
-                writesByNode
-                        .computeIfAbsent(nodeOf.apply(invocation), node -> new ServedWrites(nodeOf, this::serveAtNode))
-                        .accept(invocation, event);
+                writesByNode.computeIfAbsent(nodeOf.apply(invocation), newNode).accept(invocation, event);
             } else if (isResponse(event)) {
                 serve(event);
                 serveAtNode(event);

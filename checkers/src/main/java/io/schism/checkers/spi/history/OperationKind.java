@@ -1,6 +1,7 @@
 package io.schism.checkers.spi.history;
 
 import io.schism.checkers.history.Operation;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -45,6 +46,13 @@ public enum OperationKind {
     private static final Set<String> BOOKKEEPING_NAMES =
             Set.of("changes", "watch", "renew", "keep-alive", "compact", "assign", "subscribe", "fetch-events");
 
+    private static final Map<String, OperationKind> BY_NAME = new HashMap<>();
+
+    static {
+        READS.forEach(name -> BY_NAME.put(name, READ));
+        BOOKKEEPING_NAMES.forEach(name -> BY_NAME.put(name, BOOKKEEPING));
+    }
+
     /** Returns the stable id used in files: {@code read}, {@code write} or {@code bookkeeping}. */
     public String id() {
         return name().toLowerCase(Locale.ROOT);
@@ -62,15 +70,20 @@ public enum OperationKind {
             return readOnly ? READ : WRITE;
         }
         String f = invocation.f();
-        if (BOOKKEEPING_NAMES.contains(f)) {
-            return BOOKKEEPING;
+        if (f.equals("txn")) {
+            return onlyReads(invocation.value()) ? READ : WRITE;
         }
-        return READS.contains(f) || (f.equals("txn") && onlyReads(invocation.value())) ? READ : WRITE;
+        return BY_NAME.getOrDefault(f, WRITE);
+    }
+
+    /** Returns whether an operation is {@link #BOOKKEEPING}, without reading the steps of a transaction. */
+    public static boolean isBookkeeping(Operation invocation) {
+        return BY_NAME.get(invocation.f()) == BOOKKEEPING && of(invocation) == BOOKKEEPING;
     }
 
     /** Returns whether an operation returns stored data: a read, a dequeue, or a transaction with a read step. */
     public static boolean returnsData(Operation invocation) {
-        return of(invocation) == READ || REMOVALS.contains(invocation.f()) || hasStep(invocation, true);
+        return hasStep(invocation, true) || of(invocation) == READ || REMOVALS.contains(invocation.f());
     }
 
     /**
@@ -78,7 +91,7 @@ public enum OperationKind {
      * {@link #WRITE} only because their name is unrecognized.
      */
     public static boolean storesData(Operation invocation) {
-        return isUnconditionalWrite(invocation) || OTHER_WRITES.contains(invocation.f()) || hasStep(invocation, false);
+        return hasStep(invocation, false) || isUnconditionalWrite(invocation) || OTHER_WRITES.contains(invocation.f());
     }
 
     /** Returns whether an operation is a write without a precondition, such as a put. */
@@ -88,11 +101,14 @@ public enum OperationKind {
 
     /** Returns whether an operation is a list of micro-operations with a read, or with a write if not {@code read}. */
     private static boolean hasStep(Operation invocation, boolean read) {
-        return invocation.f().equals("txn")
-                && invocation.value() instanceof List<?> steps
-                && steps.stream()
-                        .anyMatch(
-                                step -> step instanceof List<?> parts && !parts.isEmpty() && isReadStep(step) == read);
+        if (invocation.f().equals("txn") && invocation.value() instanceof List<?> steps) {
+            for (int i = 0, size = steps.size(); i < size; i++) {
+                if (steps.get(i) instanceof List<?> parts && isReadStep(parts) == read && !parts.isEmpty()) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** Returns whether an invocation asks for a serializable read, which a node serves without a quorum. */
@@ -104,7 +120,7 @@ public enum OperationKind {
 
     private static boolean onlyReads(@Nullable Object txn) {
         if (txn instanceof List<?> steps) {
-            for (int i = 0; i < steps.size(); i++) {
+            for (int i = 0, size = steps.size(); i < size; i++) {
                 if (!isReadStep(steps.get(i))) {
                     return false;
                 }
@@ -123,7 +139,7 @@ public enum OperationKind {
     public static boolean isReadStep(@Nullable Object step) {
         return step instanceof List<?> parts
                 && parts.size() > 1
-                && (READS.contains(String.valueOf(parts.get(0)))
-                        || ("txn".equals(parts.get(0)) && onlyReads(parts.get(1))));
+                && parts.get(0) instanceof String f
+                && (BY_NAME.get(f) == READ || (f.equals("txn") && onlyReads(parts.get(1))));
     }
 }

@@ -1,8 +1,8 @@
 package io.schism.checkers.spi.history;
 
 import io.schism.checkers.history.Operation;
+import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,9 +39,9 @@ public record WrittenKeys(Set<Object> keys) {
         if (invocation.key() != null) {
             return new WrittenKeys(Set.of(invocation.key()));
         }
-        Set<Object> keys = new HashSet<>();
+        List<Object> keys = new ArrayList<>();
         addRequest(invocation.f(), invocation.value(), keys);
-        return new WrittenKeys(keys);
+        return new WrittenKeys(keys.size() == 1 ? Set.of(keys.get(0)) : Set.copyOf(keys));
     }
 
     /** Returns whether the operation cannot conflict with any other. */
@@ -54,7 +54,7 @@ public record WrittenKeys(Set<Object> keys) {
         return !Collections.disjoint(keys, other.keys);
     }
 
-    private static void addRequest(String f, @Nullable Object request, Set<Object> keys) {
+    private static void addRequest(String f, @Nullable Object request, List<Object> keys) {
         if (f.equals("txn")) {
             addSteps(request, keys);
         } else if (request instanceof Map<?, ?> fields) {
@@ -75,7 +75,7 @@ public record WrittenKeys(Set<Object> keys) {
         }
     }
 
-    private static void addSteps(@Nullable Object txn, Set<Object> keys) {
+    private static void addSteps(@Nullable Object txn, List<Object> keys) {
         if (txn instanceof Map<?, ?> branches) {
             addSteps(branches.get("then"), keys);
             addSteps(branches.get("else"), keys);
@@ -93,7 +93,7 @@ public record WrittenKeys(Set<Object> keys) {
         }
     }
 
-    private static void add(@Nullable Object key, Set<Object> keys) {
+    private static void add(@Nullable Object key, List<Object> keys) {
         keys.add(Objects.requireNonNullElse(key, ONLY_OBJECT));
     }
 }

@@ -114,15 +114,16 @@ public record Attempt(Operation invocation, @Nullable Operation completion, long
      * no write, or an attempt at a lock that is held. A node may decide that from a stale copy, without a quorum.
      */
     public boolean declined() {
-        if (completion == null || OperationKind.of(invocation) != OperationKind.WRITE) {
+        if (completion == null) {
             return false;
         }
-        return ok()
+        boolean withoutEffect = ok()
                 ? wroteNothing(invocation.f(), invocation.value(), completion.value())
                 : completion.error() != null
                         && !completion.unserved()
                         && !completion.unasked()
                         && !completion.unexpected();
+        return withoutEffect && OperationKind.of(invocation) == OperationKind.WRITE;
     }
 
     /** Returns whether a successful response says that its request, or step of a transaction, changed nothing. */

@@ -88,7 +88,11 @@ public final class MemberOutages {
         if (operation.type() == Operation.Type.INVOKE || operation.unasked() || attempt.blocking() || node.isEmpty()) {
             return;
         }
-        Member member = members.computeIfAbsent(node, first -> new Member(attempt));
+        Member member = members.get(node);
+        if (member == null) {
+            member = new Member(attempt);
+            members.put(node, member);
+        }
         if (attempt.served() || operation.errorKind() == ErrorKind.NOT_LEADER) {
             member.respond(!node.equals(lastResponder));
             lastResponder = node;

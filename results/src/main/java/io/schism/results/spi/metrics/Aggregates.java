@@ -75,7 +75,7 @@ public record Aggregates(
     }
 
     private static boolean isCharted(RecordedCall call) {
-        return call.latency() >= 0 && call.kind() != OperationKind.BOOKKEEPING;
+        return call.latency() >= 0 && !OperationKind.isBookkeeping(call.invocation());
     }
 
     /** Consumes a well-formed history, one operation at a time. Thread-safe. */

@@ -2,8 +2,6 @@ package io.schism.results.spi.metrics;
 
 import io.schism.results.spi.metrics.TimeSeries.Point;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -15,7 +13,6 @@ final class LatencyPoints {
     static final int MAX_POINTS = 4000;
 
     private static final int POINTS_PER_BUCKET = 4;
-    private static final Comparator<Point> BY_LATENCY = Comparator.comparingLong(Point::latency);
 
     private List<List<Point>> buckets = new ArrayList<>();
     private long callsPerBucket = POINTS_PER_BUCKET;
@@ -50,8 +47,13 @@ final class LatencyPoints {
     private static void add(List<Point> bucket, Point point) {
         bucket.add(point);
         if (bucket.size() > POINTS_PER_BUCKET) {
-            int slowest = bucket.indexOf(Collections.max(bucket, BY_LATENCY));
-            int fastest = bucket.indexOf(Collections.min(bucket, BY_LATENCY));
+            int slowest = 0;
+            int fastest = 0;
+            for (int i = 1; i < bucket.size(); i++) {
+                long latency = bucket.get(i).latency();
+                slowest = latency > bucket.get(slowest).latency() ? i : slowest;
+                fastest = latency < bucket.get(fastest).latency() ? i : fastest;
+            }
             int dropped = bucket.size() - 1;
             while (dropped == slowest || dropped == fastest) {
                 dropped--;

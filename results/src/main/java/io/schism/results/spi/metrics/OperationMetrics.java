@@ -3,8 +3,6 @@ package io.schism.results.spi.metrics;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.spi.history.OperationKind;
 import io.schism.results.spi.run.RecordedCall;
-import java.util.EnumMap;
-import java.util.Map;
 import shaded.schism.org.HdrHistogram.Histogram;
 
 /**
@@ -44,23 +42,23 @@ public record OperationMetrics(
     /** Counts calls. Not thread-safe. */
     static final class Count {
         private final Histogram latencies = new Histogram(DIGITS);
-        private final Map<RecordedCall.Ending, Long> endings = new EnumMap<>(RecordedCall.Ending.class);
+        private final long[] endings = new long[RecordedCall.Ending.values().length];
         private long notLeader;
 
         void add(RecordedCall call) {
             if (call.errorKind() == ErrorKind.NOT_LEADER && call.ending() == RecordedCall.Ending.UNAVAILABLE) {
                 notLeader++;
             }
-            endings.merge(call.ending(), 1L, Long::sum);
+            endings[call.ending().ordinal()]++;
             if (call.ending() == RecordedCall.Ending.OK
                     && call.latency() >= 0
-                    && call.kind() != OperationKind.BOOKKEEPING) {
+                    && !OperationKind.isBookkeeping(call.invocation())) {
                 latencies.recordValue(call.latency());
             }
         }
 
         private long count(RecordedCall.Ending ending) {
-            return endings.getOrDefault(ending, 0L);
+            return endings[ending.ordinal()];
         }
 
         OperationMetrics metrics(String f) {

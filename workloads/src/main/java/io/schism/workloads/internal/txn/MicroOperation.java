@@ -1,11 +1,10 @@
 package io.schism.workloads.internal.txn;
 
 import io.schism.checkers.history.Operation;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,12 +28,14 @@ record MicroOperation(String f, Object key, @Nullable Object value) {
                 .toList();
     }
 
-    /** Returns the keys of a transaction, or an empty set if the operation is not a transaction. */
-    static Set<Object> keys(Operation operation) {
-        Set<Object> keys = new LinkedHashSet<>();
-        for (Object step : operation.value() instanceof List<?> steps ? steps : List.of()) {
-            if (step instanceof List<?> parts && parts.size() == PARTS && parts.get(1) != null) {
-                keys.add(parts.get(1));
+    /** Returns the distinct keys of a transaction, or an empty list if the operation is not a transaction. */
+    static List<Object> keys(Operation operation) {
+        List<?> steps = operation.value() instanceof List<?> list ? list : List.of();
+        List<Object> keys = new ArrayList<>(steps.size());
+        for (int i = 0, size = steps.size(); i < size; i++) {
+            Object key = steps.get(i) instanceof List<?> parts && parts.size() == PARTS ? parts.get(1) : null;
+            if (key != null && !keys.contains(key)) {
+                keys.add(key);
             }
         }
         return keys;
@@ -42,10 +43,15 @@ record MicroOperation(String f, Object key, @Nullable Object value) {
 
     /** Returns whether the operation is a read-only transaction. */
     static boolean isReadOnly(Operation operation) {
-        return operation.value() instanceof List<?> steps
-                && steps.stream()
-                        .allMatch(
-                                step -> step instanceof List<?> parts && !parts.isEmpty() && READ.equals(parts.get(0)));
+        if (!(operation.value() instanceof List<?> steps)) {
+            return false;
+        }
+        for (int i = 0, size = steps.size(); i < size; i++) {
+            if (!(steps.get(i) instanceof List<?> parts && !parts.isEmpty() && READ.equals(parts.get(0)))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     boolean isRead() {

@@ -110,7 +110,7 @@ public final class TransactionWorkload implements SessionWorkload {
             int index = Math.min(keys.size() - 1, Long.numberOfTrailingZeros(random.nextLong()));
             Key key = keys.get(index);
             // etcd rejects transactions that put the same key twice.
-            boolean reads = random.nextBoolean() || (!appends && written.contains(key.number()));
+            boolean reads = random.nextBoolean() || written.contains(key.number());
             if (reads) {
                 operations.add(new MicroOperation(MicroOperation.READ, key.number(), null).toHistoryValue());
                 continue;
@@ -118,7 +118,9 @@ public final class TransactionWorkload implements SessionWorkload {
             long value = key.writes() + 1;
             String write = appends ? MicroOperation.APPEND : MicroOperation.WRITE;
             operations.add(new MicroOperation(write, key.number(), value).toHistoryValue());
-            written.add(key.number());
+            if (!appends) {
+                written.add(key.number());
+            }
             keys.set(index, value < shape.writesPerKey() ? new Key(key.number(), value) : new Key(next++, 0));
         }
         return Task.of("txn", List.copyOf(operations)).then(new Keys(List.copyOf(keys), next));

@@ -68,8 +68,12 @@ final class ClientOutcomes {
             return ((Number) response).longValue();
         }
         if (response instanceof Collection<?> collection) {
-            List<@Nullable Object> list = new ArrayList<>();
-            collection.forEach(element -> list.add(normalize(element)));
+            List<@Nullable Object> list = new ArrayList<>(collection);
+            for (int i = 0; i < list.size(); i++) {
+                if (!(list.get(i) instanceof Long)) {
+                    list.set(i, normalize(list.get(i)));
+                }
+            }
             if (collection instanceof Set) {
                 list.sort(Comparator.comparing(String::valueOf));
             }

@@ -111,9 +111,9 @@ record NamedWorkload(SessionWorkload original, String prefix) implements Derived
         }
         if (invocation.f().equals(TRANSACTION)) {
             List<Object> microOperations = new ArrayList<>();
-            microOperations(invocation)
-                    .forEach(
-                            step -> microOperations.add(Arrays.asList(step.get(0), prefix + step.get(1), step.get(2))));
+            for (List<?> step : microOperations(invocation)) {
+                microOperations.add(Arrays.asList(step.get(0), prefix + step.get(1), step.get(2)));
+            }
             arguments.add(microOperations);
             return arguments;
         }
@@ -128,8 +128,9 @@ record NamedWorkload(SessionWorkload original, String prefix) implements Derived
 
     private static List<List<?>> microOperations(Operation transaction) {
         List<List<?>> microOperations = new ArrayList<>();
-        ((List<?>) Objects.requireNonNull(transaction.value(), "transaction"))
-                .forEach(step -> microOperations.add((List<?>) step));
+        for (Object step : (List<?>) Objects.requireNonNull(transaction.value(), "transaction")) {
+            microOperations.add((List<?>) step);
+        }
         return microOperations;
     }
 

@@ -6,6 +6,7 @@ import io.schism.api.spi.event.RunEvent;
 import io.schism.base.spi.text.Formats;
 import io.schism.base.spi.thread.DaemonThread;
 import io.schism.checkers.CheckResult;
+import io.schism.core.internal.event.Subscribers.Subscriber;
 import io.schism.core.spi.engine.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -37,8 +38,8 @@ public final class EventBus implements EventStream, ResultSource, AutoCloseable 
     private static final long MIN_REPORTED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Duration stepLimit;
-    private final List<Subscriber<?>> direct = new CopyOnWriteArrayList<>();
-    private final List<Subscriber<?>> queued = new CopyOnWriteArrayList<>();
+    private final Subscribers direct = new Subscribers();
+    private final Subscribers queued = new Subscribers();
     private final List<GuardedChecker<?>> checkers = new CopyOnWriteArrayList<>();
     private final List<Runnable> polls = new CopyOnWriteArrayList<>();
     private final List<BooleanSupplier> backlogs = new CopyOnWriteArrayList<>();
@@ -50,10 +51,11 @@ public final class EventBus implements EventStream, ResultSource, AutoCloseable 
     private volatile Clock clock = () -> 0;
     private volatile boolean closed;
 
-    /** Guards {@link #stepStart}, so that only a subscriber is ever interrupted. */
+    /** Guards {@link #inStep} and {@link #stepStart}, so that only a subscriber is ever interrupted. */
     private final Object step = new Object();
 
-    private @Nullable Long stepStart;
+    private boolean inStep;
+    private long stepStart;
     private @Nullable Long behindSince;
     private long behindNanos;
 
@@ -88,26 +90,22 @@ public final class EventBus implements EventStream, ResultSource, AutoCloseable 
             published.incrementAndGet();
             queue.add(event);
         }
-        for (Subscriber<?> subscriber : direct) {
-            if (subscriber.type.isInstance(event)) {
-                attempt(() -> subscriber.accept(event), thrown -> fail(subscriber + " failed: " + thrown));
+        for (Subscriber<?> subscriber : direct.to(event)) {
+            Throwable thrown = subscriber.attempt(event);
+            if (thrown != null) {
+                fail(subscriber + " failed: " + thrown);
             }
         }
     }
 
     @Override
     public <E extends RunEvent> Subscription subscribe(Class<E> type, Consumer<? super E> subscriber) {
-        return add(queued, new Subscriber<>(type, subscriber));
+        return queued.add(new Subscriber<>(type, subscriber, false));
     }
 
     @Override
     public <E extends RunEvent> Subscription subscribeDirect(Class<E> type, Consumer<? super E> subscriber) {
-        return add(direct, new Subscriber<>(type, subscriber));
-    }
-
-    private static Subscription add(List<Subscriber<?>> subscribers, Subscriber<?> subscriber) {
-        subscribers.add(subscriber);
-        return () -> subscribers.remove(subscriber);
+        return direct.add(new Subscriber<>(type, subscriber, false));
     }
 
     @Override
@@ -120,7 +118,7 @@ public final class EventBus implements EventStream, ResultSource, AutoCloseable 
 
     /** Like {@link #subscribe}, but if the subscriber throws, the run cannot be valid. */
     public <E extends RunEvent> void subscribeRequired(Class<E> type, Consumer<? super E> subscriber) {
-        subscribe(type, event -> attempt(() -> subscriber.accept(event), thrown -> fail("checking failed: " + thrown)));
+        queued.add(new Subscriber<>(type, subscriber, true));
     }
 
     /** Runs a task between events, at most twice per second. If it throws, the run cannot be valid. */
@@ -163,8 +161,10 @@ public final class EventBus implements EventStream, ResultSource, AutoCloseable 
      * pace of the checkers.
      */
     public synchronized boolean behind() {
-        boolean behind = published.get() - delivered.get() >= BACKLOG_LIMIT
-                || backlogs.stream().anyMatch(BooleanSupplier::getAsBoolean);
+        boolean behind = published.get() - delivered.get() >= BACKLOG_LIMIT;
+        for (BooleanSupplier backlog : backlogs) {
+            behind = behind || backlog.getAsBoolean();
+        }
         if (behindSince != null || behind) {
             long now = System.nanoTime();
             // A long pause between two calls means that the engine had nothing to invoke.
@@ -222,17 +222,18 @@ public final class EventBus implements EventStream, ResultSource, AutoCloseable 
     private void run() {
         long nextPoll = System.nanoTime();
         while (true) {
-            if (System.nanoTime() - nextPoll >= 0) {
-                long start = System.nanoTime();
+            long start = System.nanoTime();
+            if (start - nextPoll >= 0) {
                 polls.forEach(poll -> limited(() -> attempt(poll, thrown -> fail("checking failed: " + thrown))));
                 long end = System.nanoTime();
                 // Polling makes checkers catch up on deferred work; give it at most a fifth of the time.
                 nextPoll = end + Math.max(POLL_NANOS, 4 * (end - start));
+                start = end;
             }
             boolean last = closed;
             RunEvent event = queue.poll();
             if (event != null) {
-                limited(() -> deliver(event));
+                deliver(event, start);
                 delivered.incrementAndGet();
             } else if (last) {
                 checkers.forEach(checker -> limited(checker::finish));
@@ -243,36 +244,51 @@ public final class EventBus implements EventStream, ResultSource, AutoCloseable 
         }
     }
 
-    private void deliver(RunEvent event) {
-        for (Subscriber<?> subscriber : queued) {
-            if (subscriber.type.isInstance(event)) {
-                attempt(() -> subscriber.accept(event), thrown -> {
+    private void deliver(RunEvent event, long now) {
+        beginStep(now);
+        try {
+            for (Subscriber<?> subscriber : queued.to(event)) {
+                Throwable thrown = subscriber.attempt(event);
+                if (thrown != null && subscriber.required()) {
+                    fail("checking failed: " + thrown);
+                } else if (thrown != null) {
                     queued.remove(subscriber);
                     note(subscriber + " failed and was removed: " + thrown);
-                });
+                }
                 Thread.interrupted(); // an interrupt is meant for one subscriber
             }
+        } finally {
+            endStep();
         }
     }
 
     private void limited(Runnable work) {
-        synchronized (step) {
-            stepStart = System.nanoTime();
-        }
+        beginStep(System.nanoTime());
         try {
             work.run();
         } finally {
-            synchronized (step) {
-                stepStart = null;
-                Thread.interrupted();
-            }
+            endStep();
+        }
+    }
+
+    private void beginStep(long now) {
+        synchronized (step) {
+            inStep = true;
+            stepStart = now;
+        }
+    }
+
+    private void endStep() {
+        synchronized (step) {
+            inStep = false;
+            Thread.interrupted();
         }
     }
 
     /** Interrupts a subscriber that holds up the run. A checker's result then becomes unknown. */
     private void interruptIfStuck() {
         synchronized (step) {
-            if (stepStart != null && System.nanoTime() - stepStart > stepLimit.toNanos()) {
+            if (inStep && System.nanoTime() - stepStart > stepLimit.toNanos()) {
                 stepStart = System.nanoTime();
                 thread.interrupt();
             }
@@ -285,17 +301,6 @@ public final class EventBus implements EventStream, ResultSource, AutoCloseable 
             call.run();
         } catch (RuntimeException | AssertionError | LinkageError | StackOverflowError thrown) {
             onFailure.accept(thrown);
-        }
-    }
-
-    private record Subscriber<E extends RunEvent>(Class<E> type, Consumer<? super E> consumer) {
-        void accept(RunEvent event) {
-            consumer.accept(type.cast(event));
-        }
-
-        @Override
-        public String toString() {
-            return "a subscriber to " + type.getSimpleName();
         }
     }
 }

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Completions {
     private final ConcurrentLinkedQueue<PendingCall> queue = new ConcurrentLinkedQueue<>();
-    private final SpinBudget spinBudget = new SpinBudget();
     private volatile @Nullable Thread sleeper;
     private volatile boolean woken;
 
@@ -41,20 +40,16 @@ final class Completions {
     /**
      * Waits for a completed call, for {@link #wake}, or for this many nanoseconds. May return early.
      *
-     * @param beforeSleep runs when spinning found no call, just before the thread parks
+     * @param beforeSleep runs if there is no call, just before the thread parks
      */
     void await(long nanos, Runnable beforeSleep) {
         if (nanos <= 0) {
             return;
         }
         long start = System.nanoTime();
-        for (int spin = spinBudget.spins(); spin > 0; spin--) {
-            if (!queue.isEmpty() || woken) {
-                woken = false;
-                spinBudget.found();
-                return;
-            }
-            Thread.onSpinWait();
+        if (!queue.isEmpty() || woken) {
+            woken = false;
+            return;
         }
         beforeSleep.run();
         sleeper = Thread.currentThread();
@@ -63,6 +58,5 @@ final class Completions {
         }
         sleeper = null;
         woken = false;
-        spinBudget.slept(queue.isEmpty() ? nanos : System.nanoTime() - start);
     }
 }

@@ -221,7 +221,6 @@ public final class Engine implements AutoCloseable {
         while (!completions.isEmpty()) {
             if (!lock.tryLock()) {
                 // Another thread holds the engine's lock. It checks the completion queue again after unlocking.
-                completions.wake();
                 return;
             }
             boolean wake;
@@ -295,7 +294,7 @@ public final class Engine implements AutoCloseable {
         ClientProcess process = call.process;
         calls[process.thread] = null;
         pendingCount--;
-        if (OperationKind.of(call.invocation) != OperationKind.BOOKKEEPING) {
+        if (!OperationKind.isBookkeeping(call.invocation)) {
             count(outcome.type());
         }
         boolean hasResponse = outcome.type() == Operation.Type.OK || outcome.value() != null;
@@ -356,7 +355,7 @@ public final class Engine implements AutoCloseable {
                 invocation.time() + options.callLimit().toNanos());
         calls[thread] = call;
         pendingCount++;
-        if (OperationKind.of(invocation) != OperationKind.BOOKKEEPING) {
+        if (!OperationKind.isBookkeeping(invocation)) {
             invoked.lazySet(invoked.getPlain() + 1);
         }
         workers.dispatch(call);

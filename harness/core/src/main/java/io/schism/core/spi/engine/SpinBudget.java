@@ -5,7 +5,9 @@ package io.schism.core.spi.engine;
  * and an idle one leaves the CPUs to the cluster under test. Not thread-safe.
  */
 final class SpinBudget {
-    private static final int MAX_SPINS = 2_000;
+    /** Enough for the engine to record a completion and dispatch a call. Longer waits take CPU from the checkers. */
+    private static final int MAX_SPINS = 200;
+
     private static final int MIN_SPINS = 50;
     /** The park time, in nanoseconds, below which spinning would have been cheaper than parking. */
     private static final long SHORT_SLEEP = 50_000;
