@@ -1,6 +1,7 @@
 package io.schism.results.spi.store;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.util.Objects.requireNonNull;
 
 import io.schism.base.spi.file.DirectoryTree;
 import io.schism.results.spi.spec.TestFile;
@@ -162,7 +163,7 @@ public final class RunIndex {
                 }
             }
         } catch (DirectoryIteratorException e) {
-            throw new RunStoreException("cannot read the runs directory", listed, e.getCause());
+            throw new RunStoreException("cannot read the runs directory", listed, requireNonNull(e.getCause()));
         } catch (IOException e) {
             throw new RunStoreException("cannot read the runs directory", listed, e);
         }

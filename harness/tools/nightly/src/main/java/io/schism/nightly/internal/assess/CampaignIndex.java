@@ -104,10 +104,11 @@ public final class CampaignIndex {
                 passable.add(positionOf(sighting, IndexedRun.Seen.ALWAYS_PASSES));
             }
         }
+        Instant started = run.started();
         return new RunsIndex.Findings(
                 offset,
-                run.started().getEpochSecond(),
-                run.started().getNano(),
+                started.getEpochSecond(),
+                started.getNano(),
                 run.trustedDirectory().map(Path::toString).orElse(""),
                 positionIn(kinds, kindOf(run, ruling)),
                 decisions.stream()
