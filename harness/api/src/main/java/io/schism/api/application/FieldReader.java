@@ -132,7 +132,7 @@ final class FieldReader {
     private final Map<Class<?>, Boolean> ofLibrary = new HashMap<>();
 
     /** The classes met so far that are neither values nor containers, which spares their instances those tests. */
-    private final Map<Class<?>, Layout> ordinary = new IdentityHashMap<>();
+    private final IdentityHashMap<Class<?>, Layout> ordinary = new IdentityHashMap<>();
 
     private final Set<Object> ancestors = Collections.newSetFromMap(new IdentityHashMap<>());
     private final List<String> chain = new ArrayList<>();
