@@ -34,13 +34,21 @@ final class HistoryShrinker {
     /** The state of a set or a queue grows with the calls, and so does the cost of each step. */
     private static final int MAX_COLLECTION_CALLS_FOR_STATES = 40;
 
-    private static final int MAX_SUFFIX = 512;
+    /** The number of calls up to which all of them may be selected. Of more, only a short suffix is tried. */
+    private static final int MAX_WHOLE = 512;
+
+    private static final int MAX_SUFFIX = 64;
     private static final int MAX_REPAIRS = 100;
     private static final long STEPS_PER_ATTEMPT = 2_000;
+
+    // In the units of Search.effort.
     private static final long EFFORT_FOR_STATES = 2_000_000;
+    private static final long EFFORT_PER_ATTEMPT = 100_000;
+    private static final long EFFORT_PER_CALL = 200;
+    private static final long EFFORT_PER_WORK = 20;
 
     /** The maximum total number of calls to examine in the attempts of one stage. */
-    private static final long MAX_WORK = 200_000;
+    private static final long MAX_WORK = 100_000;
 
     private static final int CALLS_SCANNED_PER_WORK = 32;
 
@@ -90,7 +98,7 @@ final class HistoryShrinker {
         BitSet required = callsInvokedAt(reason.deciding());
         required.set(target);
         BitSet whole = null;
-        if (shortest && all.size() <= MAX_SUFFIX) {
+        if (shortest && all.size() <= MAX_WHOLE) {
             whole = new BitSet();
             whole.set(0, all.size());
         }
@@ -101,7 +109,8 @@ final class HistoryShrinker {
                 shortest && all.size() <= (collection ? MAX_COLLECTION_CALLS_FOR_STATES : MAX_CALLS_FOR_STATES);
         try {
             int tries = 0;
-            for (int length = 2; tries < MAX_ATTEMPTS_FOR_STATES && states.isEmpty(); length *= 2) {
+            int length = needsStates || core.isEmpty() ? 2 : 0;
+            for (; tries < MAX_ATTEMPTS_FOR_STATES && states.isEmpty(); length = Math.max(2, 2 * length)) {
                 BitSet selection = callsInvokedAt(core);
                 selection.or(required);
                 selection.set(Math.max(0, all.size() - length), all.size());
@@ -111,7 +120,8 @@ final class HistoryShrinker {
                     whole = repaired;
                     states = needsStates ? exactStates(repaired) : states;
                 }
-                if (length >= Math.min(MAX_SUFFIX, all.size()) || (repaired != null && !needsStates)) {
+                if (length >= (all.size() <= MAX_WHOLE ? all.size() : MAX_SUFFIX)
+                        || (repaired != null && !needsStates)) {
                     break;
                 }
             }
@@ -184,13 +194,18 @@ final class HistoryShrinker {
         return null;
     }
 
-    /** Returns the first call at which the selection fails, or -1 if it is linearizable or exceeds the step limit. */
+    /** Returns the first call at which the selection fails, or -1 if it is linearizable or takes too much effort. */
     private int firstFailingCall(BitSet kept) {
         int size = kept.cardinality();
         spend(size);
         try {
-            SearchResult result = Search.run(select(kept), initial, meter.withSteps(STEPS_PER_ATTEMPT + 2L * size));
-            return result.isInvalid() ? all.returnedAt(result.failing()) : -1;
+            Search search = Search.start(
+                    UnobservedCalls.drop(select(kept)), initial, false, meter.withSteps(STEPS_PER_ATTEMPT + 2L * size));
+            SearchResult result = search.advance(Calls.NEVER, EFFORT_PER_ATTEMPT + EFFORT_PER_CALL * size);
+            work += search.effort() / EFFORT_PER_WORK;
+            return result != null && result.isInvalid()
+                    ? all.returnedAt(search.locate(result, initial).failing())
+                    : -1;
         } catch (BudgetExceededException e) {
             meter.checkTime();
             return -1;

@@ -3,10 +3,12 @@ package io.schism.checkers.linear;
 import io.schism.checkers.model.Action;
 import java.util.ArrayDeque;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 
 /**
@@ -27,6 +29,8 @@ import java.util.stream.IntStream;
  * its {@linkplain Action#anonymous anonymous form}, so that the search can treat such calls as equal.
  */
 final class UnobservedCalls {
+    private static final int[] NO_TOKENS = {};
+
     private UnobservedCalls() {}
 
     /** Returns the calls without the unobserved indeterminate ones, or the same instance if nothing changes. */
@@ -41,21 +45,21 @@ final class UnobservedCalls {
         if (dropped.isEmpty()) {
             return calls;
         }
+        if (calls.actions().stream().anyMatch(each -> each.effect() != Action.Effect.READS && each.needs() == null)) {
+            return calls;
+        }
+        // Only the values that indeterminate calls offer matter, and they are usually few.
         Map<Object, Integer> tokens = new HashMap<>();
         int[][] offers = new int[calls.actions().size()][];
         int[][] needs = new int[calls.actions().size()][];
-        for (int action = 0; action < offers.length; action++) {
-            Action each = calls.actions().get(action);
-            if (each.needs() == null && each.effect() != Action.Effect.READS) {
-                return calls;
-            }
-            offers[action] = numbered(each.offers(), tokens);
-        }
+        dropped.stream()
+                .forEach(call -> offers[calls.action(call)] =
+                        numbered(calls.actionOf(call).offers(), tokens));
         // A read that does not say what it needs, such as a failed compare-and-set, may have observed any value.
         int[] offered = IntStream.range(0, tokens.size()).toArray();
         for (int action = 0; action < needs.length; action++) {
             List<Object> needed = calls.actions().get(action).needs();
-            needs[action] = needed == null ? offered : numbered(needed, tokens);
+            needs[action] = needed == null ? offered : known(needed, tokens);
         }
         return keepObserved(calls, dropped, offers, needs, tokens.size());
     }
@@ -64,6 +68,16 @@ final class UnobservedCalls {
         return names.stream()
                 .mapToInt(name -> tokens.computeIfAbsent(name, any -> tokens.size()))
                 .toArray();
+    }
+
+    private static int[] known(List<Object> names, Map<Object, Integer> tokens) {
+        return Collections.disjoint(tokens.keySet(), names)
+                ? NO_TOKENS
+                : names.stream()
+                        .map(tokens::get)
+                        .filter(Objects::nonNull)
+                        .mapToInt(Integer::intValue)
+                        .toArray();
     }
 
     private static Calls keepObserved(Calls calls, BitSet dropped, int[][] offers, int[][] needs, int tokens) {
@@ -114,6 +128,12 @@ final class UnobservedCalls {
      * form}.
      */
     private static Calls anonymized(Calls calls) {
+        if (IntStream.range(0, calls.size())
+                .filter(call -> !calls.ok(call))
+                .mapToObj(calls::actionOf)
+                .allMatch(action -> action.anonymous().equals(action))) {
+            return calls;
+        }
         Map<Object, Integer> needed = new HashMap<>();
         int anyNeeded = -1;
         for (int call = 0; call < calls.size(); call++) {
