@@ -66,9 +66,14 @@ public record ViolationCalls(Evidence evidence, List<RecordedCall> calls, Record
                     && request.stream().allMatch(step -> step instanceof List<?> parts && "r".equals(parts.get(0)));
         }
         Linearizable.Proof proof = evidence.details(Linearizable.Proof.class).orElse(null);
-        if (proof == null
-                || !Set.of("read", "get").contains(offending.invocation().f())) {
+        if (!Set.of("read", "get").contains(offending.invocation().f())) {
             return false;
+        }
+        if (proof == null) {
+            // The evidence for a long key can be an excerpt, whose label says that the value had been replaced.
+            return anomaly().equals(Anomaly.NONLINEARIZABLE)
+                    && (evidence.label().equals(Anomaly.STALE_READ.label())
+                            || evidence.label().equals(Anomaly.LOST_WRITE.label()));
         }
         if (proof.replacedBy().isPresent()) {
             return true;
