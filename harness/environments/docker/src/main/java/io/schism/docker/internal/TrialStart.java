@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
 /**
@@ -43,9 +42,6 @@ final class TrialStart {
 
     private static final String CLOSED =
             " (a service that needs this machine or the internet must be on a network with internal: false)";
-
-    /** Campaigns and shrinking configure many runs from one file. */
-    private static final Map<List<?>, NodeSelection.Result> RESULTS = new ConcurrentHashMap<>();
 
     private final String run = "trial-" + UUID.randomUUID().toString().substring(0, 8);
     private final DockerEngine engine = DockerEngine.connect();
@@ -72,8 +68,10 @@ final class TrialStart {
         TrialStart trial = new TrialStart(model, selection, helperBase);
         List<String> images = trial.provideImages();
         ObjectNode content = new ComposeIsolation(trial.leftOut.rest()).isolated(Map.of(), trial.helperImage);
-        return RESULTS.computeIfAbsent(
-                List.of(model.file(), content, images, named, system.name()), key -> trial.run(identity));
+        return InheritedTrials.reuseOr(
+                List.of(model.file().toAbsolutePath().normalize(), content, images, named, system.name()),
+                model,
+                () -> trial.run(identity));
     }
 
     /** Builds or pulls the images, and returns their IDs. Compose pulls with the user's registry credentials. */

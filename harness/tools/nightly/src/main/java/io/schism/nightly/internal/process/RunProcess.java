@@ -6,6 +6,7 @@ import static io.schism.results.spi.store.StoredJson.withSameKeys;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.file.Owned;
 import io.schism.base.spi.json.Json;
+import io.schism.base.spi.process.Inherited;
 import io.schism.base.spi.process.JvmOptions;
 import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.CheckResult;
@@ -237,6 +238,7 @@ public final class RunProcess implements Runner {
             AtomicFile.write(file, TestFile.format(test));
             ProcessBuilder builder = new ProcessBuilder(command);
             builder.environment().putAll(Secrets.forChild());
+            builder.environment().putAll(Inherited.forChild());
             child = JvmOptions.withoutInherited(builder)
                     .redirectOutput(out().toFile())
                     .redirectError(err().toFile())
