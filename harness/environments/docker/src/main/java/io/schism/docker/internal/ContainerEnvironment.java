@@ -121,8 +121,14 @@ abstract class ContainerEnvironment implements Environment, Tappable, RunExtensi
         this.cleanup = new DockerCleanup(engine);
         this.helpers = new Helpers(client, setup.run(), setup.sidecarImage());
         this.clients = helpers.sidecar(Node.CLIENTS, () -> {});
-        this.instrumentation = new Instrumentation(
-                setup.wanted(), nodes, helpers, clients, this::logAgentError, () -> onHelperExit("Schism's agent"));
+        // The engine mostly waits for the kernel while it connects a sidecar, so the agent starts meanwhile.
+        CompletableFuture<Void> ownSidecars = inParallel(setup.foreign() ? List.of() : nodes, this::startSidecar);
+        try {
+            this.instrumentation = new Instrumentation(
+                    setup.wanted(), nodes, helpers, clients, this::logAgentError, () -> onHelperExit("Schism's agent"));
+        } finally {
+            await(ownSidecars);
+        }
         this.proxy = instrumentation
                 .agent()
                 .filter(any -> instrumentation.noProxy().isEmpty())
@@ -151,6 +157,13 @@ abstract class ContainerEnvironment implements Environment, Tappable, RunExtensi
         this.limits = new ContainerLimits(engine, this::sidecar, noCgroups);
         this.cpu = new CpuLimits(limits.quotas());
         this.network = new ContainerNetwork(nodes, this::sidecar, !setup.foreign(), LocalImages.shaper(), executor);
+    }
+
+    /** Starts the sidecar that owns the network namespace of a node whose container Schism creates. */
+    final void startSidecar(Node node) {
+        Sidecar sidecar = helpers.sidecar(node, () -> onSidecarExit(node));
+        sidecars.put(node, sidecar);
+        Egress.block(sidecar);
     }
 
     /** Runs a constructor, and removes what it has created if it fails. */
@@ -479,11 +492,18 @@ abstract class ContainerEnvironment implements Environment, Tappable, RunExtensi
      * created after cleanup.
      */
     void forEachInParallel(Collection<Node> targets, Consumer<Node> step) {
+        await(inParallel(targets, step));
+    }
+
+    private CompletableFuture<Void> inParallel(Collection<Node> targets, Consumer<Node> step) {
+        return CompletableFuture.allOf(targets.stream()
+                .map(node -> CompletableFuture.runAsync(() -> step.accept(node), executor))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private static void await(CompletableFuture<Void> steps) {
         try {
-            CompletableFuture.allOf(targets.stream()
-                            .map(node -> CompletableFuture.runAsync(() -> step.accept(node), executor))
-                            .toArray(CompletableFuture<?>[]::new))
-                    .join();
+            steps.join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof EnvironmentException environmentException
                     ? environmentException

@@ -5,7 +5,6 @@ import io.schism.api.environment.Launcher;
 import io.schism.api.environment.NodeConfig;
 import io.schism.api.environment.NodeUsage;
 import io.schism.api.environment.Provisioning;
-import io.schism.docker.internal.sidecar.Sidecar;
 import io.schism.nemesis.control.Control;
 import io.schism.nemesis.control.Node;
 import java.net.InetSocketAddress;
@@ -42,14 +41,17 @@ public final class DockerEnvironment extends ContainerEnvironment {
 
         this.containers = new ContainerProvisioning(
                 this, options, new ContainerFactory(client, options, instrumentation.disks()), sidecars, this::saveLog);
-        forEachInParallel(nodes(), this::addSidecar);
+        forEachInParallel(nodes(), this::connect);
         redirectPeers();
     }
 
     void addSidecar(Node node) {
-        Sidecar sidecar = helpers.sidecar(node, () -> onSidecarExit(node));
-        sidecars.put(node, sidecar);
-        Egress.block(sidecar);
+        startSidecar(node);
+        connect(node);
+    }
+
+    /** Gives a node that has its sidecar a disk, and its routes. */
+    private void connect(Node node) {
         instrumentation.disks().ifPresent(all -> all.volume(node));
         proxy.ifPresent(peers -> addToProxy(node, DockerOptions.CLIENT_PORT));
         route(node);
