@@ -1,6 +1,5 @@
 package io.schism.base.spi.file;
 
-import io.schism.base.spi.process.SearchPath;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -12,7 +11,6 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 
 /** Computes the digests that identify programs and libraries. Stateless. */
 public final class Sha256 {
@@ -32,16 +30,6 @@ public final class Sha256 {
                 }
             }
             return HexFormat.of().formatHex(out.getMessageDigest().digest());
-        }
-    }
-
-    /** Returns the digest of a program on this machine; empty if there is no such file, or it cannot be read. */
-    public static Optional<String> ofProgram(String program) {
-        try {
-            Optional<Path> file = SearchPath.resolve(program);
-            return file.isPresent() ? Optional.of(of(file.get())) : Optional.empty();
-        } catch (IOException unreadable) {
-            return Optional.empty();
         }
     }
 

@@ -1,6 +1,6 @@
 package io.schism.api.spi.process;
 
-import io.schism.base.spi.file.Sha256;
+import io.schism.base.spi.file.KnownDigests;
 import io.schism.checkers.UsageException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -66,7 +66,7 @@ public record LibraryBuild(List<Path> classPath, List<Path> files) {
      */
     public String sha256() {
         try {
-            return Sha256.of(files);
+            return KnownDigests.of(files);
         } catch (IOException e) {
             throw new UsageException("cannot read the build in " + classPath + "; check its permissions", e);
         }

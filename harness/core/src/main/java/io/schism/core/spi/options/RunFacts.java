@@ -9,7 +9,7 @@ import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.Packaged;
 import io.schism.api.system.SystemWorkloads;
 import io.schism.api.system.TestDefaults;
-import io.schism.base.spi.file.Sha256;
+import io.schism.base.spi.file.KnownDigests;
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.UsageException;
 import io.schism.checkers.catalog.CheckerOptions;
@@ -183,7 +183,7 @@ public final class RunFacts {
         Map<String, String> versions = new LinkedHashMap<>(system.description());
         Optional.ofNullable(versions.get("binary"))
                 .or(configuration::program)
-                .flatMap(Sha256::ofProgram)
+                .flatMap(KnownDigests::ofProgram)
                 .ifPresent(digest -> versions.putIfAbsent("sha256", digest));
         versions.put("schism", Version.ofSchism());
         versions.put("machine", Version.ofMachine());

@@ -21,7 +21,7 @@ import io.schism.api.system.NodeRequirements;
 import io.schism.api.system.Packaged;
 import io.schism.api.system.Packaging;
 import io.schism.api.system.RaftProtocol;
-import io.schism.base.spi.file.Sha256;
+import io.schism.base.spi.file.KnownDigests;
 import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.UsageException;
 import io.schism.kraft.internal.client.ControllerApi;
@@ -101,7 +101,7 @@ final class KraftSystem
     private void describeJars(Map<String, String> description) {
         description.put("version", release.version());
         try {
-            description.put("sha256", Sha256.of(release.ownJars()));
+            description.put("sha256", KnownDigests.of(release.ownJars()));
         } catch (IOException e) {
             throw new EnvironmentException("cannot read the jars in " + release.directory() + " (" + e + ")", e);
         }

@@ -3,7 +3,7 @@ package io.schism.ratis.internal;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.api.spi.admin.NodeLinkage;
 import io.schism.api.spi.file.ScratchFiles;
-import io.schism.base.spi.file.Sha256;
+import io.schism.base.spi.file.KnownDigests;
 import io.schism.base.spi.linkage.LinkageLog;
 import io.schism.base.spi.process.JvmOptions;
 import io.schism.base.spi.process.Subprocess;
@@ -219,7 +219,7 @@ record RatisBuild(String version, String sha256, boolean isRelease, List<Path> j
     }
 
     private static String digest(List<Path> files) throws IOException {
-        return Sha256.of(files.stream()
+        return KnownDigests.of(files.stream()
                 .filter(file -> !RatisJars.isAuxiliary(file))
                 .sorted(Comparator.comparing(Path::getFileName))
                 .distinct()

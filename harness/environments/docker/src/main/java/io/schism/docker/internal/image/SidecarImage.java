@@ -110,7 +110,9 @@ final class SidecarImage {
         Map<String, byte[]> own = ownFiles();
         own.put(HOME + "/Dockerfile", base.getBytes(StandardCharsets.UTF_8));
         // The tag derives from these files, and must change with the runtime.
-        own.put(HOME + "/modules", (MODULES + " " + UTF8_LOCALE).getBytes(StandardCharsets.UTF_8));
+        own.put(
+                HOME + "/modules",
+                (ImageSpec.describeRuntime(MODULES) + " " + UTF8_LOCALE).getBytes(StandardCharsets.UTF_8));
         own.put(HOME + "/programs", String.join(" ", COREUTILS).getBytes(StandardCharsets.UTF_8));
         return new ImageSpec(
                 LocalImages.REPOSITORY_PREFIX + "pod:" + ImageSpec.digest(List.of(), own),

@@ -6,6 +6,7 @@ import io.schism.api.spi.file.ScratchFiles;
 import io.schism.api.system.Database;
 import io.schism.api.system.Packaged;
 import io.schism.api.system.Packaging;
+import io.schism.base.spi.file.KnownDigests;
 import io.schism.base.spi.file.Sha256;
 import io.schism.base.spi.process.JvmOptions;
 import io.schism.base.spi.process.Subprocess;
@@ -127,8 +128,8 @@ public final class ImageSpec {
         List<Path> digestInputs = new ArrayList<>(entries(classPath).sorted().toList());
         digestInputs.add(javaHome().resolve("release"));
         // The same classes in another local directory get another path in the image, and so need another tag.
-        byte[] layout =
-                (MODULES + " " + JNI_LIBRARIES + " " + classPathInImage(classPath)).getBytes(StandardCharsets.UTF_8);
+        byte[] layout = (describeRuntime(MODULES) + " " + JNI_LIBRARIES + " " + classPathInImage(classPath))
+                .getBytes(StandardCharsets.UTF_8);
         return new ImageSpec(
                 REPOSITORY_PREFIX + name + ":" + digest(digestInputs, Map.of("layout", layout)),
                 name + " on " + System.getProperty("java.vm.name") + " " + System.getProperty("java.version"),
@@ -212,6 +213,11 @@ public final class ImageSpec {
         return filesystem.get();
     }
 
+    /** Returns what {@link #withRuntime} adds, as an input of a tag. */
+    public static String describeRuntime(String modules) {
+        return modules + " with class data";
+    }
+
     /** Adds a Java runtime with the given modules, built by jlink from the current JDK. */
     public static RootFilesystem withRuntime(RootFilesystem files, String modules) {
         try {
@@ -229,6 +235,8 @@ public final class ImageSpec {
                     "--no-man-pages",
                     "--output",
                     runtime.toString());
+            // Without the JDK's class-data archive, every JVM of the image starts several times as slowly.
+            output(runtime.resolve("bin/java").toString(), "-XX:+UseSerialGC", "-Xshare:dump");
             return files.tree(runtime, RUNTIME).afterWrite(() -> delete(tempDirectory));
         } catch (IOException e) {
             throw new EnvironmentException("cannot create a temporary directory for jlink: " + e.getMessage(), e);
@@ -292,7 +300,9 @@ public final class ImageSpec {
                     for (Path file :
                             (Iterable<Path>) files.filter(Files::isRegularFile).sorted()::iterator) {
                         digest.update(file.getFileName().toString().getBytes(StandardCharsets.UTF_8));
-                        digest.update(Files.readAllBytes(file));
+                        // A directory of classes would leave thousands of entries in the cache.
+                        String content = file.equals(path) ? KnownDigests.of(List.of(file)) : Sha256.of(file);
+                        digest.update(content.getBytes(StandardCharsets.UTF_8));
                     }
                 }
             }

@@ -4,7 +4,7 @@ import io.schism.api.application.Application;
 import io.schism.api.system.SettingSpace;
 import io.schism.api.system.SystemOptions;
 import io.schism.base.InputException;
-import io.schism.base.spi.file.Sha256;
+import io.schism.base.spi.file.KnownDigests;
 import io.schism.base.spi.linkage.Linkage;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.jvm.Heap;
@@ -161,7 +161,7 @@ public final class EpisodePool implements AutoCloseable {
     public Map<String, String> describe(Map<String, String> settings) {
         Map<String, String> description = new LinkedHashMap<>(servers(settings).description());
         Optional.ofNullable(description.get("binary"))
-                .flatMap(binary -> digests.computeIfAbsent(binary, Sha256::ofProgram))
+                .flatMap(binary -> digests.computeIfAbsent(binary, KnownDigests::ofProgram))
                 .ifPresent(digest -> description.put("sha256", digest));
         return description;
     }
@@ -169,7 +169,7 @@ public final class EpisodePool implements AutoCloseable {
     /** Returns whether each program that has been {@linkplain #describe described} still has the same digest. */
     public boolean intact() {
         return digests.entrySet().stream()
-                .allMatch(program -> Sha256.ofProgram(program.getKey()).equals(program.getValue()));
+                .allMatch(program -> KnownDigests.ofProgram(program.getKey()).equals(program.getValue()));
     }
 
     /**

@@ -6,7 +6,7 @@ import io.schism.api.system.Binaries;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.api.system.SystemOptions;
 import io.schism.base.InputException;
-import io.schism.base.spi.file.Sha256;
+import io.schism.base.spi.file.KnownDigests;
 import io.schism.base.spi.process.SearchPath;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
@@ -162,7 +162,7 @@ public record PinnedBuilds(
                     system.create(SystemOptions.local(settings, program)).description();
             Optional<String> file = Optional.ofNullable(facts.get("binary")).or(() -> program);
             String digest = Optional.ofNullable(facts.get("sha256"))
-                    .or(() -> file.flatMap(Sha256::ofProgram))
+                    .or(() -> file.flatMap(KnownDigests::ofProgram))
                     .orElse("");
             String software =
                     (facts.getOrDefault("software", system.name()) + " " + facts.getOrDefault("version", "")).strip();
