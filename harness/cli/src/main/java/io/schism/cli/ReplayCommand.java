@@ -33,8 +33,8 @@ import picocli.CommandLine.Spec;
         abbreviateSynopsis = true,
         description = {
             "Play a run, a reproducer or a known bug again, on the same or another build.",
-            "A schedule of explore is played step by step. Otherwise, the same faults hit the same roles, with the same"
-                    + " settings and seed. A replay that does not reach the bug's condition is unknown, unless it has a violation.",
+            "A schedule of explore is played step by step. Otherwise, the same faults hit the same Raft roles, with the"
+                    + " same settings and seed. A replay that does not reach the bug's condition is unknown, unless it has a violation.",
             "Any option of schism test overrides the recorded one. Programs and hosts come only from these options."
         },
         footer = {"", "Exit codes: 0 valid, 1 invalid, 2 unknown, 64 usage error, 70 harness error."})

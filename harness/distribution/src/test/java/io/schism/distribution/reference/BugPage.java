@@ -23,15 +23,13 @@ final class BugPage {
         StringBuilder page = new StringBuilder("""
                 # Known bugs
 
-                Each entry links to its report, if it has one, and ends with what Schism can do:
+                Each entry ends with what Schism can do:
 
                 - **Recognized**: a run that fails with this bug names it.
                 - **Reproducer**: `./schism replay builtin:NAME` plays it, and exits with 1 if the bug recurs. The share of runs that failed was measured on two busy cores; `--repeat 10` measures yours. A bug that crashes or hangs a server has none.
                 - **Control**: a second run follows, which lacks only the cause of the bug and must pass.
 
-                `./schism replay --list` lists the bugs, and with `builtin:NAME` shows the commands of one. Each system describes them in the [format of a baseline](baseline.md). An unfixed bug is [presumed in later versions](baseline.md#affected-versions) too. [Further reports](../found/README.md) describe those that only `explore` meets.
-                [Some known etcd bugs](../measurements/bug-detection.md#etcd-bugs-without-an-entry) are not listed, because they need rare conditions.
-                `./schism --plugin PATH replay --list` adds the bugs of a plug-in.
+                `./schism replay --list` lists the bugs, including those of a `--plugin`, and with `builtin:NAME` shows the commands of one. An unfixed bug is [presumed in later versions](baseline.md#affected-versions) too. Not listed are [those that only `explore` meets](../found/README.md), and [etcd bugs that need rare conditions](../measurements/bug-detection.md#etcd-bugs-without-an-entry).
                 """);
         BUGS.all().stream().filter(bug -> !bug.documented()).forEach(bug -> page.append(section("##", bug)));
 

@@ -34,13 +34,10 @@ final class FaultPage {
 
             ## Choosing faults
 
-            `--faults` takes `none`, `all`, or a list such as `partition,kill@leader,disk:full@follower`. Each item is `fault:variant@target`, with an optional
-            variant and target. Without a variant, Schism chooses among the variants that the intensity allows. `all,-corrupt-file` selects all faults except `corrupt-file`.
-            Naming a variant that is unavailable on this machine is an error. `all` skips unavailable variants and reports them.
+            [`--faults`](commands.md#schism-test) takes a list such as `partition,kill@leader,disk:full@follower`. Without a variant, Schism chooses among those that the intensity allows.
+            Naming a variant that is unavailable on this machine is an error; `all` skips and reports it.
 
-            [`--faults targeted`](../concepts/faults.md#targeted-faults) chooses each fault during the run. It is the default for the workload `store`, unless one of the following options is given.
-
-            `--intensity`, `--fault-interval`, `--targets` and `--keep-quorum` [adjust](commands.md#schism-test) a random schedule. `--plan` replaces it, and cannot be combined with them.
+            `--intensity`, `--fault-interval`, `--targets` and `--keep-quorum` adjust a random schedule, and cannot be combined with `--plan`. With any of these options, the workload `store` does not default to [targeted faults](../concepts/faults.md#targeted-faults).
             """;
 
     private static final String PLANS = """
@@ -81,12 +78,11 @@ final class FaultPage {
             - `cpu-throttle` sets a CPU quota in containers and on SSH hosts. With `--env local` it stops and resumes the process many times a second.
             - `disk`, `corrupt-file` and `power` need FUSE: `/dev/fuse`, and root or `fusermount3` (`apt-get install fuse3`). Each node then gets its own file system, which is mounted in the temporary directory, where Ubuntu's AppArmor profile of `fusermount3` allows it. Containers need `/dev/fuse` only on the engine's machine.
               See [what a power failure loses](../how-to/sweep-crash-points.md#power-failures). With `disk:full`, every write fails, even to preallocated space.
-            - `maintenance:compact`, `maintenance:defragment` and `upgrade` exist for etcd only. `upgrade` uses the newest installed release of the next
-              minor version, or `--set upgrade-to=VERSION|PATH|IMAGE`.
+            - `maintenance:compact`, `maintenance:defragment` and `upgrade` exist for etcd only; `--set upgrade-to` selects the version.
 
             Administrative operations (`membership`, `wipe`, `leadership`, `maintenance`, `restart:rolling`, `upgrade`, `restore`) run while clients and
-            other faults are active. If the cluster rejects a change because too few members are reachable, the change is skipped, and the
-            report says so. At the end of the run the cluster has the same members as at the start.
+            other faults are active. A change that the cluster rejects because too few members are reachable is skipped and reported.
+            A run ends with its original members.
 
             ## Families
 
@@ -275,7 +271,8 @@ final class FaultPage {
 
     /** Describes a parameter with its values and default, and leaves out what the default already shows. */
     private static String meaning(Parameter<?> parameter) {
-        String values = parameter.range().replaceFirst("^(any text|a duration such as 500ms)(, |$)", "");
+        String values =
+                parameter.range().replaceFirst("^((any text|a duration such as 500ms|a number)(, |$)|one of )", "");
         String defaultValue = parameter.defaultValue().isEmpty()
                 ? ""
                 : "default: " + parameter.defaultValue().replace("*", "`*`");

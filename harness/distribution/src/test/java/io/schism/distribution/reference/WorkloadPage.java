@@ -16,6 +16,9 @@ import java.util.stream.Collectors;
 
 /** Generates {@code workloads.md} from the {@link Workloads}. */
 final class WorkloadPage {
+    /** What a workload never sends if its description lists all of its requests. */
+    private static final String IMPLIED = "any other request";
+
     private WorkloadPage() {}
 
     static String text() {
@@ -33,6 +36,8 @@ final class WorkloadPage {
                         Collectors.mapping(workload -> link(workload.name()), Collectors.joining(", "))))
                 .forEach((systems, links) -> page.append("- **%s**: %s\n".formatted(systems, links)));
         page.append("""
+
+            Your own system can also have [`fencing`](../how-to/test-your-own-system.md#write-the-client), which checks a lock's tokens.
 
             At the end of a run, all faults are healed, and *final reads* detect writes that were lost late or on keys that are no longer used. They take at most 30 seconds.
             `register`, `versioned-register`, `append` and `wr` read every key from every node that has clients, or from fewer nodes if that would take more than %s operations.
@@ -110,6 +115,6 @@ final class WorkloadPage {
     }
 
     private static String line(String name, String text) {
-        return text.isEmpty() ? "" : "\n- " + name + ": " + text + ".";
+        return text.isEmpty() || text.equals(IMPLIED) ? "" : "\n- " + name + ": " + text + ".";
     }
 }

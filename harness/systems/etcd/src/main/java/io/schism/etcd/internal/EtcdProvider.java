@@ -197,18 +197,17 @@ public final class EtcdProvider
                 ### Which version is tested
 
                 - `--binary` takes a path, a name on the PATH, or a version. The default is `etcd` on the PATH, or else the
-                  newest version that was fetched; Schism then prints its path.
+                  newest version that was fetched.
                 - Versions are looked up in `$SCHISM_ETCD_DIR` (default: `~/.cache/schism/etcd`), as `VERSION/etcd` with `etcdctl`
                   and `etcdutl` in the same directory. `--binary 3.7` selects the newest 3.7 release there, and
                   `--binary 3.5.28+` the newest 3.5 release from 3.5.28 on.
-                - `schism fetch etcd 3.7` installs the latest 3.7 release there, and `schism fetch etcd 3.5.16` that exact one.
-                  It downloads the official archive from GitHub and verifies it against the release's `SHA256SUMS`. A checksum
-                  mismatch is an error. If the download fails and Go is installed, it builds 3.5 or later from Go modules instead.
-                  A pre-release needs its full version, such as `3.8.0-alpha.0`. A server that reports another version is not installed.
+                - `schism fetch etcd 3.7` installs the latest 3.7 release there. A pre-release needs its full version, such as `3.8.0-alpha.0`.
+                  The archive from GitHub must match the release's `SHA256SUMS`, and the server must report that version.
+                  If the download fails and Go is installed, 3.5 or later is built from Go modules instead.
                 - `schism fetch jetcd` uses the mirrors, credentials and proxies of your Maven `settings.xml`.
                 - `schism fetch etcd` honors `https_proxy` (without authentication) and `no_proxy`. With `--mirror URL`, it reads
                   `URL/vVERSION/SHA256SUMS` and the archive beside it, and finds the latest release in the listing at `URL/`.
-                - With `--env docker`, Schism pulls the official image of the same release. For your own build, or without a registry, it builds an image from the binary, which needs Linux. `./schism doctor --images build` does either in advance.
+                - `./schism doctor --images build` prepares the [image for `--env docker`](../how-to/use-containers-and-ssh.md#run-containers) in advance.
                   `--image NAME` uses any image that contains etcd, and needs no local binary. Without a binary or an
                   image, Schism pulls the official `%s`.
 

@@ -93,17 +93,10 @@ public final class RatisProvider
 
                 ### Known bugs of Ratis 3.3.0
 
-                Schism found these bugs. [Known bugs](bugs.md) has the full list.
+                A run is occasionally *invalid* because of [`ratis-linearizable-reads`](bugs.md#ratis-linearizable-reads), which `--set read=logged` avoids.
 
-                - A leader that is partitioned from its followers can serve a stale linearizable read
-                  (`ratis-linearizable-reads`). A `ratis` run is therefore occasionally *invalid*. `--set read=logged` does not
-                  have this bug.
-                - Composed appends can lose entries (`ratis-composed-appends`).
-                - Several bugs can disable a server.
-
-                By default, the nodes work around the lost entries and some of the bugs that disable a server, so that a run
-                can find new ones. Your own servers may have them. The settings `append`, `bootstrap` and `snapshot-install`
-                turn the workarounds off.
+                So that a run can find new bugs, the nodes work around lost entries and some [bugs](bugs.md) that disable a server.
+                Your own servers may have them. `append=composed`, `bootstrap=per-node` and `snapshot-install=plain` turn the workarounds off.
                 """;
     }
 
