@@ -176,7 +176,7 @@ final class CounterSearch {
         Step step = new Step(call, bit, fewestJumps);
         before.forEach(each -> step.add(each.applied, each.total, each.spent, true));
         for (int i = 0; i < step.work.size(); i++) {
-            meter.work(Long.SIZE);
+            meter.work(Long.SIZE * width);
             if (step.work.size() > MAX_CONFIGURATIONS) {
                 return null;
             }

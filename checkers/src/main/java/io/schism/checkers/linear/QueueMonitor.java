@@ -77,6 +77,9 @@ final class QueueMonitor {
 
     /** Returns the result, or null if this algorithm does not apply and the general search must decide. */
     static @Nullable SearchResult check(Calls calls, Object initial) {
+        if (calls.actions().isEmpty()) {
+            return null; // Only the actions tell a queue from another model with such a state.
+        }
         if (initial instanceof List<?> start && calls.actions().stream().allMatch(QueueAction.class::isInstance)) {
             return new QueueMonitor(calls, true).check(start);
         }

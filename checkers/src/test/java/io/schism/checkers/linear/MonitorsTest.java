@@ -18,12 +18,14 @@ import io.schism.checkers.spi.check.BudgetMeter.BudgetExceededException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -210,6 +212,16 @@ class MonitorsTest {
             case 3 -> model.toAction(call.apply("write-at-version", Arrays.asList(List.of(number, value), outcome)));
             default -> model.toAction(call.apply("write", Arrays.asList(plain, plain)));
         };
+    }
+
+    @Test
+    void queueMonitorLeavesOtherModelsAlone() {
+        Model model = DifferentialTest.model("multi-register");
+        Calls none = Window.numbered(List.of());
+
+        assertThat(HistoryCheck.checkKey(none, model.initial(Map.of("x", 1L)), meter())
+                        .verdict())
+                .isEqualTo(Verdict.VALID);
     }
 
     private static boolean hasTimeout(Calls calls) {
