@@ -11,7 +11,8 @@ import java.util.Map;
 
 /**
  * The indeterminate writes and compare-and-sets of a register that stay out of the search until a call needs their
- * value. This is the incremental counterpart of {@link UnobservedCalls}. Not thread-safe.
+ * value. A lock is a register of its owner. This is the incremental counterpart of {@link UnobservedCalls}. Not
+ * thread-safe.
  *
  * <p>Leaving them out loses no linearization. In a register, an indeterminate call is either unobserved and can be
  * omitted, or is followed directly by the first call that observes it. It has no deadline, so it can take effect at the

@@ -2,6 +2,7 @@ package io.schism.checkers.linear;
 
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.internal.model.BagAction;
+import io.schism.checkers.internal.model.LockAction;
 import io.schism.checkers.internal.model.QueueAction;
 import io.schism.checkers.internal.model.RegisterAction;
 import io.schism.checkers.internal.model.SetAction;
@@ -37,14 +38,14 @@ final class KeyCheck {
 
     /** The families of actions. Windows need all actions of a key to be of one family. */
     private enum Family {
-        /** Reads, writes and compare-and-sets, which allow {@link DormantCalls}. */
+        /** Reads, writes and compare-and-sets, also of a lock's owner, which allow {@link DormantCalls}. */
         REGISTER,
         /** Queues, sets and appends, whose efficient algorithms need to see all calls. */
         COLLECTION,
         OTHER;
 
         static Family of(Action action) {
-            if (action instanceof RegisterAction) {
+            if (action instanceof RegisterAction || action instanceof LockAction) {
                 return action instanceof RegisterAction.Append ? COLLECTION : REGISTER;
             }
             return action instanceof QueueAction

@@ -114,6 +114,7 @@ final class Neighborhood implements Consumer<Operation> {
 
     private @Nullable Recorded firstChange;
     private @Nullable Recorded deriving;
+    private @Nullable Recorded subtracting;
     private long failingPosition = Long.MAX_VALUE;
     private long callsBefore;
 
@@ -155,6 +156,7 @@ final class Neighborhood implements Consumer<Operation> {
         }
         Recorded call = new Recorded(invocation, invoked, last, returned, action);
         deriving = ReasonFinder.derivesValues(action) ? call : deriving;
+        subtracting = GrowthReasons.subtracts(action) ? call : subtracting;
         if (ok && last.node() != null) {
             lastOnNode.put(last.node(), call);
         }
@@ -221,7 +223,8 @@ final class Neighborhood implements Consumer<Operation> {
                         lastOnNode.values().stream(),
                         finalReads.values().stream(),
                         Stream.ofNullable(firstChange),
-                        Stream.ofNullable(deriving))
+                        Stream.ofNullable(deriving),
+                        Stream.ofNullable(subtracting))
                 .flatMap(calls -> calls)
                 .forEach(call -> {
                     selected.put(call.invoked, call.invocation);

@@ -3,6 +3,7 @@ package io.schism.checkers.linear;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.internal.model.BagAction;
+import io.schism.checkers.internal.model.LockAction;
 import io.schism.checkers.internal.model.QueueAction;
 import io.schism.checkers.internal.model.SetAction;
 import io.schism.checkers.model.Action;
@@ -50,12 +51,19 @@ final class ReasonFinder {
 
     /** Returns the reason, whose message is null if there is no simple one. */
     ViolationReason find() {
+        ViolationReason reason = fromValues();
+        return reason.message() != null ? reason : Objects.requireNonNullElse(GrowthReasons.find(illegal), reason);
+    }
+
+    private ViolationReason fromValues() {
         ViolationReason best = ViolationReason.unexplained(List.of());
         if (targetAction.impossibleReason() != null) {
             return best;
         }
         List<Object> needs = targetAction.needs();
-        if (needs == null || calls.actions().stream().anyMatch(ReasonFinder::derivesValues)) {
+        if (needs == null
+                || targetAction instanceof LockAction
+                || calls.actions().stream().anyMatch(ReasonFinder::derivesValues)) {
             return ViolationReason.unexplained(likelyWriter());
         }
         ElementReasons elements = new ElementReasons(illegal);

@@ -13,6 +13,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -53,23 +54,8 @@ final class VersionMonitor {
 
     private boolean exact = true;
 
-    /**
-     * What a call with a version says.
-     *
-     * @param version the version after the call, counted from the initial one
-     * @param before the value that a compare-and-set replaced
-     * @param after the value at that version, if the call shows it
-     */
-    private record Claim(
-            long version,
-            boolean writes,
-            @Nullable Object before,
-            @Nullable Object after) {
-        /** Returns the position in every linearization: the reads of a version follow its write. */
-        long level() {
-            return 2 * version + (writes ? 0 : 1);
-        }
-    }
+    /** The call whose completion was examined last. */
+    private int current;
 
     private VersionMonitor(Calls calls, State initial) {
         this.calls = calls;
@@ -88,42 +74,44 @@ final class VersionMonitor {
             return null;
         }
         VersionMonitor monitor = new VersionMonitor(calls, start);
-        int[] violation = monitor.findConflict();
-        if (violation == null) {
-            violation = monitor.findUnfilledGap();
+        int[] conflict = monitor.findConflict();
+        if (conflict != null) {
+            SearchResult result = SearchResult.invalidBecauseOf(calls, conflict);
+            return monitor.isFirstViolation() ? result.failingAt(calls.returned(monitor.current)) : result;
         }
-        if (violation != null) {
-            return SearchResult.invalidBecauseOf(calls, violation);
+        int[] gap = monitor.findUnfilledGap();
+        if (gap != null) {
+            return SearchResult.invalidBecauseOf(calls, gap);
         }
         return monitor.exact || Witness.exists(calls, initial, meter) ? SearchResult.valid(calls.size()) : null;
     }
 
-    private @Nullable Claim claim(int call) {
-        Action action = calls.actionOf(call);
-        if (!calls.ok(call)) {
-            return null;
+    private @Nullable VersionClaim claim(int call) {
+        return calls.ok(call) ? VersionClaim.of(calls.actionOf(call), firstVersion) : null;
+    }
+
+    /** Returns whether the calls are known to be linearizable before the completion that showed a conflict. */
+    private boolean isFirstViolation() {
+        int end = calls.returned(current);
+        for (int call = calls.invokedBefore(end) - 1; call >= 0; call--) {
+            VersionClaim pending = calls.returned(call) < end ? null : claim(call);
+            if (pending != null && pending.writes()) {
+                exact &= calls.actionOf(call) instanceof VersionedRegister.Write;
+                unversioned.add(call);
+            }
         }
-        if (action instanceof VersionedRegister.Read read && read.version() != null) {
-            Object value = read.anyValue() ? null : Optional.ofNullable(read.value());
-            return new Claim(read.version() - firstVersion, false, null, value);
-        }
-        if (action.resultingState() instanceof State state) {
-            Object before =
-                    action instanceof VersionedRegister.CompareAndSet cas ? Optional.ofNullable(cas.from()) : null;
-            return new Claim(state.version() - firstVersion, true, before, Optional.ofNullable(state.value()));
-        }
-        return null;
+        unversioned.sort(null);
+        return exact && findUnfilledGap() == null;
     }
 
     /** Returns the calls of the first violation of the first two conditions, or null if there is none. */
     private int @Nullable [] findConflict() {
-        long[] levels = new long[calls.size()];
-        // For each call, the one with the highest level among those that completed before its invocation.
+        // For each call, the one that the versions put last among those that completed before its invocation.
         int[] follows = new int[calls.size()];
         int highest = NONE;
         for (int event : calls.events()) {
             int call = event >> 1;
-            Claim claim = claim(call);
+            VersionClaim claim = claim(call);
             if (claim == null) {
                 if ((event & 1) == 0) {
                     addUnversioned(call);
@@ -134,25 +122,26 @@ final class VersionMonitor {
                 follows[call] = highest;
                 continue;
             }
-            if (claim.version < (claim.writes ? 1 : 0) || claim.version > calls.size()) {
+            current = call;
+            if (claim.version() < (claim.writes() ? 1 : 0) || claim.version() > calls.size()) {
                 return new int[] {call};
             }
-            levels[call] = claim.level();
-            int version = (int) claim.version;
-            if (follows[call] != NONE && levels[call] < levels[follows[call]]) {
+            int version = (int) claim.version();
+            if (follows[call] != NONE
+                    && Objects.requireNonNull(claim(follows[call])).follows(claim)) {
                 return callsOf(follows[call], call);
             }
-            if (claim.writes && writer[version] != NONE) {
+            if (claim.writes() && writer[version] != NONE) {
                 return callsOf(writer[version], call);
             }
-            if (!show(version, claim.after, call)) {
+            if (!show(version, claim.after(), call)) {
                 return callsOf(shownBy[version], call);
             }
-            if (claim.writes && !show(version - 1, claim.before, call)) {
+            if (claim.writes() && !show(version - 1, claim.before(), call)) {
                 return callsOf(shownBy[version - 1], call);
             }
-            writer[version] = claim.writes ? call : writer[version];
-            highest = highest == NONE || levels[call] > levels[highest] ? call : highest;
+            writer[version] = claim.writes() ? call : writer[version];
+            highest = highest == NONE || claim.follows(Objects.requireNonNull(claim(highest))) ? call : highest;
             while (reachedBy.size() <= version) {
                 reachedBy.add(call);
             }
@@ -162,7 +151,7 @@ final class VersionMonitor {
 
     private void addUnversioned(int call) {
         Action action = calls.actionOf(call);
-        exact &= !calls.ok(call) && action instanceof VersionedRegister.Write;
+        exact &= !calls.ok(call) && action instanceof VersionedRegister.Write write && write.version() == null;
         if (action.effect() != Effect.READS) {
             unversioned.add(call);
         }

@@ -345,6 +345,38 @@ class EvidenceTest {
                                 + "(?:; every later read returned the old value too|; .+ then succeeded on the old value)?",
                         (history, match) -> replaced(model, history, match, failingIndex))
                 .add(
+                        "(?:Stale read|Not linearizable): " + call + CALL + " had already " + OUTCOME
+                                + ", and (the version never decreases|each write increases the version"
+                                + "|each version is written only once)",
+                        (history, match) -> {
+                            Call target = resolve(model, history, match.group(1));
+                            Call other = resolve(model, history, match.group(2));
+                            int order = Long.compare(number(other), number(target));
+                            if (match.group(4).endsWith("once")) {
+                                return order == 0 && other.end() < target.end();
+                            }
+                            return completedBefore(model, other, match.group(3), target)
+                                    && order >= (target.invocation().f().equals("read") ? 1 : 0);
+                        })
+                .add(
+                        "(?:Stale read|Not linearizable): " + call + CALL + " had already " + OUTCOME
+                                + "(?:, at least (\\d+) was added in between)?, and no operation subtracts",
+                        (history, match) -> {
+                            Call target = resolve(model, history, match.group(1));
+                            Call other = resolve(model, history, match.group(2));
+                            long added = match.group(4) == null ? 0 : Long.parseLong(match.group(4));
+                            return completedBefore(model, other, match.group(3), target)
+                                    && number(other) + added + amount(target) > number(target)
+                                    && history.calls().stream().allMatch(each -> each.failed() || amount(each) >= 0)
+                                    && added
+                                            <= history.calls().stream()
+                                                    .filter(each -> each.ok()
+                                                            && each.begin() > other.end()
+                                                            && each.end() < target.begin())
+                                                    .mapToLong(EvidenceTest::amount)
+                                                    .sum();
+                        })
+                .add(
                         "Missing element: " + call + CALL + " had already " + OUTCOME
                                 + ", and no operation removed (.+) in between",
                         (history, match) -> {
@@ -444,6 +476,17 @@ class EvidenceTest {
                                     .anyMatch(other -> other.end() > target.begin() && other.end() < target.end());
                         })
                 .add(generic + "no order of the operations up to that point allows this", (history, match) -> true);
+    }
+
+    /** Returns the version or the total in a response. */
+    private static long number(Call call) {
+        Object number = call.response() instanceof List<?> pair ? pair.get(0) : call.response();
+        return number instanceof Long value ? value : 0;
+    }
+
+    private static long amount(Call call) {
+        Operation request = call.invocation();
+        return request.f().equals("read") ? 0 : request.value() instanceof Long amount ? amount : 1;
     }
 
     @Test

@@ -171,6 +171,25 @@ class IncrementalTest {
         assertThat(script.feed(BUDGET, NO_ARCHIVE).violated()).isTrue();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"mutex", "fencing-lock"})
+    void lockTimeoutsCostNothingUntilTheirProcessReleases(String model) {
+        StringBuilder lines = new StringBuilder();
+        for (int process = 1; process <= 3_000; process++) {
+            lines.append("%1$d invoke acquire\n%1$d info acquire\n".formatted(process));
+            lines.append("0 invoke acquire\n0 ok acquire %d\n0 invoke release\n0 ok release\n".formatted(process));
+        }
+        String release = "7 invoke release\n7 ok release\n";
+        for (int releases = 1; releases <= 2; releases++) {
+            IncrementalCheck check =
+                    Linearizable.of(Models.named(model)).start(BUDGET, NO_ARCHIVE, new Sizes(100, 100));
+            Lines.history(lines + release.repeat(releases)).operations().forEach(check::accept);
+
+            assertThat(check.violated()).isEqualTo(releases == 2);
+            assertThat(check.unchecked()).isEqualTo(Unchecked.NOTHING);
+        }
+    }
+
     @Test
     void remembersRetiredKeys() {
         Script script = new Script();

@@ -69,7 +69,7 @@ final class FencingLock implements Model {
     record State(int owner, long token) {}
 
     /** Acquires the lock for a process. The token is null if the call is indeterminate. */
-    record Acquire(int process, @Nullable Long token) implements Action {
+    record Acquire(int process, @Nullable Long token) implements LockAction {
         @Override
         public List<Object> after(Object state) {
             State before = (State) state;
@@ -89,24 +89,14 @@ final class FencingLock implements Model {
         public boolean isStillPossible(Object state) {
             return token == null || token > ((State) state).token;
         }
-
-        @Override
-        public Object group() {
-            return process;
-        }
     }
 
     /** Releases the lock, which the process must hold. */
-    record Release(int process) implements Action {
+    record Release(int process) implements LockAction {
         @Override
         public List<Object> after(Object state) {
             State before = (State) state;
             return before.owner == process ? List.of(new State(FREE, before.token)) : List.of();
-        }
-
-        @Override
-        public Object group() {
-            return process;
         }
     }
 }

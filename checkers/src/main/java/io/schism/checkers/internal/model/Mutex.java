@@ -56,7 +56,7 @@ final class Mutex implements Model {
     }
 
     /** Acquires the lock for a process. */
-    record Acquire(int process) implements Action {
+    record Acquire(int process) implements LockAction {
         @Override
         public Object resultingState() {
             return Optional.of(process);
@@ -66,17 +66,10 @@ final class Mutex implements Model {
         public List<Object> after(Object state) {
             return state.equals(Optional.empty()) ? List.of(Optional.of(process)) : List.of();
         }
-
-        // The calls of one process form a removable group: in a legal sequence, each acquire is directly followed by
-        // its release, so the sequence stays legal without them.
-        @Override
-        public Object group() {
-            return process;
-        }
     }
 
     /** Releases the lock, which the process must hold. */
-    record Release(int process) implements Action {
+    record Release(int process) implements LockAction {
         @Override
         public Object resultingState() {
             return Optional.empty();
@@ -85,11 +78,6 @@ final class Mutex implements Model {
         @Override
         public List<Object> after(Object state) {
             return state.equals(Optional.of(process)) ? List.of(Optional.empty()) : List.of();
-        }
-
-        @Override
-        public Object group() {
-            return process;
         }
     }
 }
