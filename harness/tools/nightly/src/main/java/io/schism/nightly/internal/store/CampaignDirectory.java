@@ -28,11 +28,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The directory of one campaign (the series of runs made by the {@code nightly} command), such as
@@ -105,7 +105,7 @@ public final class CampaignDirectory {
     /** Returns all campaigns before this one, newest first. */
     public List<CampaignDirectory> earlier() {
         Path parent = Objects.requireNonNull(path.getParent());
-        Position own = position();
+        Position own = new Position(this);
         return newestFirst(parent)
                 .filter(position -> Position.ORDER.compare(position, own) < 0)
                 .map(Position::campaign)
@@ -121,26 +121,44 @@ public final class CampaignDirectory {
 
     /** Sorts the campaigns in a directory by time or, if that is not the usual one, by name. */
     private static Stream<Position> newestFirst(Path parent) {
-        Stream<Position> byName = in(parent).stream().map(CampaignDirectory::position);
+        Stream<Position> byName = in(parent).stream().map(Position::new);
         return parent.endsWith(CAMPAIGNS_DIRECTORY) ? byName.sorted(Position.ORDER.reversed()) : byName;
     }
 
     /** The place of a campaign in time. A campaign without runs follows all others of its day. */
-    private record Position(String day, Supplier<Instant> began, CampaignDirectory campaign) {
-        static final Comparator<Position> ORDER = Comparator.comparing(Position::day)
-                .thenComparing(position -> position.began.get())
-                .thenComparing(position -> position.campaign().name());
-    }
+    private static final class Position {
+        static final Comparator<Position> ORDER = Comparator.comparing((Position position) -> position.day)
+                .thenComparing(Position::began)
+                .thenComparing(position -> position.campaign.name());
 
-    /** Takes the day from the name if that is a date, and otherwise from the first run. */
-    private Position position() {
-        Matcher date = DATE_NAME.matcher(name());
-        if (date.matches()) {
-            return new Position(date.group(1), () -> began().orElse(Instant.MAX), this);
+        private final CampaignDirectory campaign;
+        private final String day;
+        private @Nullable Instant began;
+
+        /** Takes the day from the name if that is a date, and otherwise from the first run. */
+        Position(CampaignDirectory campaign) {
+            this.campaign = campaign;
+            Matcher date = DATE_NAME.matcher(campaign.name());
+            if (date.matches()) {
+                this.day = date.group(1);
+            } else {
+                Optional<Instant> first = campaign.began();
+                this.began = first.orElse(Instant.MAX);
+                this.day = first.map(moment -> dayOf(moment).toString()).orElse("9999");
+            }
         }
-        Optional<Instant> began = began();
-        return new Position(
-                began.map(moment -> dayOf(moment).toString()).orElse("9999"), () -> began.orElse(Instant.MAX), this);
+
+        /** Reads it at most once, because the order must not change if a shard records its first run meanwhile. */
+        private Instant began() {
+            if (began == null) {
+                began = campaign.began().orElse(Instant.MAX);
+            }
+            return began;
+        }
+
+        CampaignDirectory campaign() {
+            return campaign;
+        }
     }
 
     private Optional<Instant> began() {
