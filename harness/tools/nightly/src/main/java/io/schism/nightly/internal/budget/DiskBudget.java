@@ -54,7 +54,8 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>It keeps in full the rejected runs of this campaign, one run for each failure that the baseline does not accept,
- * and the records, indexes and reports of all campaigns. It deletes only the files of an {@link OwnedRun}. Not thread-safe.
+ * and the records, indexes and reports of all campaigns. It deletes only the files of an {@link OwnedRun}. Not
+ * thread-safe.
  */
 public final class DiskBudget {
     private static final Set<String> SUMMARY = Set.of(

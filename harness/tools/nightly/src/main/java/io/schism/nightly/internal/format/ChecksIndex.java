@@ -4,7 +4,7 @@ import java.util.List;
 
 /** The content of {@code .index/checks.jsonl}: the kinds of check that a campaign had. */
 public record ChecksIndex(List<Check> checks) {
-    /** Raise it when a key changes, or how a value is computed. An index needs no migration, because it is rebuilt. */
+    /** Raise it when a key changes. An index needs no migration, because another build of Schism rebuilds it. */
     public static final int VERSION = 1;
 
     /**

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 import shaded.schism.com.fasterxml.jackson.annotation.JsonFormat;
 
 /**
- * The content of {@code .index/runs.jsonl}: what later campaigns need of {@code campaign.jsonl}. What runs have in common
- * stands once, and they refer to it by its position. The numerous records are arrays, which are faster to read.
+ * The content of {@code .index/runs.jsonl}: what later campaigns need of {@code campaign.jsonl}. What runs have in
+ * common stands once, and they refer to it by its position. The numerous records are arrays, which are faster to read.
  */
 public record RunsIndex(
         List<Subject> subjects,
@@ -15,7 +15,7 @@ public record RunsIndex(
         List<Precedent> precedents,
         List<Sighting> sightings,
         List<Run> runs) {
-    /** Raise it when a key changes, or how a value is computed. An index needs no migration, because it is rebuilt. */
+    /** Raise it when a key changes. An index needs no migration, because another build of Schism rebuilds it. */
     public static final int VERSION = 1;
 
     /** What a run has tested. */

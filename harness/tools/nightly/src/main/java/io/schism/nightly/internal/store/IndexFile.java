@@ -5,23 +5,31 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.schism.base.spi.json.Json;
 import io.schism.base.spi.secret.Secrets;
-import io.schism.core.spi.options.Version;
+import io.schism.checkers.Anomaly;
+import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.nemesis.plan.FaultLabel;
 import io.schism.results.spi.store.AtomicFile;
 import io.schism.results.spi.store.RunStoreException;
+import io.schism.results.spi.verdict.Failure;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
 
 /**
  * A file in the {@code .index} directory of a campaign, which caches a function of some of its other files. Its first
- * line has the versions and the checksums of those sources and of the second line, which is the value. It is used only
- * if all of them match. Checksums, unlike modification times, survive a CI cache and notice every edit.
+ * line has the checksums of Schism's build, of those sources and of the second line, which is the value. It is used
+ * only if all of them match. Checksums, unlike modification times, survive a CI cache and notice every edit.
  *
  * <p>Writers need no lock: they write the same bytes, and a reader rejects a mixture. Immutable.
  *
@@ -33,7 +41,11 @@ import java.util.zip.CRC32C;
 public record IndexFile<T>(String name, Class<T> type, int version, List<String> sources) {
     private static final String DIRECTORY = ".index";
 
-    private record Header(int formatVersion, String schism, List<Long> sources, long checksum) {}
+    /** The modules that compute the values. Two builds with the same version may name or group failures differently. */
+    private static final List<Long> BUILD =
+            jarsOf(IndexFile.class, Fingerprint.class, Failure.class, Anomaly.class, FaultLabel.class);
+
+    private record Header(int formatVersion, List<Long> sources, long checksum) {}
 
     /**
      * Returns the stored value if it is up to date, and otherwise the computed one.
@@ -94,24 +106,37 @@ public record IndexFile<T>(String name, Class<T> type, int version, List<String>
     private String header(List<Long> checksums, String value) {
         CRC32C checksum = new CRC32C();
         checksum.update(value.getBytes(UTF_8));
-        return Json.line(new Header(version, Version.ofSchism(), checksums, checksum.getValue())) + "\n";
+        return Json.line(new Header(version, checksums, checksum.getValue())) + "\n";
     }
 
     private List<Long> checksums(CampaignDirectory campaign) throws IOException {
-        Long[] checksums = new Long[sources.size()];
-        byte[] buffer = new byte[8192];
-        for (int i = 0; i < checksums.length; i++) {
-            CRC32C checksum = new CRC32C();
-            long length = 0;
-            try (InputStream in = open(campaign.path().resolve(sources.get(i)))) {
-                for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
-                    checksum.update(buffer, 0, read);
-                    length += read;
-                }
+        List<Long> checksums = new ArrayList<>(BUILD);
+        for (String source : sources) {
+            try (InputStream in = open(campaign.path().resolve(source))) {
+                checksums.add(checksum(in));
             }
-            checksums[i] = (length << Integer.SIZE) | checksum.getValue();
         }
-        return List.of(checksums);
+        return checksums;
+    }
+
+    private static long checksum(InputStream in) throws IOException {
+        CheckedInputStream checked = new CheckedInputStream(in, new CRC32C());
+        long length = checked.transferTo(OutputStream.nullOutputStream());
+        return (length << Integer.SIZE) | checked.getChecksum().getValue();
+    }
+
+    /** Returns the checksum of the jar of each class. */
+    static List<Long> jarsOf(Class<?>... types) {
+        List<Long> checksums = new ArrayList<>();
+        for (Class<?> type : types) {
+            URL jar = type.getProtectionDomain().getCodeSource().getLocation();
+            try (InputStream in = jar.openStream()) {
+                checksums.add(checksum(in));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        return List.copyOf(checksums);
     }
 
     /** Early builds stored secrets in clear. Such a record reads differently in a process that knows them. */

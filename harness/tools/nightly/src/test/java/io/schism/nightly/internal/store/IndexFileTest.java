@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,7 +57,7 @@ class IndexFileTest {
     }
 
     @Test
-    void rebuildsADamagedIndexAndOneOfAnotherVersion() throws IOException {
+    void rebuildsADamagedIndexAndOneOfAnotherBuild() throws IOException {
         assertThat(get()).isEqualTo("first");
         String intact = Files.readString(file);
         List<UnaryOperator<String>> edits = List.of(
@@ -64,7 +65,7 @@ class IndexFileTest {
                 text -> text.substring(0, text.length() - 3),
                 text -> text.replace("first", "fir5t"),
                 text -> text.replace("\"formatVersion\":1", "\"formatVersion\":2"),
-                text -> text.replace("\"schism\":\"", "\"schism\":\"9"));
+                text -> text.replace("[" + IndexFile.jarsOf(IndexFile.class).get(0) + ",", "[1,"));
 
         for (UnaryOperator<String> edit : edits) {
             Files.writeString(file, edit.apply(intact));
@@ -73,6 +74,13 @@ class IndexFileTest {
             assertThat(file).content().isEqualTo(intact);
         }
         assertThat(computed).hasValue(1 + edits.size());
+    }
+
+    @Test
+    void tellsBuildsApartByTheirJars() {
+        assertThat(IndexFile.jarsOf(Test.class))
+                .isEqualTo(IndexFile.jarsOf(TempDir.class))
+                .isNotEqualTo(IndexFile.jarsOf(Assertions.class));
     }
 
     @Test
