@@ -131,12 +131,7 @@ public final class RunStore {
         return run;
     }
 
-    /** Returns all runs, newest first. Links are not followed, so each run is listed once. */
-    public List<RunSummary> list() {
-        return index().runs().stream().map(RunIndex.Entry::summary).toList();
-    }
-
-    /** Returns the directories of all runs, in the order of {@link #list}. */
+    /** Returns the directories of all runs, newest first. Links are not followed, so each is listed once. */
     public List<RunDirectory> runs() {
         return index().runs().stream().map(RunIndex.Entry::directory).toList();
     }

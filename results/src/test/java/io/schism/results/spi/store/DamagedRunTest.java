@@ -25,7 +25,8 @@ class DamagedRunTest {
         assertThatThrownBy(run::readFailures)
                 .isInstanceOf(RunStoreException.class)
                 .hasMessageStartingWith(run.verdictFile() + " is damaged");
-        assertThat(RunStore.at(runs).list())
+        assertThat(RunStore.at(runs).index().runs())
+                .map(RunIndex.Entry::summary)
                 .singleElement()
                 .extracting(RunSummary::verdict, RunSummary::reason)
                 .containsExactly(Verdict.UNKNOWN, "verdict.json is damaged");

@@ -158,7 +158,8 @@ class RunFormatsTest {
                     run.resolve(file), file.equals(name) ? content.replace(text, later.translateEscapes()) : content);
         }
 
-        assertThat(RunStore.at(runs).list())
+        assertThat(RunStore.at(runs).index().runs())
+                .map(RunIndex.Entry::summary)
                 .map(RunSummary::verdict, RunSummary::reason)
                 .containsExactly(tuple(Verdict.UNKNOWN, reason));
     }

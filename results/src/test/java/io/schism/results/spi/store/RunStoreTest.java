@@ -61,8 +61,8 @@ class RunStoreTest {
         assertThat(store.latest().orElseThrow().path()).isEqualTo(second.path().toRealPath());
         assertThat(store.root().resolve("register/latest").toRealPath())
                 .isEqualTo(second.path().toRealPath());
-        assertThat(store.list())
-                .extracting(RunSummary::id)
+        assertThat(store.index().runs())
+                .extracting(RunIndex.Entry::id)
                 .containsExactly("register/20261120T153012Z-42-2", "register/20261120T153012Z-42");
     }
 
@@ -80,7 +80,7 @@ class RunStoreTest {
         assertThat(read.reason()).isEqualTo(result.reason());
         assertThat(read.parts()).containsExactly(result);
         assertThat(stored.readNotes()).containsExactly("a note");
-        RunSummary listed = RunStore.at(directory).list().get(0);
+        RunSummary listed = RunStore.at(directory).index().runs().get(0).summary();
         assertThat(listed.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(listed.reason()).isEqualTo(result.reason());
     }
@@ -90,7 +90,8 @@ class RunStoreTest {
         RunDirectory run = RunStore.at(directory).create(SampleRuns.info());
         Files.writeString(run.verdictFile(), "{\"verdict\": \"val");
         assertThatThrownBy(run::readVerdict).isInstanceOf(RunStoreException.class);
-        assertThat(RunStore.at(directory).list().get(0).verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(RunStore.at(directory).index().runs().get(0).summary().verdict())
+                .isEqualTo(Verdict.UNKNOWN);
         Files.writeString(
                 run.verdictFile(), "{\"verdict\": \"fine\", \"reason\": \"\", \"notes\": [], \"checkers\": []}");
         assertThat(run.readVerdict().orElseThrow().verdict()).isEqualTo(Verdict.UNKNOWN);
@@ -164,7 +165,8 @@ class RunStoreTest {
                                 new FaultPeriod.Timing(null, 20L, null, 1.0, 0),
                                 new FaultPeriod.MeasuredEffect(null, "", Map.of()),
                                 "cannot be resumed"));
-        assertThat(RunStore.at(directory).list().get(0).verdict()).isNull();
+        assertThat(RunStore.at(directory).index().runs().get(0).summary().verdict())
+                .isNull();
     }
 
     @Test
@@ -196,7 +198,7 @@ class RunStoreTest {
         assertThat(store.latest()).isEmpty();
         Files.createSymbolicLink(directory.resolve("runs/latest"), outside);
         assertThat(store.latest()).isEmpty();
-        assertThat(store.list()).hasSize(1);
+        assertThat(store.runs()).hasSize(1);
     }
 
     @Test
