@@ -43,6 +43,10 @@ final class SequentialCheck {
     /** Limits each search of a sub-history, because a sub-history can be harder to decide than the whole history. */
     private static final long STEPS_PER_ATTEMPT = 100;
 
+    // The operations in all attempts to shrink. A chain of compare-and-sets cannot shrink, and would be quadratic.
+    private static final long SHRINK_WORK = 1_000_000;
+    private static final long SHRINK_WORK_PER_ACCESS = 32;
+
     private static final long BYTES_PER_ACCESS = 100;
     private static final int OPERATIONS_IN_SUMMARY = 12;
     private static final int OPERATIONS_IN_EXPLANATION = 200;
@@ -183,6 +187,7 @@ final class SequentialCheck {
     /** Shrinks a counterexample by removing ever smaller chunks of operations while the rest has no legal order. */
     private List<Access> shrink(List<Access> violating, BudgetMeter meter) {
         List<Access> core = violating;
+        long work = SHRINK_WORK + SHRINK_WORK_PER_ACCESS * core.size();
         try {
             int size = core.size();
             int before;
@@ -191,6 +196,10 @@ final class SequentialCheck {
                 size = (Math.min(size, core.size()) + 1) / 2;
                 for (int end = core.size(); end > 0; end = Math.min(end - size, core.size())) {
                     meter.checkTime();
+                    work -= core.size();
+                    if (work < 0) {
+                        return core;
+                    }
                     BitSet kept = new BitSet();
                     kept.set(0, Math.max(0, end - size));
                     kept.set(end, core.size());

@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -65,10 +64,9 @@ class SequentialConsistencyTest {
     }
 
     @Test
-    @Tag("slow")
     void agreesWithBruteForce() {
         int invalid = 0;
-        int histories = 4_000;
+        int histories = Trials.of(4_000);
         for (long seed = 0; seed < histories; seed++) {
             History history = randomHistory(new Random(seed));
 
