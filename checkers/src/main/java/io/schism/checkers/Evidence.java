@@ -23,7 +23,7 @@ import shaded.schism.com.fasterxml.jackson.annotation.Nulls;
  * @param anomaly the kind of violation, which also names the violated guarantee
  * @param message a one-sentence description of the violation
  * @param explanation the full explanation in plain text, which may span several lines
- * @param operations a minimal sub-history that shows the violation, in recorded order
+ * @param operations a small sub-history that shows the violation, in recorded order
  * @param details checker-specific facts, such as the key or the last legal state, as JSON values (null, Boolean,
  *     Number, String, List, Map)
  * @param drawing a standalone SVG image, or null to draw the operations as a timeline

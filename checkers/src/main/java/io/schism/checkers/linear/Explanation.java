@@ -32,7 +32,8 @@ record Explanation(String checker, Model model, Object initial, NullRead nullRea
     /** The fraction of the remaining time that each stage may use. The verdict is already known by then. */
     private static final double TIME_FRACTION = 0.5;
 
-    // The keys that failed first are examined, until they have this many calls or this share of all calls.
+    // The keys that failed first are examined, until they have this many calls or this share of all calls. So are,
+    // with as many calls again, those that suggest a lost write.
     private static final long EXAMINED_CALLS = 50_000;
     private static final double EXAMINED_SHARE = 0.125;
 
@@ -96,6 +97,9 @@ record Explanation(String checker, Model model, Object initial, NullRead nullRea
                         earliest.get(0), "the key's operations could not be read and checked again");
             }
             Evidence evidence = evidence(worst, meter.share(TIME_FRACTION));
+            if (findings.size() < invalid.size() && Harm.of(evidence) != Harm.DATA_LOSS) {
+                evidence = withCaveat(evidence, invalid.size() - findings.size());
+            }
             return dated(
                     CheckResult.invalid(checker, evidence.message(), Map.of(), List.of(evidence)), invalid, findings);
         } catch (BudgetExceededException e) {
@@ -106,10 +110,18 @@ record Explanation(String checker, Model model, Object initial, NullRead nullRea
         }
     }
 
+    private static Evidence withCaveat(Evidence shown, int unexamined) {
+        String message = shown.message() + "; " + Formats.count(unexamined, "other invalid key")
+                + " went unexamined, and may have lost writes";
+        return new Evidence(
+                shown.anomaly(), message, shown.explanation(), shown.operations(), shown.details(), shown.drawing());
+    }
+
     /** Returns the keys to examine, each with what collects its operations. */
     private List<Reading> select(List<KeyCheck> earliest, long calls) {
         List<Reading> readings = new ArrayList<>();
-        long room = Math.min(archive.capacity(), Math.max(EXAMINED_CALLS, (long) (EXAMINED_SHARE * calls)));
+        long share = Math.max(EXAMINED_CALLS, (long) (EXAMINED_SHARE * calls));
+        long used = 0;
         for (KeyCheck key : earliest) {
             Action failing = key.violation().action();
             boolean isLong = key.invocations > FirstFailure.MAX_SEARCHED_CALLS || !archive.fits(key);
@@ -117,9 +129,10 @@ record Explanation(String checker, Model model, Object initial, NullRead nullRea
                     ? new Neighborhood(model, nullRead, key.violation().index(), failing)
                     : null;
             long size = neighborhood == null ? key.invocations : FirstFailure.MAX_SEARCHED_CALLS;
-            if ((neighborhood != null || archive.fits(key)) && (size <= room || readings.isEmpty())) {
+            long room = Math.min(archive.capacity(), used + size > share && key.suggestsLoss() ? 2 * share : share);
+            if ((neighborhood != null || archive.fits(key)) && (used + size <= room || readings.isEmpty())) {
                 readings.add(new Reading(key, neighborhood));
-                room -= size;
+                used += size;
             }
         }
         return readings;
@@ -147,7 +160,7 @@ record Explanation(String checker, Model model, Object initial, NullRead nullRea
             } catch (DisagreementException e) {
                 throw e;
             } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
-                findings.remove(reading.key); // The key stays invalid, but cannot supply the counterexample.
+                // The key stays invalid, but cannot supply the counterexample.
             }
         }
     }

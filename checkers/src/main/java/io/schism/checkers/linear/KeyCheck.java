@@ -123,6 +123,9 @@ final class KeyCheck {
     /** The indeterminate calls that greedy windows have used up; null as long as all windows were exact. */
     private @Nullable List<Call> spentGreedily;
 
+    /** The index of the last completion that acknowledged an update. */
+    private long lastUpdate = -1;
+
     private boolean reported;
     private int probedSize;
     private int lastBatched = CallBatch.NONE;
@@ -144,6 +147,9 @@ final class KeyCheck {
         lastBatched = batch.add(lastBatched, action, invoked, returned, index);
         batched++;
         calls++;
+        if (returned != Call.NEVER && action.effect() != Action.Effect.READS) {
+            lastUpdate = index;
+        }
     }
 
     /** Moves the key's calls from the batch to the buffer. Must be called before the batch is cleared. */
@@ -204,6 +210,21 @@ final class KeyCheck {
     /** Returns an index before which this invalid key has no violation. */
     long earliestFailure() {
         return Math.max(firstIndex, violation().index());
+    }
+
+    /** Returns whether the violation looks worse than a stale read: it is an update, or no update follows it. */
+    boolean suggestsLoss() {
+        Action action = violation().action();
+        long index = violation().index();
+        HistoryCheck.KeyResult whole = violation().whole();
+        if (whole != null) {
+            int call = whole.calls()
+                    .returnedAt(FirstFailure.Failure.of(whole.calls(), whole.result())
+                            .index());
+            action = whole.calls().actionOf(call);
+            index = whole.ends()[call];
+        }
+        return action != null && (action.effect() != Action.Effect.READS || lastUpdate < index);
     }
 
     /** Forgets where this invalid key failed, so that it is checked again. */

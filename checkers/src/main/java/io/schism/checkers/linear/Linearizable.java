@@ -113,7 +113,7 @@ public final class Linearizable implements IncrementalChecker {
     public record FailingCall(@Nullable Object key, String model, long failing, long failingInvocation) {}
 
     /**
-     * The further details of evidence that is a minimal counterexample.
+     * The further details of evidence that is invalid on its own.
      *
      * @param initial the initial state
      * @param replacedBy the index of the invocation that overwrote the observed value, if known

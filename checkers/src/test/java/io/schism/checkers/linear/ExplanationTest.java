@@ -179,6 +179,33 @@ class ExplanationTest {
     }
 
     @Test
+    void findsLostWriteBehindMoreStaleKeysThanItExamines() {
+        for (long stale = 0; stale < 60; stale++) {
+            key = stale;
+            long first = operations.size();
+            writes(2);
+            reads(1, first);
+            writes(997);
+        }
+        assertThat(checkedInWindows().reason())
+                .startsWith("Stale read")
+                .endsWith("10 other invalid keys went unexamined, and may have lost writes");
+
+        key = "lost";
+        writes(1_000);
+        reads(2, operations.size() - 4);
+        assertThat(checkedInWindows().reason()).startsWith("Lost write").doesNotContain("unexamined");
+        assertThat(Linearizable.of(Models.named("register"))
+                        .check(History.of(operations), BUDGET)
+                        .reason())
+                .startsWith("Lost write");
+    }
+
+    private CheckResult checkedInWindows() {
+        return feed("register", HistoryArchive.of(History.of(operations))).finish();
+    }
+
+    @Test
     void staysInvalidIfBudgetEndsInExplanation() {
         writes(2 * LONG);
         reads(1, 0);
