@@ -180,8 +180,11 @@ class StaleReadRecognitionTest extends RecognitionFixture {
         staleRead("b", 2);
         budget = budget.withTime(Duration.ofNanos(1));
 
-        assertThat(failures("ratis", RATIS)).containsExactly("1 nonlinearizable");
-        assertThat(failures("ratis", Map.of("read", "logged"))).containsExactly("1 nonlinearizable");
+        for (Map<String, String> settings : List.of(RATIS, Map.of("read", "logged"))) {
+            assertThat(classify("ratis", settings).failures())
+                    .extracting(failure -> failure.count() + " " + failure.kind() + failure.bug())
+                    .containsExactly("1 nonlinearizable", "1 nonlinearizable/not-examined");
+        }
     }
 
     @ParameterizedTest

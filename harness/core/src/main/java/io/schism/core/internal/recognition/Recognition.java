@@ -206,7 +206,10 @@ public final class Recognition {
                                 .attribute(part))
                         .orElse(unexplained);
             } catch (BudgetMeter.BudgetExceededException e) {
-                return unexplained;
+                // A baseline that accepts the first key says nothing about the others.
+                long others = part.invalidKeyCount() - 1;
+                Failure first = unexplained.get(0);
+                return others == 0 ? unexplained : List.of(first, first.notExamined(others));
             }
         }
         if (part.counts().isEmpty()) {
