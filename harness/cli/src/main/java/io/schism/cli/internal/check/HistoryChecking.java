@@ -124,14 +124,17 @@ final class HistoryChecking {
         CheckResult result = result(chosen, keysSplit);
         if (history.truncated() && (result.verdict() != Verdict.INVALID || source.isOwnRun())) {
             // In a run, the record of a later fault can excuse a violation.
-            String finding = result.verdict() == Verdict.INVALID ? "; its start alone gives: " + result.reason() : "";
+            String unread = request.wall().ranOutBefore("the history was read");
+            boolean found =
+                    result.verdict() != Verdict.VALID && !result.reason().contains(unread);
             result = CheckResult.unknown(
-                    result.checker(), request.wall().ranOutBefore("the history was read") + finding);
+                    result.checker(), unread + (found ? "; its start alone gives: " + result.reason() : ""));
         } else if (source instanceof CheckSource.PlainFile) {
             result = requireComparableValues(result, chosen, keysSplit);
         }
         if (history.truncated()) {
-            notes.add("Read only the first " + Formats.count(history.profile().invocations(), "operation"));
+            notes.add("Read only the first " + Formats.count(history.profile().invocations(), "operation")
+                    + (result.verdict() == Verdict.INVALID ? ", and assumed that the rest happened later" : ""));
         } else if (request.wall().passed() && result.verdict() != Verdict.VALID) {
             notes.add("The " + request.wall().ranOutBefore("all work was done"));
         }
@@ -218,7 +221,7 @@ final class HistoryChecking {
             try {
                 result = confirmed(result, guessed);
             } catch (BudgetExceededException e) {
-                notes.add("Assumed the model and its initial state, with no time left to try others");
+                result = withHint(result, Optional.of("undecided with other options, for lack of time"), guessed);
             }
         } else if (result.verdict() == Verdict.VALID && result.checker().equals("bank") && options.initial() == null) {
             notes.add("Inferred the total from the reads; specify the expected total with --initial");
@@ -384,9 +387,11 @@ final class HistoryChecking {
                 .filter(found -> found.anomalies().keySet().equals(Set.of("negative-balance")))
                 .isPresent()) {
             Checker lenient = checker(options.withNegativeBalances(true));
-            return history.check(lenient, request.budget()).result().verdict() == Verdict.VALID
-                    ? Optional.of("valid with --negative-balances, if overdrafts are allowed")
-                    : Optional.empty();
+            return switch (history.check(lenient, request.budget()).result().verdict()) {
+                case VALID -> Optional.of("valid with --negative-balances, if overdrafts are allowed");
+                case UNKNOWN -> Optional.of("undecided with --negative-balances, which allows overdrafts");
+                case INVALID -> Optional.empty();
+            };
         }
         return Optional.empty();
     }

@@ -57,7 +57,7 @@ record InitialValues(Function<@Nullable Object, Checker> checkers, NullRead null
             return !early.sawEmpty && !settling.settled() && !(settling.keyless() && early.sawNothing());
         });
         Confirmed best = new Confirmed(invalid, "Assumed that the store started empty; otherwise specify --initial");
-        if (early.sawEmpty || settling.settled()) {
+        if (early.sawEmpty || (settling.settled() && !early.sawContent())) {
             return best;
         }
         if (early.keysDiffer) {
@@ -82,7 +82,8 @@ record InitialValues(Function<@Nullable Object, Checker> checkers, NullRead null
                 best = new Confirmed(result, "Assumed " + option + ": with an empty store, the history fails earlier");
             }
         }
-        return undecided != null && early.indexes.contains(firstViolation(best.result())) ? undecided : best;
+        long violation = firstViolation(best.result());
+        return undecided != null && (violation < 0 || early.indexes.contains(violation)) ? undecided : best;
     }
 
     private Reconsideration reconsiderEachKey(Recording history) {
@@ -165,7 +166,7 @@ record InitialValues(Function<@Nullable Object, Checker> checkers, NullRead null
             }
             doubtful |= opening.remove(operation.process()) && !read && operation.type() == Operation.Type.INFO;
             if (operation.type() == Operation.Type.OK) {
-                reads += read && updated ? 1 : 0;
+                reads += read && updated && operation.value() != null ? 1 : 0;
                 updated |= !read;
             }
         }
@@ -242,6 +243,11 @@ record InitialValues(Function<@Nullable Object, Checker> checkers, NullRead null
                 certainKey = operation.key();
             }
             keysDiffer |= alone && !value.equals(certain) && !Objects.equals(operation.key(), certainKey);
+        }
+
+        /** Returns whether something was observed that neither an update nor an empty counter explains. */
+        boolean sawContent() {
+            return certain != null && !certain.equals(0L);
         }
 
         /** Returns whether the operations without a key have observed nothing early, and can no longer do so. */

@@ -5,6 +5,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.IncrementalCheck;
 import io.schism.checkers.IncrementalChecker;
+import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.HistoryStream;
@@ -102,12 +103,20 @@ final class StreamedRecording implements Recording {
 
     @Override
     public void forEachWhile(Predicate<Operation> consumer) {
-        stream.forEachBatch(batch -> {
-            if (wall.passed()) {
-                throw new BudgetExceededException(wall.ranOutBefore("the history was read again"));
-            }
-            return batch.stream().allMatch(consumer);
-        });
+        String late = wall.ranOutBefore("the history was read again");
+        try {
+            stream.forEachBatch(batch -> {
+                // The first batch is read even if the time is up, because it often suffices.
+                boolean more = batch.stream().allMatch(consumer);
+                if (more && wall.passed()) {
+                    throw new BudgetExceededException(late);
+                }
+                return more;
+            });
+        } catch (RuntimeException e) {
+            // The interrupt that follows the deadline can end the reading with any exception.
+            throw wall.passed() ? new BudgetExceededException(late) : e;
+        }
     }
 
     @Override
@@ -123,9 +132,10 @@ final class StreamedRecording implements Recording {
             }
             complete = true;
             long start = System.nanoTime();
-            CheckResult result = !pass.stopped || pass.check.violated()
-                    ? pass.check.finish()
-                    : CheckResult.unknown(checker.name(), wall.ranOutBefore("the history was read"));
+            CheckResult result = !pass.stopped || pass.check.violated() ? pass.check.finish() : null;
+            if (result == null || (pass.stopped && result.verdict() != Verdict.INVALID)) {
+                result = CheckResult.unknown(checker.name(), wall.ranOutBefore("the history was read"));
+            }
             return new Timed(result, (pass.nanos + System.nanoTime() - start) / 1e6);
         } catch (NotStreamableException e) {
             throw e;

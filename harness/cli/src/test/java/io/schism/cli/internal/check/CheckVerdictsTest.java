@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -145,6 +146,13 @@ class CheckVerdictsTest {
         } else {
             assertThat(run.out()).contains(hint);
         }
+    }
+
+    @Test
+    void triesInitialValueThatOnlyTheLastOfManyReadsIsCheckedAgainst() throws IOException {
+        String calls = "0 read nil -> [7]; 0 add 1 -> 1" + "; 0 read nil -> [1 7]".repeat(150);
+
+        assertThat(check("--model final-set", calls).out()).contains("valid with --initial '[7]'");
     }
 
     @ParameterizedTest
