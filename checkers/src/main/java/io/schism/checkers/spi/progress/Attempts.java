@@ -2,6 +2,7 @@ package io.schism.checkers.spi.progress;
 
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.PendingInvocations;
+import io.schism.checkers.spi.history.OperationKind;
 import io.schism.checkers.spi.liveness.Attempt;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,6 +55,7 @@ final class Attempts {
         final boolean basic;
         final UntilSuccess attempts = new UntilSuccess();
         final Stall.Finder stalls = new Stall.Finder();
+        final List<Stall> silences = new ArrayList<>();
         long count;
 
         private Kind(boolean basic) {
@@ -123,13 +125,18 @@ final class Attempts {
         if (failure == null || failure.served) {
             totalStalls
                     .endedBy(attempt, Liveness.MAX_STALL)
-                    .filter(stall -> !attempt.blocking())
+                    .filter(Attempts::awaitedPromptResponse)
                     .ifPresent(silences::add);
             totalStalls.progressed(attempt.end());
         } else {
             totalStalls.failed(attempt, failure);
         }
         if (failure == null || failure.progressed) {
+            // Earlier failures do not count, because clients may not have tried this kind since.
+            kind.stalls
+                    .waitOf(attempt, Liveness.MAX_STALL)
+                    .filter(Attempts::awaitedPromptResponse)
+                    .ifPresent(kind.silences::add);
             kind.stalls.progressed(attempt.end());
         } else {
             kind.stalls.failed(attempt, failure);
@@ -142,6 +149,11 @@ final class Attempts {
             }
             sinceLastSuccess.clear();
         }
+    }
+
+    /** Returns false if a stall ends with an attempt that may wait by design, such as a lock or a long poll. */
+    private static boolean awaitedPromptResponse(Stall stall) {
+        return !stall.last().blocking() && !OperationKind.isBookkeeping(stall.last().invocation());
     }
 
     private void addReadOrWrite(Attempt attempt, @Nullable FailedAttempt failure) {

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -206,8 +207,14 @@ final class ProgressRules {
             return Map.of("operation", total);
         }
         Map<String, List<Stall>> stalls = stallsByKind();
-        stalls.values()
-                .forEach(ofKind -> ofKind.removeIf(tooLong.and(this::conclusive).negate()));
+        stalls.forEach((kind, ofKind) -> {
+            ofKind.removeIf(tooLong.and(this::conclusive).negate());
+            if (ofKind.isEmpty()) {
+                Objects.requireNonNull(byKind.get(kind)).silences.stream()
+                        .filter(tooLong)
+                        .forEach(ofKind::add);
+            }
+        });
         return stalls;
     }
 

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param from the earliest invocation time of these attempts, or the completion time of the preceding progress if that
  *     is later
- * @param failures the attempts, in order of completion; none if a single attempt has hung
- * @param first the first of them
- * @param last the last of them
+ * @param failures the attempts that failed, in order of completion; none if a single attempt hung and was then served
+ * @param first the first attempt
+ * @param last the last attempt
  * @param permanent whether there was no progress afterwards
  */
 record Stall(long from, List<FailedAttempt> failures, Attempt first, Attempt last, boolean permanent) {
@@ -59,16 +59,22 @@ record Stall(long from, List<FailedAttempt> failures, Attempt first, Attempt las
             lastProgress = time;
         }
 
-        /** Returns the stall that a served attempt ends, with the time that it waited, if that exceeds a limit. */
+        /** Returns the stall from the first failure before a served attempt to its response, if it exceeds a limit. */
         Optional<Stall> endedBy(Attempt served, Duration limit) {
-            long from = Math.max(lastProgress, last == null ? served.start() : Math.min(earliestStart, served.start()));
+            if (last == null) {
+                return waitOf(served, limit);
+            }
+            long from = Math.max(lastProgress, Math.min(earliestStart, served.start()));
             return served.end() - from > limit.toNanos()
-                    ? Optional.of(new Stall(
-                            from,
-                            List.copyOf(current),
-                            last == null ? served : Objects.requireNonNull(first),
-                            served,
-                            false))
+                    ? Optional.of(new Stall(from, List.copyOf(current), Objects.requireNonNull(first), served, false))
+                    : Optional.empty();
+        }
+
+        /** Returns the stall in which a served attempt waited while no other made progress, if it exceeds a limit. */
+        Optional<Stall> waitOf(Attempt served, Duration limit) {
+            long from = Math.max(lastProgress, served.start());
+            return served.end() - from > limit.toNanos()
+                    ? Optional.of(new Stall(from, List.of(), served, served, false))
                     : Optional.empty();
         }
 

@@ -281,6 +281,28 @@ class LivenessTest {
         assertThat(guarantee().verdict()).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({"read, 60, INVALID", "read, 9, VALID", "write, 60, VALID"})
+    void onlyItsOwnKindHidesARequestThatHangs(String meanwhile, int seconds, Verdict expected) {
+        ok("read", 0, 5);
+        ok("write", 0, 5);
+        add(5_000, 9_999, Type.INVOKE, "write", value, null);
+        add((5 + seconds) * 1_000L, 9_999, Type.OK, "write", value, null);
+        ok(meanwhile, 5, 10 + seconds);
+
+        assertThat(guarantee().verdict()).isEqualTo(expected);
+    }
+
+    @Test
+    void aLongPollIsNoStall() {
+        ok("read", 0, 5);
+        ok("write", 0, 5);
+        add(5_000, 9_999, Type.INVOKE, "subscribe", value, null);
+        add(65_000, 9_999, Type.OK, "subscribe", value, null);
+
+        assertThat(guarantee().verdict()).isEqualTo(Verdict.VALID);
+    }
+
     private CheckResult run() {
         return Liveness.ofRun().check(history(), Budget.ofDefaults());
     }
