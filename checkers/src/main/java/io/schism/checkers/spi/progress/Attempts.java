@@ -153,7 +153,8 @@ final class Attempts {
 
     /** Returns false if a stall ends with an attempt that may wait by design, such as a lock or a long poll. */
     private static boolean awaitedPromptResponse(Stall stall) {
-        return !stall.last().blocking() && !OperationKind.isBookkeeping(stall.last().invocation());
+        return !stall.last().blocking()
+                && !OperationKind.isBookkeeping(stall.last().invocation());
     }
 
     private void addReadOrWrite(Attempt attempt, @Nullable FailedAttempt failure) {

@@ -14,6 +14,7 @@ import io.schism.tune.internal.observation.ClusterLogs.Election;
 import io.schism.tune.internal.observation.ClusterLogs.Stall;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,6 +79,23 @@ class ClusterLogsTest {
         Path file = Files.writeString(directory.resolve("n1.log"), log);
 
         assertThat(ClusterLogs.read(List.of(file), SYSTEMS).get(0).unparsed()).isEqualTo(damaged);
+    }
+
+    @Test
+    void passesOnTheFailureOfAParserInTheMiddleOfALongLog() throws IOException {
+        TimeoutModel failing = (TimeoutModel) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {TimeoutModel.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("parseLog") && arguments[0].equals("unparsable")) {
+                        throw new IllegalStateException("seeded");
+                    }
+                    return method.invoke(SYSTEMS.get("etcd"), arguments);
+                });
+        String half = (ETCD + "\n").repeat(1_000);
+        Path file = Files.writeString(directory.resolve("n1.log"), half + "unparsable\n" + half);
+
+        assertThatThrownBy(() -> ClusterLogs.read(List.of(file), Map.of("etcd", failing)))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("seeded");
     }
 
     @Test
