@@ -11,6 +11,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Files that Schism can prove it wrote, and the only means to delete any. A name or a location is no proof. Each
@@ -148,6 +149,7 @@ public final class Owned {
 
     private final class Deletion {
         private final Path root;
+        private @Nullable Object rootDevice;
         private long bytes;
         private long count;
 
@@ -171,7 +173,7 @@ public final class Owned {
         }
 
         private void visitDirectory(Path directory) throws IOException {
-            if (!directory.equals(root) && !device(directory).equals(device(root))) {
+            if (!directory.equals(root) && !device(directory).equals(rootDevice())) {
                 throw new FileSystemException(directory.toString(), null, "a file system is mounted there");
             }
             long before = count;
@@ -182,6 +184,13 @@ public final class Owned {
                 deleteIfEmpty(directory);
                 count++;
             }
+        }
+
+        private Object rootDevice() throws IOException {
+            if (rootDevice == null) {
+                rootDevice = device(root);
+            }
+            return rootDevice;
         }
 
         private static Object device(Path directory) throws IOException {
