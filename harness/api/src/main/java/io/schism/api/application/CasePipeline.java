@@ -18,7 +18,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -26,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Screens several cases at once, and returns their outcomes in the order of submission. Cases run on threads until they
- * interfere, then in processes until they interfere there too, and then one at a time. No case is lost at such a
- * change. Not thread-safe.
+ * interfere, then one in this JVM and one in each worker until they interfere there too, and then one at a time. No case
+ * is lost at such a change. Not thread-safe.
  */
 final class CasePipeline implements AutoCloseable {
     /** The most cases in progress. It does not depend on the machine, because it decides what a seed generates. */
@@ -51,6 +50,9 @@ final class CasePipeline implements AutoCloseable {
 
     /** While cases run in parallel, those that nobody has begun. An empty element ends every thread that reads it. */
     private @Nullable BlockingQueue<Optional<Pending>> waiting;
+
+    /** Why one of the current workers cannot play cases. */
+    private CompletableFuture<String> unfit = new CompletableFuture<>();
 
     private Mode mode;
     private volatile boolean usedWorkers;
@@ -138,7 +140,8 @@ final class CasePipeline implements AutoCloseable {
     }
 
     /**
-     * Waits for the oldest case. If it has a new failure, nothing else runs until the next call.
+     * Waits for the oldest case, or returns the trial if that fails. After a new failure, nothing else runs until the
+     * next call.
      *
      * @param casesLeft how many cases the search may still need
      * @param timeLeft how long it may still take
@@ -146,13 +149,17 @@ final class CasePipeline implements AutoCloseable {
      * @throws UsageException or {@link Instance.Unsupported} if the case cannot run, even alone
      */
     Result take(long casesLeft, Duration timeLeft, Predicate<Outcome> isNew) {
-        if (waiting == null && mode == Mode.THREADS) {
-            startThreads();
-        } else if (waiting == null && mode == Mode.PROCESSES && window.passed()) {
-            if (casesLeft > (long) casesInWindow * WINDOWS_LEFT && timeLeft.dividedBy(WINDOW) >= WINDOWS_LEFT) {
-                trial.ifPresent(this::startWorkers);
+        if (unfit.isDone()) {
+            separate(unfit.join());
+        } else if (waiting == null && mode == Mode.THREADS) {
+            var unused = startThreads(players);
+        } else if (waiting == null && mode == Mode.PROCESSES && isLong(casesLeft, timeLeft) && trial.isPresent()) {
+            Result tried = alone(trial.get());
+            if (!tried.outcome().failures().isEmpty()) {
+                trial = Optional.empty();
+                return tried;
             }
-            beginWindow();
+            startWorkers(tried.testCase(), tried.outcome());
         }
         Pending oldest = pending.remove();
         String suspicion;
@@ -206,16 +213,22 @@ final class CasePipeline implements AutoCloseable {
 
     private Result alone(TestCase testCase) {
         Outcome outcome = players.get(0).play(testCase, Depth.SCREEN, excluded);
-        casesInWindow++;
-        if (!outcome.failures().isEmpty()) {
-            beginWindow();
-        }
+        casesInWindow = outcome.failures().isEmpty() ? casesInWindow + 1 : 0;
         return new Result(testCase, outcome);
     }
 
-    private void beginWindow() {
+    /** Returns whether the cases of a window that has just ended show that the rest is worth starting workers. */
+    private boolean isLong(long casesLeft, Duration timeLeft) {
+        if (casesInWindow == 0) {
+            window = Deadline.after(WINDOW);
+        }
+        if (!window.passed()) {
+            return false;
+        }
+        boolean isLong = casesLeft > (long) casesInWindow * WINDOWS_LEFT && timeLeft.dividedBy(WINDOW) >= WINDOWS_LEFT;
         window = Deadline.after(WINDOW);
         casesInWindow = 0;
+        return isLong;
     }
 
     /** Changes to the next mode, in which the pending cases run again. */
@@ -231,42 +244,45 @@ final class CasePipeline implements AutoCloseable {
         }
     }
 
-    private void startThreads() {
-        start(players, (player, next) -> player.play(next.testCase, Depth.SCREEN, excluded));
-    }
-
-    /** This JVM then rests. It would take a core from them, and its working directory is on a disk. */
-    private void startWorkers(TestCase trialCase) {
-        Outcome expected = alone(trialCase).outcome();
-        if (!expected.failures().isEmpty()) {
-            return;
-        }
-        try {
-            while (workers.size() < players.size()) {
-                workers.add(new CaseWorker(rules, instances, excluded, new CaseWorker.Trial(trialCase, expected)));
-            }
-        } catch (IOException | UsageException e) {
-            separate("a worker JVM did not start: " + e.getMessage());
-            return;
-        }
-        start(workers, (worker, next) -> {
-            Outcome outcome = worker.screen(next.testCase, next.withState);
-            usedWorkers = true;
-            return outcome;
-        });
-    }
-
-    /** Gives each player or worker a thread, and passes them the cases that have not been played. */
-    private <T> void start(List<T> screeners, BiFunction<T, Pending, Outcome> screen) {
+    /** Gives each player a thread, and returns their queue, which holds the cases that have not been played. */
+    private BlockingQueue<Optional<Pending>> startThreads(List<CasePlayer> active) {
         BlockingQueue<Optional<Pending>> queue = new LinkedBlockingQueue<>();
         waiting = queue;
         pending.stream()
                 .filter(each -> !each.outcome.isCompletedExceptionally()
                         && each.outcome.join().isEmpty())
                 .forEach(this::dispatch);
-        for (T screener : screeners) {
-            var unused = DaemonThread.start("schism-cases", () -> serve(queue, next -> screen.apply(screener, next)));
+        for (CasePlayer player : active) {
+            var unused = DaemonThread.start(
+                    "schism-cases", () -> serve(queue, next -> player.play(next.testCase, Depth.SCREEN, excluded)));
         }
+        return queue;
+    }
+
+    /** This JVM keeps playing, and each worker joins it after its trial, so no case waits for a JVM to start. */
+    private void startWorkers(TestCase trialCase, Outcome expected) {
+        try {
+            while (workers.size() < players.size() - 1) {
+                workers.add(new CaseWorker(rules, instances, excluded));
+            }
+        } catch (IOException | UsageException e) {
+            separate("a worker JVM did not start: " + e.getMessage());
+            return;
+        }
+        BlockingQueue<Optional<Pending>> queue = startThreads(players.subList(0, 1));
+        CompletableFuture<String> rejected = unfit;
+        for (CaseWorker worker : workers) {
+            var unused = DaemonThread.start(
+                    "schism-cases",
+                    () -> worker.difference(trialCase, expected)
+                            .ifPresentOrElse(rejected::complete, () -> serve(queue, next -> screen(worker, next))));
+        }
+    }
+
+    private Outcome screen(CaseWorker worker, Pending next) {
+        Outcome outcome = worker.screen(next.testCase, next.withState);
+        usedWorkers = true;
+        return outcome;
     }
 
     /** Plays cases until one throws. The earlier ones have all begun by then, and taking that one pauses the rest. */
@@ -299,7 +315,8 @@ final class CasePipeline implements AutoCloseable {
                 each -> each.outcome.exceptionally(ignored -> Optional.empty()).join());
         workers.forEach(CaseWorker::close);
         workers.clear();
-        beginWindow();
+        unfit = new CompletableFuture<>(); // a trial that was cut short shows nothing
+        casesInWindow = 0;
     }
 
     /** Drops the cases that have not been taken. Nothing runs until the next call of {@link #take}. */

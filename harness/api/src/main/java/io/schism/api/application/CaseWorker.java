@@ -10,16 +10,19 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.Serializable;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TimeZone;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -31,27 +34,23 @@ import org.jspecify.annotations.Nullable;
  * outcomes without a failure, so every failure in a report has happened in the test's JVM. Not thread-safe.
  */
 final class CaseWorker implements AutoCloseable {
-    /** The trial includes the start of the JVM, which a short timeout for calls does not allow for. */
-    private static final Duration START_TIME = Duration.ofMinutes(1);
+    /** The time for a case beyond the timeout of one call, which the worker enforces itself. */
+    private static final Duration CASE_TIME = Duration.ofMinutes(1);
+
+    /** The system properties that a worker does not take from the test's JVM. */
+    private static final Set<String> OWN_PROPERTIES = Set.of("user.dir", "java.io.tmpdir", "java.class.path");
 
     private final List<Path> directories = new ArrayList<>();
     private final BlockingQueue<Response> responses = new LinkedBlockingQueue<>();
     private final ChildJvm jvm;
-    private final Duration callTimeout;
+    private final Duration timeout;
     private final Set<String> excluded;
-    private Optional<Trial> trial;
-
-    /**
-     * A case with its outcome in the test's JVM, which a worker must match before any other case. One that lacks a file
-     * of the working directory, or some setup of the test, could be checking another state machine.
-     */
-    record Trial(TestCase testCase, Outcome expected) {}
 
     /** Reports that a case did not pass in a worker, whether because of the state machine or of the process. */
     static final class NotPassed extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        /** Whether the worker died or hung during the case, so that what the state machine did there is unknown. */
+        /** Whether the worker died or a call hung there, so that what the state machine did is unknown. */
         final boolean lost;
 
         NotPassed(String reason, boolean lost) {
@@ -88,10 +87,9 @@ final class CaseWorker implements AutoCloseable {
      *
      * @param excluded the paths in the state that are not compared
      */
-    CaseWorker(CasePlayer.Rules rules, Instances instances, Set<String> excluded, Trial trial) throws IOException {
-        this.callTimeout = rules.callTimeout();
+    CaseWorker(CasePlayer.Rules rules, Instances instances, Set<String> excluded) throws IOException {
+        this.timeout = rules.callTimeout().plus(CASE_TIME);
         this.excluded = excluded;
-        this.trial = Optional.of(trial);
         Application<?> application = instances.application();
         String encoded = ApplicationCodec.encode(application);
         try {
@@ -101,7 +99,10 @@ final class CaseWorker implements AutoCloseable {
             Program program = new Program(
                     encoded,
                     System.getProperties().stringPropertyNames().stream()
+                            .filter(name -> !OWN_PROPERTIES.contains(name))
                             .collect(Collectors.toMap(name -> name, name -> System.getProperty(name, ""))),
+                    Locale.getDefault(),
+                    TimeZone.getDefault(),
                     instances.clockOffset(),
                     instances.isolated(),
                     rules.setUp().stream().map(SetUp::new).toList(),
@@ -111,6 +112,9 @@ final class CaseWorker implements AutoCloseable {
             List<String> options = List.of(
                     "-Xmx" + Runtime.getRuntime().maxMemory(),
                     application.hasAssertions() ? "-ea" : "-da",
+                    // A JVM reads these two only when it starts.
+                    "-Dfile.encoding=" + Charset.defaultCharset().name(),
+                    "-Djava.library.path=" + System.getProperty("java.library.path", ""),
                     "-Djava.io.tmpdir=" + directories.get(1),
                     InstanceJvm.removing(directories));
             jvm = new ChildJvm(
@@ -119,10 +123,40 @@ final class CaseWorker implements AutoCloseable {
                                     .toFile()),
                     ObjectLine.encode(program),
                     new Output());
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             directories.forEach(ScratchFiles::removeQuietly);
             throw e;
         }
+    }
+
+    /**
+     * Plays a trial, and returns how the worker differs from the test's JVM. One that lacks a file of the working
+     * directory, or some setup of the test, could be checking another state machine, so give it no case then.
+     *
+     * @param expected the outcome in the test's JVM, which has no failure
+     */
+    Optional<String> difference(TestCase trial, Outcome expected) {
+        Optional<String> difference;
+        try {
+            difference = difference(expected, screen(trial, true));
+        } catch (NotPassed e) {
+            difference = Optional.of(String.valueOf(e.getMessage()));
+        }
+        return difference.map(text -> "with an empty working directory, " + text);
+    }
+
+    private Optional<String> difference(Outcome expected, Outcome actual) {
+        if (!expected.successful().equals(actual.successful())) {
+            return Optional.of("other commands succeeded");
+        }
+        return expected
+                .finalState()
+                .orElseThrow()
+                .allDifferences(actual.finalState().orElseThrow())
+                .stream()
+                .filter(difference -> !excluded.contains(difference.path()))
+                .findFirst()
+                .map(FieldDifference::describe);
     }
 
     /**
@@ -133,36 +167,6 @@ final class CaseWorker implements AutoCloseable {
      *     worker no further case, for which a late response would be taken.
      */
     Outcome screen(TestCase testCase, boolean withState) {
-        Optional<String> difference;
-        try {
-            difference = trial.flatMap(this::difference);
-        } catch (NotPassed e) {
-            difference = Optional.of(String.valueOf(e.getMessage()));
-        }
-        if (difference.isPresent()) {
-            throw new NotPassed("with an empty working directory, " + difference.get(), false);
-        }
-        trial = Optional.empty();
-        return play(testCase, withState, callTimeout);
-    }
-
-    private Optional<String> difference(Trial first) {
-        Outcome actual = play(first.testCase(), true, callTimeout.plus(START_TIME));
-        if (!first.expected().successful().equals(actual.successful())) {
-            return Optional.of("other commands succeeded");
-        }
-        return first
-                .expected()
-                .finalState()
-                .orElseThrow()
-                .allDifferences(actual.finalState().orElseThrow())
-                .stream()
-                .filter(difference -> !excluded.contains(difference.path()))
-                .findFirst()
-                .map(FieldDifference::describe);
-    }
-
-    private Outcome play(TestCase testCase, boolean withState, Duration timeout) {
         Long focus = testCase.focus().isPresent() ? testCase.focus().getAsLong() : null;
         jvm.send(ObjectLine.encode(new Request(testCase.path(), focus, testCase.steps(), withState)));
         Response response;
@@ -175,7 +179,7 @@ final class CaseWorker implements AutoCloseable {
         if (!(response instanceof Passed passed)) {
             throw response instanceof Failed failed
                     ? new NotPassed(failed.reason(), failed.lost())
-                    : new NotPassed("a worker JVM did not respond within " + timeout.toMillis() + " ms", true);
+                    : new NotPassed("a worker JVM did not respond within " + timeout.toMillis() + " ms", false);
         }
         return new Outcome(
                 List.of(),
@@ -185,10 +189,11 @@ final class CaseWorker implements AutoCloseable {
                 passed.counts());
     }
 
-    /** Kills the JVM, and removes its files. Idempotent. */
+    /** Kills the JVM, ends the wait for it, and removes its files. Idempotent and thread-safe. */
     @Override
     public void close() {
         jvm.kill();
+        responses.add(new Failed("a worker JVM was ended", true));
         directories.forEach(ScratchFiles::removeQuietly);
     }
 
@@ -217,6 +222,8 @@ final class CaseWorker implements AutoCloseable {
     private record Program(
             String application,
             Map<String, String> properties,
+            Locale locale,
+            TimeZone zone,
             Duration clockOffset,
             boolean isolated,
             List<SetUp> setUp,
@@ -227,7 +234,9 @@ final class CaseWorker implements AutoCloseable {
 
         @Override
         public void run(InstanceJvm jvm) throws IOException, ClassNotFoundException, InterruptedException {
-            properties.forEach(System.getProperties()::putIfAbsent);
+            System.getProperties().putAll(properties);
+            Locale.setDefault(locale);
+            TimeZone.setDefault(zone);
             // A case that fails is played again in the test's JVM, and logs there.
             System.setOut(new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
             System.setErr(new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));

@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -39,14 +38,13 @@ final class StandaloneSearch implements AutoCloseable {
                     .toList());
 
     private final Instances instances;
-    private final long seed;
+    private final CaseGenerator generator;
     private final CasePlayer player;
     private final CasePipeline pipeline;
     private final Counterexamples found;
-    private CaseGenerator generator;
-    private CheckCounts counts = new CheckCounts();
+    private final CheckCounts counts = new CheckCounts();
 
-    /** By path, the fields that differ before any command. Written only while no case runs. */
+    /** By path, the fields that differ before any command. Written only before the first case. */
     private final Map<String, FieldDifference> excluded = new TreeMap<>();
 
     private final Set<String> diagnosed = new HashSet<>();
@@ -57,7 +55,6 @@ final class StandaloneSearch implements AutoCloseable {
 
     StandaloneSearch(Instances instances, long seed, int threads, CasePlayer.Rules rules, Path scratch) {
         this.instances = instances;
-        this.seed = seed;
         generator = new CaseGenerator(instances.application(), seed);
         player = new CasePlayer(instances, rules, scratch);
         pipeline = new CasePipeline(threads, instances, rules, scratch, excluded.keySet());
@@ -100,32 +97,8 @@ final class StandaloneSearch implements AutoCloseable {
      * @param isEnough tells whether the cases so far suffice for a valid verdict
      */
     void search(int cases, SearchTime time, BooleanSupplier isEnough) {
-        boolean isolated = instances.isolated();
         prepare();
         long start = System.nanoTime();
-        Supplier<Duration> elapsed = () -> Duration.ofNanos(System.nanoTime() - start);
-        if (screen(cases, time, elapsed, isEnough)) {
-            return;
-        }
-        // Cases that interfere can also hide a failure or change what succeeds, so all of them run again.
-        List<Counterexample> earlier = forgetFailures();
-        generator = new CaseGenerator(instances.application(), seed);
-        counts = new CheckCounts();
-        instances.setIsolated(isolated);
-        triedIsolation = false;
-        try {
-            prepare();
-            var unused = screen(cases, time, elapsed, isEnough);
-        } finally {
-            if (found.size() == 0) {
-                earlier.forEach(found::add);
-            }
-        }
-    }
-
-    /** Returns false as soon as cases turn out to interfere on threads. */
-    private boolean screen(int cases, SearchTime time, Supplier<Duration> elapsed, BooleanSupplier isEnough) {
-        boolean separated = interference().isPresent();
         long last = cases;
         int known = 0;
         while (counts.cases < last && !outOfTime) {
@@ -134,31 +107,19 @@ final class StandaloneSearch implements AutoCloseable {
             }
             CasePipeline.Result result = pipeline.take(
                     last - counts.cases,
-                    time.limit().minus(elapsed.get()),
+                    time.limit().minusNanos(System.nanoTime() - start),
                     outcome -> !diagnosed.containsAll(ids(outcome.failures())));
-            if (!separated && interference().isPresent()) {
-                return false;
-            }
             examine(result);
             if (found.size() != known) {
                 known = found.size();
                 last = known == 0 ? cases : Math.min(cases, counts.cases + CASES_AFTER_FAILURE);
             }
             outOfTime = counts.cases < last
-                    && time.isOver(elapsed.get(), () -> found.size() > 0 || isEnough.getAsBoolean());
+                    && time.isOver(
+                            Duration.ofNanos(System.nanoTime() - start),
+                            () -> found.size() > 0 || isEnough.getAsBoolean());
         }
         pipeline.discard();
-        return true;
-    }
-
-    /** Drops the failures so far and the pending cases, and returns the failures. */
-    private List<Counterexample> forgetFailures() {
-        List<Counterexample> failures =
-                found.groups().stream().flatMap(List::stream).toList();
-        found.clear();
-        diagnosed.clear();
-        pipeline.discard();
-        return failures;
     }
 
     private void prepare() {
@@ -166,7 +127,8 @@ final class StandaloneSearch implements AutoCloseable {
         CasePlayer.Inspection inspection = player.inspect(everyRequest);
         generator.learn(inspection.successful());
         externalState = inspection.externalState();
-        pipeline.setTrial(everyRequest);
+        // With a twin, a worker loads the classes of both loaders before any case waits for it.
+        pipeline.setTrial(new TestCase(ReplicaPath.TWIN, everyRequest.focus(), everyRequest.steps()));
         instances.setIsolated(instances.isolated() || inspection.sharesState());
 
         Outcome bare = player.playBare(WITHOUT_COMMANDS);
@@ -241,8 +203,14 @@ final class StandaloneSearch implements AutoCloseable {
             instances.setIsolated(false);
         }
         if (instances.isolated()) {
-            forgetFailures().stream()
+            List<TestCase> failing = found.groups().stream()
+                    .flatMap(List::stream)
                     .map(Counterexample::testCase)
+                    .toList();
+            found.clear();
+            diagnosed.clear();
+            pipeline.discard();
+            failing.stream()
                     .distinct()
                     .forEach(testCase -> play(testCase, Depth.DIAGNOSE).forEach(found::add));
         }

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,7 +28,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Tag("ci")
 @Execution(ExecutionMode.SAME_THREAD)
 class StandaloneWorkersTest {
-    private static final int CASES = 600;
+    private static final int CASES = 150;
+    private static final String PROPERTY = "java.vendor.url";
 
     private enum Trouble {
         NONE,
@@ -38,7 +40,7 @@ class StandaloneWorkersTest {
         NEEDS_WORKING_DIRECTORY
     }
 
-    /** Creates banks whose cases interfere once in the test's JVM, which is slow until a worker has left a note. */
+    /** Creates banks whose cases interfere once in the test's JVM, which is slow until a worker has done its part. */
     private record Banks(Trouble trouble, long test, String notes) implements Serializable {
         private static final AtomicInteger CREATED = new AtomicInteger();
         private static volatile CountDownLatch meeting = new CountDownLatch(0);
@@ -46,9 +48,9 @@ class StandaloneWorkersTest {
         Bank create() throws IOException, InterruptedException {
             long pid = ProcessHandle.current().pid();
             if (pid == test) {
-                var unused =
-                        Deadline.after(Duration.ofMillis(20)).poll(this::noted, done -> done, Duration.ofMillis(5));
-            } else if (CREATED.incrementAndGet() == (trouble == Trouble.NEEDS_WORKING_DIRECTORY ? 1 : 20)) {
+                var unused = Deadline.after(Duration.ofMillis(150))
+                        .poll(this::workerDone, done -> done, Duration.ofMillis(5));
+            } else if (CREATED.incrementAndGet() == (trouble == Trouble.NEEDS_WORKING_DIRECTORY ? 1 : 8)) {
                 Files.writeString(Path.of("log"), "");
                 Files.write(
                         Path.of(notes, Long.toString(pid)),
@@ -64,15 +66,27 @@ class StandaloneWorkersTest {
                     trouble == Trouble.NEEDS_WORKING_DIRECTORY && Files.exists(Path.of("pom.xml")));
         }
 
+        private boolean workerDone() {
+            return noted()
+                    && (trouble != Trouble.NEEDS_WORKING_DIRECTORY
+                            || workers().noneMatch(pid -> ProcessHandle.of(pid).isPresent()));
+        }
+
         private boolean noted() {
-            String[] files = new File(notes).list();
-            return files != null && files.length > 0;
+            return workers().findAny().isPresent();
+        }
+
+        private Stream<Long> workers() {
+            return Stream.ofNullable(new File(notes).list()).flatMap(Stream::of).map(Long::valueOf);
         }
     }
 
     private static final class Shared extends Bank {
         @SuppressWarnings("unused") // it is compared
         private final boolean configured;
+
+        @SuppressWarnings("unused") // it is compared
+        private final String property = System.getProperty(PROPERTY);
 
         Shared(Bug bug, boolean configured) {
             super(bug);
@@ -120,8 +134,15 @@ class StandaloneWorkersTest {
     }
 
     @Test
-    void runsTheCasesOfOneThreadInProcesses() {
-        StandaloneReport report = onTwoCores(check(Trouble.NONE));
+    void runsTheCasesOfOneThreadInProcessesWithThePropertiesOfTheTest() {
+        // Every JVM defines this property, like user.home, but no other test reads it.
+        String url = System.setProperty(PROPERTY, "set by the test");
+        StandaloneReport report;
+        try {
+            report = onTwoCores(check(Trouble.NONE));
+        } finally {
+            System.setProperty(PROPERTY, url);
+        }
 
         assertThat(report.verdict()).isEqualTo(Verdict.VALID);
         assertThat(report.toString()).containsPattern("\n  processes .* the buffer was overwritten");
@@ -140,6 +161,7 @@ class StandaloneWorkersTest {
     }
 
     @Test
+    @Tag("slow")
     void reportsUnknownWhenAWorkerExits() {
         assertThat(onTwoCores(check(Trouble.WORKER_EXITS)).toString())
                 .startsWith("UNKNOWN")
