@@ -18,11 +18,19 @@ record ApiMethods(ApiSchema schema) {
     }
 
     static String service(Method method) {
-        return method.name().substring(0, method.name().indexOf('/'));
+        return service(method.name());
+    }
+
+    static String service(String method) {
+        return method.substring(0, method.indexOf('/'));
     }
 
     static boolean reads(Method method) {
-        return method.name().matches(".*/(Range|Hash.*|Leader|.*(Get|List|Status|Leases|TimeToLive))");
+        return reads(method.name());
+    }
+
+    static boolean reads(String method) {
+        return method.matches(".*/(Range|Hash.*|Leader|.*(Get|List|Status|Leases|TimeToLive))");
     }
 
     static boolean removes(Method method) {

@@ -76,6 +76,10 @@ public final class ScheduleShrinker {
         if (current.shape().kind().application()) {
             shrinkOutline();
         }
+        // Each call is answered on both builds, and a drawn timer can make every step slow.
+        var unusedCalls = indexOfFailing(current.withFewerCalls());
+        var unusedSettings =
+                indexOfFailing(withoutSettingsOfProgram().stream().limit(1).toList());
         var unusedSuffix = indexOfFailing(suffixes());
         var unusedRaces = indexOfFailing(withLastRace());
         var unusedMessages = indexOfFailing(withoutMessages());
@@ -237,20 +241,24 @@ public final class ScheduleShrinker {
     }
 
     private List<ShrinkTrial> simplerSettings() {
+        List<ShrinkTrial> trials = new ArrayList<>(withoutSettingsOfProgram());
+        pool.settingSpace()
+                .simplerThan(current.shape().settings())
+                .forEach(settings -> trials.add(current.withSettings(settings)));
+        return trials;
+    }
+
+    /** Drops the settings that only an API program draws: all of them, and then each. */
+    private List<ShrinkTrial> withoutSettingsOfProgram() {
         Map<String, String> drawn = current.shape().settings();
-        List<Map<String, String>> simpler = new ArrayList<>();
+        List<ShrinkTrial> trials = new ArrayList<>();
         Set<String> ofProgram = new TreeSet<>(drawn.keySet());
         ofProgram.removeAll(pool.settingSpace().names());
-        if (!ofProgram.isEmpty()
-                && current.items().stream().anyMatch(item -> item.step().kind() == StepKind.CALL)) {
-            simpler.add(without(drawn, ofProgram));
-            ofProgram.forEach(name -> simpler.add(without(drawn, Set.of(name))));
+        if (!ofProgram.isEmpty() && current.hasCalls()) {
+            trials.add(current.withSettings(without(drawn, ofProgram)));
+            ofProgram.forEach(name -> trials.add(current.withSettings(without(drawn, Set.of(name)))));
         }
-        simpler.addAll(pool.settingSpace().simplerThan(drawn));
-        return simpler.stream()
-                .distinct()
-                .map(settings -> new ShrinkTrial(current.shape().withSettings(settings), current.items()))
-                .toList();
+        return trials;
     }
 
     private static Map<String, String> without(Map<String, String> settings, Set<String> names) {

@@ -83,6 +83,31 @@ record ShrinkTrial(ClusterShape shape, List<Item> items) implements Stepper.Scri
         return map(step -> step.argument().equals(request) ? step.with(simpler) : step);
     }
 
+    ShrinkTrial withSettings(Map<String, String> settings) {
+        return new ShrinkTrial(shape.withSettings(settings), items);
+    }
+
+    boolean hasCalls() {
+        return items.stream().anyMatch(item -> item.step().kind() == StepKind.CALL);
+    }
+
+    /**
+     * Returns trials with only the calls on which the last step is likely to depend, boldest first: of the earlier ones,
+     * those that change something in its own service, and then those that change anything.
+     */
+    List<ShrinkTrial> withFewerCalls() {
+        if (!hasCalls()) {
+            return List.of();
+        }
+        Item last = items.get(items.size() - 1);
+        Predicate<Item> earlierCall = item -> item.step().kind() == StepKind.CALL && !item.equals(last);
+        ShrinkTrial changes =
+                without(earlierCall.and(item -> ApiMethods.reads(item.step().subject())));
+        ShrinkTrial related = changes.without(earlierCall.and(item ->
+                !last.step().subject().startsWith(ApiMethods.service(item.step().subject()) + "/")));
+        return List.of(related, changes);
+    }
+
     /** Moves all steps to a single voter, which needs no messages. */
     ShrinkTrial onOneNode() {
         return map(step -> step.nodes().size() == 1
