@@ -18,6 +18,8 @@ final class ComposeMounts {
 
     private static final int MAX_COPIED_FILES = 10_000;
 
+    private static final String PLACEHOLDER = "\\.(git)?keep|\\.gitignore";
+
     private final ComposeModel model;
 
     ComposeMounts(ComposeModel model) {
@@ -75,21 +77,36 @@ final class ComposeMounts {
             if (!directory.exists()) {
                 return EMPTY;
             }
-            try (Stream<Path> tree = Files.walk(directory.toPath().toRealPath())) {
-                List<File> files =
-                        tree.limit(MAX_COPIED_FILES).map(Path::toFile).toList();
-                if (files.size() == MAX_COPIED_FILES
-                        || files.stream().mapToLong(File::length).sum() > MAX_COPIED_BYTES) {
-                    return NOT_COPIED;
-                }
-                // A placeholder only keeps the directory in Git.
-                return files.stream().skip(1).allMatch(file -> file.getName().matches("\\.(git)?keep|\\.gitignore"))
-                        ? EMPTY
-                        : COPY;
-            } catch (IOException | UncheckedIOException unreadable) {
-                return NOT_COPIED;
-            }
+            // A placeholder only keeps the directory in Git.
+            return filesToCopy(directory)
+                    .map(files -> files.stream().skip(1).allMatch(file -> file.getName().matches(PLACEHOLDER))
+                            ? EMPTY
+                            : COPY)
+                    .orElse(NOT_COPIED);
         }
+    }
+
+    /** Returns a directory, followed by all that it contains; empty if it is too large or cannot be read. */
+    private static Optional<List<File>> filesToCopy(File directory) {
+        try (Stream<Path> tree = Files.walk(directory.toPath().toRealPath())) {
+            List<File> files = tree.limit(MAX_COPIED_FILES).map(Path::toFile).toList();
+            return files.size() == MAX_COPIED_FILES
+                            || files.stream().mapToLong(File::length).sum() > MAX_COPIED_BYTES
+                    ? Optional.empty()
+                    : Optional.of(files);
+        } catch (IOException | UncheckedIOException unreadable) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the sorted files of which the services get copies. Old data may be among them. */
+    List<File> copiedFiles() {
+        return model.services().stream()
+                .flatMap(name -> binds(model.service(name)).stream())
+                .filter(ComposeMounts::isReplaced)
+                .flatMap(mount -> filesToCopy(source(mount)).orElse(List.of()).stream())
+                .sorted()
+                .toList();
     }
 
     /** Returns the targets of the writable bind mounts of a service that get a given substitute. */

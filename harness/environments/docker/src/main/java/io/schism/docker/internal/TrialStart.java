@@ -14,6 +14,7 @@ import io.schism.docker.internal.TrialStartResult.Replica;
 import io.schism.docker.internal.owned.OwnedResources;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Polling;
+import java.io.File;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -68,8 +69,9 @@ final class TrialStart {
         TrialStart trial = new TrialStart(model, selection, helperBase);
         List<String> images = trial.provideImages();
         ObjectNode content = new ComposeIsolation(trial.leftOut.rest()).isolated(Map.of(), trial.helperImage);
+        List<File> copied = new ComposeMounts(trial.leftOut.rest()).copiedFiles();
         return InheritedTrials.reuseOr(
-                List.of(model.file().toAbsolutePath().normalize(), content, images, named, system.name()),
+                List.of(model.file().toAbsolutePath().normalize(), content, copied, images, named, system.name()),
                 model,
                 () -> trial.run(identity));
     }

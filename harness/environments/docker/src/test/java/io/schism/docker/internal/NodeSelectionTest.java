@@ -251,6 +251,21 @@ class NodeSelectionTest {
     }
 
     @Test
+    void listsDataThatAppearsBesideCopiedConfiguration(@TempDir Path directory) throws IOException {
+        Path mounted = directory.toRealPath();
+        Path configuration = Files.createFile(mounted.resolve("server.conf"));
+        ComposeMounts mounts = new ComposeMounts(model("""
+                {services: {a: {image: "store", volumes: [{type: "bind", source: "%s", target: "/data"}]}}}
+                """.formatted(mounted)));
+
+        assertThat(mounts.copiedFiles()).containsExactly(mounted.toFile(), configuration.toFile());
+
+        Path data = Files.createFile(mounted.resolve("wal"));
+
+        assertThat(mounts.copiedFiles()).contains(data.toFile());
+    }
+
+    @Test
     void trustsNamedNodesThatCannotBeAsked() throws IOException {
         NodeSelection selection =
                 new NodeSelection(model(FOUR), List.of("b:7000", "a"), "store", OptionalInt.of(PORT), false);
