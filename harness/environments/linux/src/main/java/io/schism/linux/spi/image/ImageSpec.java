@@ -235,11 +235,19 @@ public final class ImageSpec {
                     "--no-man-pages",
                     "--output",
                     runtime.toString());
-            // Without the JDK's class-data archive, every JVM of the image starts several times as slowly.
-            output(runtime.resolve("bin/java").toString(), "-XX:+UseSerialGC", "-Xshare:dump");
+            addClassData(runtime);
             return files.tree(runtime, RUNTIME).afterWrite(() -> delete(tempDirectory));
         } catch (IOException e) {
             throw new EnvironmentException("cannot create a temporary directory for jlink: " + e.getMessage(), e);
+        }
+    }
+
+    /** Adds the JDK's class-data archive, without which every JVM of an image starts several times as slowly. */
+    private static void addClassData(Path runtime) {
+        try {
+            output(runtime.resolve("bin/java").toString(), "-XX:+UseSerialGC", "-Xshare:dump");
+        } catch (EnvironmentException e) {
+            // The runtime works without it. The temporary directory may be mounted noexec.
         }
     }
 
