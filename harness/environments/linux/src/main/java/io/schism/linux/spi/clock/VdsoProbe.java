@@ -7,10 +7,13 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Uses a short-lived child process to check whether this machine allows patching the vDSO. Stateless. */
+/** Uses a short-lived child process to check whether this machine allows patching the vDSO. Thread-safe. */
 final class VdsoProbe {
     private static final Skew HOUR_AHEAD = new Skew(Duration.ofHours(1), 0);
     private static final Duration EXEC_TIMEOUT = Duration.ofSeconds(2);
+
+    /** A run asks once for each kind of clock fault. A failure may be temporary, so only a success is kept. */
+    private static volatile boolean supportedLocally;
 
     private VdsoProbe() {}
 
@@ -18,6 +21,9 @@ final class VdsoProbe {
      * Returns why the clock of a local process cannot be skewed, with a hint, or empty if it can. Takes about 50 ms.
      */
     static Optional<String> unsupportedReason() {
+        if (supportedLocally) {
+            return Optional.empty();
+        }
         String system = System.getProperty("os.name", "");
         if (!system.toLowerCase(Locale.ROOT).startsWith("linux")) {
             return Optional.of("clock faults patch the vDSO, which requires Linux, but this machine runs " + system
@@ -30,7 +36,9 @@ final class VdsoProbe {
             return Optional.of("could not start a probe process for clock faults: " + e.getMessage());
         }
         try {
-            return unsupportedReason(new LocalProcess(child.pid()));
+            Optional<String> reason = unsupportedReason(new LocalProcess(child.pid()));
+            supportedLocally = reason.isEmpty();
+            return reason;
         } finally {
             child.destroyForcibly();
         }
