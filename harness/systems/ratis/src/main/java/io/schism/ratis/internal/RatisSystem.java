@@ -90,7 +90,7 @@ final class RatisSystem
             "-Xss512k",
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
-            "-XX:CompileThresholdScaling=0.1",
+            "-XX:CompileThresholdScaling=0.04",
             "-XX:MaxDirectMemorySize=64m",
             "-XX:+ExitOnOutOfMemoryError",
             "-XX:-UsePerfData",
