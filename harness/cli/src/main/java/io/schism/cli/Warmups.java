@@ -27,38 +27,26 @@ final class Warmups {
     private Warmups() {}
 
     /**
-     * Exercises the code of the archive that the argument names: {@code cli}, {@code cluster} or {@code nodes}. Leaves
-     * its files in the working directory. Halts with status 0, even if a step fails or hangs.
+     * Runs a few commands and, given the argument {@code cluster}, every {@link Warmup}. Halts with status 0, even if
+     * one of them fails or hangs.
      */
     public static void main(String[] arguments) throws InterruptedException {
-        DaemonThread.start("schism-warmup", () -> runAll(arguments[0])).join(TIMEOUT.toMillis());
+        boolean cluster = List.of(arguments).contains("cluster");
+        DaemonThread.start("schism-warmup", () -> runAll(cluster)).join(TIMEOUT.toMillis());
         Runtime.getRuntime().halt(0);
     }
 
-    private static void runAll(String archive) {
-        switch (archive) {
-            case "nodes" -> runPlugins(true);
-            case "cluster" -> {
-                run(Warmups::runCommands);
-                run(directory -> execute("test", "--help"));
-                run(Warmups::runTest);
-                runPlugins(false);
-            }
-            default -> run(Warmups::runCommands);
-        }
-    }
-
-    private static void runPlugins(boolean ofNodes) {
-        for (Warmup warmup : ServiceLoader.load(Warmup.class)) {
-            if (warmup.isOfNodes() == ofNodes) {
-                run(warmup);
-            }
+    private static void runAll(boolean cluster) {
+        run(Warmups::runCommands);
+        if (cluster) {
+            run(directory -> execute("test", "--help"));
+            ServiceLoader.load(Warmup.class).forEach(Warmups::run);
         }
     }
 
     private static void run(Warmup warmup) {
         try {
-            warmup.run(Files.createTempDirectory(Path.of("").toAbsolutePath(), "warmup"));
+            warmup.run(Files.createTempDirectory("warmup"));
         } catch (Exception e) {
             System.err.println("schism: a warm-up failed with " + e);
         }
@@ -71,11 +59,6 @@ final class Warmups {
         execute("check", valid.toString());
         execute("check", "--model", "cas-register", "--json", valid.toString());
         execute("check", invalid.toString());
-    }
-
-    /** Tests the default system on the fewest nodes that exchange messages. */
-    private static void runTest(Path directory) {
-        execute("test", "--nodes=2", "--time-limit=1s", "--faults=partition", "--runs=" + directory);
     }
 
     private static void execute(String... arguments) {

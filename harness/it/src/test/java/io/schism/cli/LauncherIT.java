@@ -152,9 +152,8 @@ class LauncherIT {
         List<String> names = List.of("foreign", "annotated", "oldest", "third", "second", "newest");
         for (String name : names) {
             Path cache = Files.createDirectories(caches.resolve(name));
-            for (String own : List.of("classes.jsa", "nodes.jsa", "digest-1")) {
-                Files.createFile(cache.resolve(own));
-            }
+            Files.createFile(cache.resolve("classes.jsa"));
+            Files.createFile(cache.resolve("digest-1"));
             Files.writeString(cache.resolve("options-1 2"), name.equals("foreign") ? "mine\n" : "shared\n");
             if (name.equals("annotated")) {
                 Files.createFile(cache.resolve("NOTES.md"));

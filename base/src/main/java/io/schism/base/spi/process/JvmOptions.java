@@ -48,8 +48,8 @@ public final class JvmOptions {
     }
 
     /**
-     * Adds the launcher's class-data archive for nodes to a command for this machine. The archive is valid only for the
-     * harness's own JDK, class path and module options, and without agents. Any other command is returned unchanged.
+     * Adds the launcher's class-data archive to a command for this machine. The archive is valid only for the harness's
+     * own JDK and class path, so any other command is returned unchanged.
      *
      * @param environment the command's environment variables, which pass the class path as {@code CLASSPATH}
      */
@@ -58,8 +58,6 @@ public final class JvmOptions {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         if (archive == null
                 || !command.get(0).equals(java)
-                || !command.contains(ALLOW_NATIVE_ACCESS)
-                || command.stream().anyMatch(word -> word.matches("(--add-|-javaagent|-agent).*"))
                 || !System.getProperty("java.class.path").equals(environment.get("CLASSPATH"))) {
             return command;
         }

@@ -4,8 +4,8 @@ import java.nio.file.Path;
 
 /**
  * Exercises code that should start quickly. The launcher runs all implementations once per JDK in a separate JVM, and
- * stores the classes that they load in a class-data archive: one for the command line, and one for local nodes on the
- * same class path. Implementations are found with {@link java.util.ServiceLoader}.
+ * stores the classes that they load in a class-data archive, which the command line and local nodes on the same class
+ * path share. Implementations are found with {@link java.util.ServiceLoader}.
  */
 public interface Warmup {
     /**
@@ -15,9 +15,4 @@ public interface Warmup {
      * @param directory an empty directory, which the launcher deletes
      */
     void run(Path directory) throws Exception;
-
-    /** Returns whether the code is that of a node. A JVM loads all classes of its archive, so each has only its own. */
-    default boolean isOfNodes() {
-        return false;
-    }
 }

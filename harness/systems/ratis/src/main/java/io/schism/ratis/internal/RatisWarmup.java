@@ -45,11 +45,6 @@ public final class RatisWarmup implements Warmup {
         }
     }
 
-    @Override
-    public boolean isOfNodes() {
-        return true;
-    }
-
     private static void serve(String[] arguments) {
         try {
             RatisNode.main(arguments);
