@@ -79,7 +79,9 @@ final class ComposeMounts {
             }
             // A placeholder only keeps the directory in Git.
             return filesToCopy(directory)
-                    .map(files -> files.stream().skip(1).allMatch(file -> file.getName().matches(PLACEHOLDER))
+                    .map(files -> files.stream()
+                                    .skip(1)
+                                    .allMatch(file -> file.getName().matches(PLACEHOLDER))
                             ? EMPTY
                             : COPY)
                     .orElse(NOT_COPIED);
