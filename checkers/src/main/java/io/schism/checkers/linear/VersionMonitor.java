@@ -76,8 +76,9 @@ final class VersionMonitor {
         VersionMonitor monitor = new VersionMonitor(calls, start);
         int[] conflict = monitor.findConflict();
         if (conflict != null) {
-            SearchResult result = SearchResult.invalidBecauseOf(calls, conflict);
-            return monitor.isFirstViolation() ? result.failingAt(calls.returned(monitor.current)) : result;
+            return monitor.isFirstViolation()
+                    ? SearchResult.invalid(calls.returned(monitor.current), List.of(), 0)
+                    : SearchResult.invalidBecauseOf(calls, conflict);
         }
         int[] gap = monitor.findUnfilledGap();
         if (gap != null) {
