@@ -89,7 +89,7 @@ class VerdictSchemaTest {
             "notes": [],         | ''
             "notes": []          | "notes": [], "extra": 1
             "message"            | "contradiction"
-            "node": "n2"         | "errorKind": "too slow"
+            "node": "n1"         | "errorKind": "too slow"
             "linearizable"       | "coverage"
             "linearizable"       | "nemesis"
             """)
