@@ -36,7 +36,7 @@ final class CheckRows {
         Kind lock = new Kind("lock", history -> Simulations.lock(history, false));
         Kind fencing = new Kind("fencing", history -> Simulations.lock(history, true));
         return List.of(
-                row("register", register),
+                row("register", register).with(Trait.PEER),
                 row("register, sequential", register, "--consistency=sequential"),
                 row("cas-register", new Kind("cas", Simulations::casRegisters)).with(Trait.PEER),
                 row("versioned-register", new Kind("versioned", Simulations::versionedRegister)),
