@@ -41,6 +41,10 @@ public final class ScheduleShrinker {
     private final Goal goal;
     private final BooleanSupplier proceed;
     private final Set<ShrinkTrial> tried = new HashSet<>();
+
+    /** Whether the original is an API program, whose settings remain after its last call is gone. */
+    private final boolean program;
+
     private Hit best;
     private ShrinkTrial current;
 
@@ -56,6 +60,7 @@ public final class ScheduleShrinker {
         this.proceed = proceed;
         best = hit;
         current = trialOf(hit);
+        program = current.hasCalls();
     }
 
     /**
@@ -254,7 +259,7 @@ public final class ScheduleShrinker {
         List<ShrinkTrial> trials = new ArrayList<>();
         Set<String> ofProgram = new TreeSet<>(drawn.keySet());
         ofProgram.removeAll(pool.settingSpace().names());
-        if (!ofProgram.isEmpty() && current.hasCalls()) {
+        if (program && !ofProgram.isEmpty()) {
             trials.add(current.withSettings(without(drawn, ofProgram)));
             ofProgram.forEach(name -> trials.add(current.withSettings(without(drawn, Set.of(name)))));
         }
