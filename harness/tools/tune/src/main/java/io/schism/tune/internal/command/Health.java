@@ -105,7 +105,8 @@ record Health(String status, String summary, List<Problem> problems) {
         }
         if (observed.membersWithGaps() > 0) {
             String gaps = " The logs of " + Formats.count(observed.membersWithGaps(), "member")
-                    + " are missing or cut; add them, one file for each, or state a smaller cluster with --nodes.";
+                    + " are missing or cover only part of that time; collect one file for each member, over a longer"
+                    + " time, or state a smaller cluster with --nodes.";
             return new Health("unknown", "No cause was identified" + data + gaps, problems);
         }
         return Objection.toInput(observed).isEmpty()
