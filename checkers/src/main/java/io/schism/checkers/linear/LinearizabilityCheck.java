@@ -382,7 +382,7 @@ final class LinearizabilityCheck implements IncrementalCheck {
         if (!ascending) {
             invalid.forEach(KeyCheck::forgetLocation);
         }
-        return new Explanation(checker, model, shared.initial(), nullRead, archive)
+        return new KeyExplanation(checker, model, shared.initial(), nullRead, archive)
                 .of(invalid, calls, BudgetMeter.start(budget, spent));
     }
 }

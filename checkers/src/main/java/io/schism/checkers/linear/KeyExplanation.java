@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Turns the invalid keys of a check into a result with evidence. Reads the archive once, starts from the calls that the
  * check named, and bounds the work of every stage. If the budget ends, the result is still invalid. Immutable.
  */
-record Explanation(String checker, Model model, Object initial, NullRead nullRead, ArchivedKeys archive) {
+record KeyExplanation(String checker, Model model, Object initial, NullRead nullRead, ArchivedKeys archive) {
     private static final long STEPS_TO_CONFIRM = 5_000;
 
     /** The fraction of the remaining time that each stage may use. The verdict is already known by then. */
