@@ -189,6 +189,8 @@ final class CasePipeline implements AutoCloseable {
 
     /** Plays a case alone that did not pass beside others, and separates cases further if it passes now. */
     private Result confirm(TestCase testCase, String suspicion) {
+        // The first replay can still meet what the others have left behind, such as files in the working directory.
+        var unusedFirst = alone(testCase);
         Result result = alone(testCase);
         for (int attempt = 1; attempt < PROBES && result.outcome().failures().isEmpty(); attempt++) {
             result = alone(testCase);

@@ -21,8 +21,10 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -255,16 +257,32 @@ class StandaloneSearchTest {
         }
     }
 
+    /** Without a bug, a collision also leaves something behind that fails the next snapshot of the same state. */
     static final class Unsynchronized extends Bank {
+        static final Set<String> DAMAGED = ConcurrentHashMap.newKeySet();
         static volatile CountDownLatch meeting = new CountDownLatch(0);
+
+        private final boolean leavesDamage;
 
         Unsynchronized(Bug bug) {
             super(bug);
+            leavesDamage = bug == Bug.NONE;
         }
 
         @Override
         public synchronized long takeSnapshot() throws IOException {
-            failIfJoined(meeting);
+            String state = accounts() + " at " + getLastAppliedTermIndex();
+            if (DAMAGED.remove(state)) {
+                throw new IllegalStateException("the buffer was overwritten earlier");
+            }
+            try {
+                failIfJoined(meeting);
+            } catch (IllegalStateException e) {
+                if (leavesDamage) {
+                    DAMAGED.add(state);
+                }
+                throw e;
+            }
             return super.takeSnapshot();
         }
     }
@@ -300,6 +318,7 @@ class StandaloneSearchTest {
     @Test
     void separatesCasesThatInterfereAndStillFindsABug() {
         for (Bug bug : List.of(Bug.NONE, Bug.INSTALL_MERGES)) {
+            Unsynchronized.DAMAGED.clear();
             Unsynchronized.meeting = new CountDownLatch(2);
             StandaloneReport report = quick(Bank.application(directory -> new Unsynchronized(bug)))
                     .threads(2)
