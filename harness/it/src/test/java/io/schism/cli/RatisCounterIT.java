@@ -36,6 +36,17 @@ class RatisCounterIT {
     /** The published jar, which this module's POM copies here. */
     private static final Path PRODUCT = Path.of("target/products/ratis-examples.jar");
 
+    /** The counter cannot turn composed appends off, and the known bug's entry needs a setting that no product has. */
+    private static final String EARLY_ACKNOWLEDGMENT = """
+            - id: early-acknowledgment
+              reason: Ratis can acknowledge an entry that it never writes
+              system: ratis-counter
+              match:
+                - anomaly: ack-synced
+                  evidence: {recovered: absent}
+              max-violations: 3
+            """;
+
     @TempDir
     Path project;
 
@@ -66,7 +77,8 @@ class RatisCounterIT {
     @Test
     @Tag("smoke")
     void getsRolesRulesAndFaultsAtTheLeaderWithoutCode() throws Exception {
-        ForkedJvm.Result result = test("--faults=kill@leader,message", "--time-limit=15s");
+        Path baseline = Files.writeString(project.resolve("baseline.yaml"), EARLY_ACKNOWLEDGMENT);
+        ForkedJvm.Result result = test("--faults=kill@leader,message", "--time-limit=15s", "--baseline=" + baseline);
 
         assertThat(result.exit()).as(result.output()).isZero();
         assertThat(result.output())

@@ -71,7 +71,7 @@ class SecureComposeIT {
 
     private static final String PLAN = """
             {"event":"planned","id":1,"at":"1s","hold":"2s","fault":"partition","variant":"one","seed":1,"parameters":{"nodes":"n1"}}
-            {"event":"planned","id":2,"at":"5s","hold":"1s","fault":"message","variant":"drop","seed":1,"parameters":{"target":"all","type":"append-response"}}
+            {"event":"planned","id":2,"at":"5s","hold":"3s","fault":"message","variant":"drop","seed":1,"parameters":{"target":"all","type":"append-response"}}
             """;
 
     @TempDir
@@ -106,7 +106,7 @@ class SecureComposeIT {
     @Test
     void isValidWithRaftsRulesForAUserWithOnePrefix() throws Exception {
         ForkedJvm.Result result = test(
-                "--time-limit=7s",
+                "--time-limit=12s",
                 "--protocol=enforce",
                 "--plan=" + Files.writeString(directory.resolve("plan.jsonl"), PLAN));
 
