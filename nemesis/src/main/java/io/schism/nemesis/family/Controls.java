@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  * overlapping faults share. Created once per run. Thread-safe.
  */
 public final class Controls {
-    /** The usual time to wait for a leader. After that, a fault that is aimed at a role is skipped. */
+    /** The usual time to wait for a leader. After that, a fault that targets a role is skipped. */
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(2);
 
     /** Leaves time to choose the targets before the nemesis gives up on the fault. */
@@ -160,7 +160,7 @@ public final class Controls {
      */
     public Node leaderFor(PlannedFault planned) {
         Node leader = leader().orElseThrow(() -> new FaultSkippedException(
-                "it is aimed at a role, but no leader was known for " + Durations.format(leaderTimeout())));
+                "it targets a role, but no leader was known for " + Durations.format(leaderTimeout())));
         cluster.rolesUnsupportedReason().ifPresent(reason -> {
             throw new FaultSkippedException(reason); // that leader is only a stand-in
         });

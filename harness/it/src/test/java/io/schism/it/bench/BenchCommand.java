@@ -35,7 +35,8 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "A ratio is the worst of its row, or the range against another program. It is bold if it misses its",
-            "target, and the other build's figures are in parentheses. Exits with 1 after a wrong verdict or an error."
+            "target, and the other build's measurements are in parentheses.",
+            "Exits with 1 after a wrong verdict or an error."
         })
 public final class BenchCommand extends Subcommand {
     /** The limit of a command that prepares a program, which may have to be built. */

@@ -49,10 +49,10 @@ final class CommandRows {
     }
 
     List<Row> all() {
-        String nights = "the first night; tenfold is after 365";
+        String size = "the first campaign; tenfold is after 365";
         return List.of(
-                Row.of("nightly merge", nights, "", 30, this::merge).with(Trait.SCALES, Trait.CACHED),
-                Row.of("nightly --write-plan", nights, "", 30, this::plan)
+                Row.of("nightly merge", size, "", 30, this::merge).with(Trait.SCALES, Trait.CACHED),
+                Row.of("nightly --write-plan", size, "", 30, this::plan)
                         .with(Trait.SCALES, Trait.CACHED)
                         .unlessMissing(CommandRows::missingEtcd),
                 Row.of("serve, one request", "500 runs", "", 60, this::serve).with(Trait.SCALES),
@@ -74,33 +74,33 @@ final class CommandRows {
             throws IOException, InterruptedException {
         Path shard = directory.resolve(today.toString());
         if (!Files.exists(shard)) {
-            new Nights(home, ~seed).write(directory, today);
+            new GeneratedCampaigns(home, ~seed).write(directory, today);
         }
         // No baseline accepts the known bug, so the campaign is invalid.
-        return stopwatch.time(build.command("nightly", "merge", "--runs", pastNights(build, input), shard), 1);
+        return stopwatch.time(build.command("nightly", "merge", "--runs", pastCampaigns(build, input), shard), 1);
     }
 
-    /** Plans the night before the one that is merged, so that neither row changes the past of the other. */
+    /** Plans the campaign before the one that is merged, so that neither row changes the past of the other. */
     private Measurement plan(Contender build, Input input, Stopwatch stopwatch)
             throws IOException, InterruptedException {
         return stopwatch.time(
                 build.command(
                         "nightly",
-                        "--matrix=" + new Nights(home, seed).matrix(),
+                        "--matrix=" + new GeneratedCampaigns(home, seed).matrix(),
                         "--name=" + today.minusDays(1),
-                        "--runs=" + pastNights(build, input),
+                        "--runs=" + pastCampaigns(build, input),
                         "--write-plan=plan.json"),
                 0);
     }
 
-    private Path pastNights(Contender build, Input input) throws IOException {
+    private Path pastCampaigns(Contender build, Input input) throws IOException {
         int count = input.scale() == 1 ? 0 : 365;
-        Path runs = build.directory().resolve("nights-" + count);
+        Path runs = build.directory().resolve("campaigns-" + count);
         if (!Files.exists(runs)) {
             Path campaigns = Files.createDirectories(runs.resolve("campaigns"));
-            Nights nights = new Nights(home, seed);
+            GeneratedCampaigns generated = new GeneratedCampaigns(home, seed);
             for (int age = count; age > 0; age--) {
-                nights.write(campaigns, today.minusDays(1 + age));
+                generated.write(campaigns, today.minusDays(1 + age));
             }
         }
         return runs;

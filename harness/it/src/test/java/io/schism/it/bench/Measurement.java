@@ -12,7 +12,7 @@ package io.schism.it.bench;
 record Measurement(Outcome outcome, double wall, double cpu, double megabytes, double seconds, double work) {
     enum Outcome {
         DONE(""),
-        /** It was stopped at the time limit, so its figures are lower bounds. */
+        /** It was stopped at the time limit, so its measurements are lower bounds. */
         STOPPED("stopped"),
         /** It gave up without a verdict. */
         UNKNOWN("unknown"),

@@ -32,7 +32,7 @@ enum Ratio {
 
     /** A ratio, and how the command in its numerator ended. */
     record Value(double number, Outcome outcome) {
-        /** Worst last. A command without an answer is worse than any with one. */
+        /** Worst last. A command without a result is worse than any with one. */
         static final Comparator<Value> ORDER =
                 Comparator.comparing(Value::outcome).thenComparingDouble(Value::number);
 

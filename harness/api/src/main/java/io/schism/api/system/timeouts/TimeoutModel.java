@@ -114,8 +114,8 @@ public interface TimeoutModel {
 
     /**
      * Returns what a line of a node's log reports. Known envelopes of log collectors have been removed. A warning or an
-     * error must yield an event, if only an unknown {@link LogEvent.Symptom}. Several threads call this at once, with
-     * the lines in any order.
+     * error must yield an event, if only an unknown {@link LogEvent.Symptom}. Must be thread-safe, and accept the
+     * lines in any order.
      */
     default List<LogEvent> parseLog(String line) {
         return List.of();

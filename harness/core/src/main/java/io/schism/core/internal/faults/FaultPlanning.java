@@ -347,7 +347,7 @@ public final class FaultPlanning {
                     ? Optional.empty()
                     : messages.unsupportedReason()
                             .map(reason -> "it is aimed at a role, but the system does not report its leader, and "
-                                    + reason + "; aim at @one instead, or give the adapter roles()");
+                                    + reason + "; use @one instead, or give the adapter roles()");
         }
 
         @Override

@@ -22,14 +22,14 @@ public final class DockerWarmup implements Warmup {
     private static final String NAME = "warmup";
 
     /** Passes for every kind of object. */
-    private static final byte[] ANSWER = """
+    private static final byte[] RESPONSE = """
             {"Id": "warmup", "Name": "warmup", "State": {}, "Config": {}, "HostConfig": {}, "NetworkSettings": {}}
             """.getBytes(StandardCharsets.UTF_8);
 
     @Override
     public void run(Path directory) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
-        server.createContext("/", DockerWarmup::answer);
+        server.createContext("/", DockerWarmup::respond);
         server.start();
         try {
             URI host = URI.create("tcp://127.0.0.1:" + server.getAddress().getPort());
@@ -39,11 +39,11 @@ public final class DockerWarmup implements Warmup {
         }
     }
 
-    private static void answer(HttpExchange exchange) throws IOException {
+    private static void respond(HttpExchange exchange) throws IOException {
         try (exchange) {
             exchange.getRequestBody().readAllBytes();
-            exchange.sendResponseHeaders(200, ANSWER.length);
-            exchange.getResponseBody().write(ANSWER);
+            exchange.sendResponseHeaders(200, RESPONSE.length);
+            exchange.getResponseBody().write(RESPONSE);
         }
     }
 

@@ -130,7 +130,7 @@ final class KraftSystem
         return ControllerConnection.isReady(context.address(), api, context.timeout());
     }
 
-    /** Only a leader answers DescribeQuorum. A stale one does too, so the highest epoch counts. */
+    /** Only a leader responds to DescribeQuorum. A stale one does too, so the highest epoch counts. */
     @Override
     public Optional<Node> leader(Environment environment, Duration timeout) {
         return leaders(environment, timeout).entrySet().stream()

@@ -81,7 +81,7 @@ public final class ScheduleShrinker {
         if (current.shape().kind().application()) {
             shrinkOutline();
         }
-        // Each call is answered on both builds, and a drawn timer can make every step slow.
+        // Each call runs on both builds, and a drawn timer can make every step slow.
         var unusedCalls = indexOfFailing(current.withFewerCalls());
         var unusedSettings =
                 indexOfFailing(withoutSettingsOfProgram().stream().limit(1).toList());

@@ -80,7 +80,7 @@ public final class SimpleTokens implements ClientInterceptor {
      * Creates the interceptor of one member.
      *
      * @param newest maps each user to the last token that any member has issued; empty until authentication is enabled
-     * @param expired is told once of each call or open stream whose token the member has rejected
+     * @param expired is called once for each call or open stream whose token the member has rejected
      */
     SimpleTokens(
             Function<MethodDescriptor<?, ?>, AuthenticateRequest> users,

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A plaintext connection to one controller, which opens on demand. It is dropped after a call without a response, so
- * that a late one cannot answer the next call. One thread may call, while another closes.
+ * that a late one cannot be taken for the next call's response. One thread may call, while another closes.
  */
 public final class ControllerConnection implements AutoCloseable {
     private static final int MAX_RESPONSE_BYTES = 64 << 20;

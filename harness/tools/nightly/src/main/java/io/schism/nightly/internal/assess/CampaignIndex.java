@@ -36,7 +36,7 @@ public final class CampaignIndex {
     private final List<RunsIndex.Subject> subjects = new ArrayList<>();
     private final List<RunsIndex.Kind> kinds = new ArrayList<>();
     private final List<RunsIndex.Precedent> precedents = new ArrayList<>();
-    private final List<RunsIndex.Sighting> sightings = new ArrayList<>();
+    private final List<RunsIndex.IndexedFinding> sightings = new ArrayList<>();
 
     private CampaignIndex(CampaignDirectory campaign) {
         this.campaign = campaign;
@@ -150,10 +150,11 @@ public final class CampaignIndex {
                         harm.otherSettings(),
                         harm.bug(),
                         harm.anomalies().stream().map(Anomaly::id).toList()));
-        return positionIn(sightings, new RunsIndex.Sighting(gistOf(sighting), precedent, sighting.lasts(), decision));
+        return positionIn(
+                sightings, new RunsIndex.IndexedFinding(gistOf(sighting), precedent, sighting.lasts(), decision));
     }
 
-    /** Returns the digest of a sighting's gist. */
+    /** Returns the digest of a finding's gist. */
     static String gistOf(Sighting sighting) {
         return digest(sighting.gist());
     }

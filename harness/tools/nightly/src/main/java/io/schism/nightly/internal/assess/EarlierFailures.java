@@ -29,7 +29,7 @@ public final class EarlierFailures {
     /** The latest run with each unresolved failure, by its target and id. */
     private final Map<List<String>, IndexedRun> unresolved = new LinkedHashMap<>();
 
-    /** The latest sighting of each gist that passes, in each build. */
+    /** The latest finding of each gist that passes, in each build. */
     private final Map<GistInBuild, Latest> latest = new LinkedHashMap<>();
 
     private final Set<Sighting.Precedent> precedents = new HashSet<>();
@@ -87,7 +87,7 @@ public final class EarlierFailures {
                 }
             }
             for (Seen seen : findings.sightings()) {
-                // A regression or an undecided failure has not told the user that the reference does such harm.
+                // A regression or an undecided failure has not reported that the reference does such harm.
                 if (seen.decision() == Seen.ALWAYS_PASSES
                         || ruling.decisions().get(seen.decision()).passes()) {
                     latest.merge(
@@ -150,13 +150,13 @@ public final class EarlierFailures {
         return fixed;
     }
 
-    /** Returns whether an earlier campaign has told the user of this harm. */
+    /** Returns whether an earlier campaign has reported this harm. */
     boolean cover(Sighting sighting) {
         return precedents.stream().anyMatch(sighting::repeats);
     }
 
     /**
-     * Returns the latest sighting of each gist that passes and {@linkplain Sighting#lasts lasts}.
+     * Returns the latest finding of each gist that passes and {@linkplain Sighting#lasts lasts}.
      *
      * @param builds the targets and builds in which they were seen
      */

@@ -38,7 +38,7 @@ public record Sighting(Path campaign, CampaignRun run, Finding finding) {
     }
 
     /**
-     * What a sighting has told the user.
+     * What a finding has reported.
      *
      * @param otherSettings whether the harm needed other settings than the user's
      * @param bug empty if it is unexplained

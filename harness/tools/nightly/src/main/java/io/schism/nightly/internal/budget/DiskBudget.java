@@ -158,7 +158,7 @@ public final class DiskBudget {
                     .sorted()
                     .toList();
             Predicate<Path> due = run -> earlierRuns().rejected.contains(run) == rejected && !spared.contains(run);
-            // Most campaigns were pruned on earlier nights, and their records need not be read again.
+            // Most campaigns have already been pruned, and their records need not be read again.
             if (!done.add(List.of(night.getKey(), rejected, kept.test(CampaignRun.REPORT), spared))
                     || !hasFilesToPrune(night.getKey(), due, kept)) {
                 continue;

@@ -13,7 +13,7 @@ public record RunsIndex(
         List<Subject> subjects,
         List<Kind> kinds,
         List<Precedent> precedents,
-        List<Sighting> sightings,
+        List<IndexedFinding> sightings,
         List<Run> runs) {
     /** Raise it when a key changes. An index needs no migration, because another build of Schism rebuilds it. */
     public static final int VERSION = 1;
@@ -24,12 +24,12 @@ public record RunsIndex(
     /** The failures of a run, without their counts. */
     public record Kind(String digest, Map<String, String> failures, List<String> decisions) {}
 
-    /** The harm of a {@link Sighting}. */
+    /** The harm of an {@link IndexedFinding}. */
     public record Precedent(String system, boolean otherSettings, String bug, List<String> anomalies) {}
 
     /** A finding that passes, or that a baseline may accept. */
     @JsonFormat(shape = JsonFormat.Shape.ARRAY)
-    public record Sighting(String gist, int precedent, boolean lasting, int decision) {}
+    public record IndexedFinding(String gist, int precedent, boolean lasting, int decision) {}
 
     /** A line of {@code campaign.jsonl}. */
     @JsonFormat(shape = JsonFormat.Shape.ARRAY)

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares the answers from the indexes with those that their definitions give on the whole records. */
+/** Compares the results from the indexes with those that their definitions give on the whole records. */
 class EarlierCampaignsTest {
     private static final LocalDate TODAY = LocalDate.of(2026, 2, 1);
     private static final int NIGHTS = 6;

@@ -13,7 +13,7 @@ import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
 import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
 /** Writes campaigns of 160 runs, from the records of a stored one. One run in five has the same known bug. */
-final class Nights {
+final class GeneratedCampaigns {
     private static final String STORED =
             "harness/tools/nightly/src/test/resources/io/schism/nightly/internal/format/stored/unversioned";
     private static final int RUNS = 160;
@@ -21,19 +21,19 @@ final class Nights {
     private final Path stored;
     private final SplittableRandom random;
 
-    Nights(Path home, long seed) {
+    GeneratedCampaigns(Path home, long seed) {
         this.stored = home.resolve(STORED);
         this.random = new SplittableRandom(seed);
     }
 
-    /** Writes the campaign of a night into a directory of that name. */
-    void write(Path parent, LocalDate night) throws IOException {
-        Path campaign = Files.createDirectories(parent.resolve(night.toString()));
+    /** Writes the campaign of a date into a directory of that name. */
+    void write(Path parent, LocalDate date) throws IOException {
+        Path campaign = Files.createDirectories(parent.resolve(date.toString()));
         for (String file : List.of("baseline.jsonl", "nightly.yaml", "shard.json", "summary.json", "targets.jsonl")) {
             Files.copy(stored.resolve(file), campaign.resolve(file));
         }
         ObjectNode plan = parse(Files.readString(stored.resolve("plan.json")));
-        Files.writeString(campaign.resolve("plan.json"), plan.put("name", night.toString()) + "\n");
+        Files.writeString(campaign.resolve("plan.json"), plan.put("name", date.toString()) + "\n");
 
         List<String> records = Files.readAllLines(stored.resolve("campaign.jsonl"));
         ObjectNode canary = parse(records.get(0));
@@ -58,7 +58,7 @@ final class Nights {
                 }
                 run.put(
                         "started",
-                        night.atStartOfDay()
+                        date.atStartOfDay()
                                 .plusMinutes(number)
                                 .toInstant(ZoneOffset.UTC)
                                 .toString());
