@@ -160,7 +160,7 @@ public final class Controls {
      */
     public Node leaderFor(PlannedFault planned) {
         Node leader = leader().orElseThrow(() -> new FaultSkippedException(
-                "it targets a role, but no leader was known for " + Durations.format(leaderTimeout())));
+                "it is aimed at a role, but no leader was known for " + Durations.format(leaderTimeout())));
         cluster.rolesUnsupportedReason().ifPresent(reason -> {
             throw new FaultSkippedException(reason); // that leader is only a stand-in
         });
