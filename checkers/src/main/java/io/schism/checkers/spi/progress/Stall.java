@@ -64,17 +64,20 @@ record Stall(long from, List<FailedAttempt> failures, Attempt first, Attempt las
             if (last == null) {
                 return waitOf(served, limit);
             }
-            long from = Math.max(lastProgress, Math.min(earliestStart, served.start()));
-            return served.end() - from > limit.toNanos()
-                    ? Optional.of(new Stall(from, List.copyOf(current), Objects.requireNonNull(first), served, false))
-                    : Optional.empty();
+            long start = Math.min(earliestStart, served.start());
+            return until(served, limit, start, current, Objects.requireNonNull(first));
         }
 
         /** Returns the stall in which a served attempt waited while no other made progress, if it exceeds a limit. */
         Optional<Stall> waitOf(Attempt served, Duration limit) {
-            long from = Math.max(lastProgress, served.start());
+            return until(served, limit, served.start(), List.of(), served);
+        }
+
+        private Optional<Stall> until(
+                Attempt served, Duration limit, long start, List<FailedAttempt> failures, Attempt opening) {
+            long from = Math.max(lastProgress, start);
             return served.end() - from > limit.toNanos()
-                    ? Optional.of(new Stall(from, List.of(), served, served, false))
+                    ? Optional.of(new Stall(from, List.copyOf(failures), opening, served, false))
                     : Optional.empty();
         }
 

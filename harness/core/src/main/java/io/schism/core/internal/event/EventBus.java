@@ -297,9 +297,8 @@ public final class EventBus implements EventStream, ResultSource, AutoCloseable 
 
     /** Calls a subscriber, and handles the failures that leave the JVM usable. */
     static void attempt(Runnable call, Consumer<Throwable> onFailure) {
-        try {
-            call.run();
-        } catch (RuntimeException | AssertionError | LinkageError | StackOverflowError thrown) {
+        Throwable thrown = Subscribers.failureOf(Runnable::run, call);
+        if (thrown != null) {
             onFailure.accept(thrown);
         }
     }

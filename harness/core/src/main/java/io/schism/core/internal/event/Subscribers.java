@@ -16,19 +16,24 @@ final class Subscribers {
 
     /** @param required whether the run cannot be valid if it throws */
     record Subscriber<E extends RunEvent>(Class<E> type, Consumer<? super E> consumer, boolean required) {
-        /** Delivers an event, and returns a failure that leaves the JVM usable, if any. Allocates nothing. */
+        /** Delivers an event, and returns the subscriber's failure, if any. Allocates nothing. */
         @Nullable Throwable attempt(RunEvent event) {
-            try {
-                consumer.accept(type.cast(event));
-                return null;
-            } catch (RuntimeException | AssertionError | LinkageError | StackOverflowError thrown) {
-                return thrown;
-            }
+            return failureOf(consumer, type.cast(event));
         }
 
         @Override
         public String toString() {
             return "a subscriber to " + type.getSimpleName();
+        }
+    }
+
+    /** Calls a subscriber, and returns a failure that leaves the JVM usable, if any. */
+    static <T> @Nullable Throwable failureOf(Consumer<? super T> subscriber, T argument) {
+        try {
+            subscriber.accept(argument);
+            return null;
+        } catch (RuntimeException | AssertionError | LinkageError | StackOverflowError thrown) {
+            return thrown;
         }
     }
 
