@@ -36,6 +36,9 @@ record Health(String status, String summary, List<Problem> problems) {
 
     private static final int MAX_SUBJECTS = 5;
 
+    /** Fewer unexplained events, or fewer slow operations behind a p99, may be chance. */
+    private static final int MIN_EVENTS = 3;
+
     /**
      * All findings of one kind.
      *
@@ -122,7 +125,9 @@ record Health(String status, String summary, List<Problem> problems) {
         boolean inconclusive =
                 switch (kind) {
                     case UNKNOWN_WARNINGS, APPLICATION_MESSAGES, UNLOGGED_RESTART -> true;
-                    case UNKNOWN_ERRORS, UNEXPLAINED_ELECTIONS -> count < 3 || Advisor.isRare(count, span);
+                    case UNKNOWN_ERRORS, UNEXPLAINED_ELECTIONS -> count < MIN_EVENTS || Advisor.isRare(count, span);
+                    case SLOW_FSYNC, SLOW_COMMIT ->
+                        findings.stream().allMatch(slow -> slow.count() < MIN_EVENTS) && !Advisor.isRare(count, span);
                     default -> false;
                 };
         boolean minor =
@@ -196,7 +201,9 @@ record Health(String status, String summary, List<Problem> problems) {
         Duration bound = times.lowerBound(99);
         long slow = bound.compareTo(limit) >= 0 ? times.countAbove(limit) : 0;
         String subject = member + " (above " + Timeouts.format(bound) + ", about "
-                + Timeouts.format(times.percentile(99).orElse(Duration.ZERO)) + ")";
+                + Timeouts.format(times.percentile(99).orElse(Duration.ZERO))
+                + (slow < MIN_EVENTS ? ", but in only " + slow + " of " + times.count() + "; measure for longer" : "")
+                + ")";
         return new ObservedProblem(kind, member, subject, slow, Duration.ZERO, Optional.empty());
     }
 

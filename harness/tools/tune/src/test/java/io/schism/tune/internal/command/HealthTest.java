@@ -238,6 +238,21 @@ class HealthTest {
         assertThat(tune("--from-metrics", slow.toString()).out()).contains("backend commit p99 above");
     }
 
+    @ParameterizedTest
+    @CsvSource({"18, UNKNOWN, but in only 1 of 19", "16, UNHEALTHY, Use a faster disk"})
+    void needsMoreThanTwoSlowCommitsToBlameTheDisk(int fast, String status, String phrase) throws IOException {
+        String page = Files.readString(Path.of(INPUTS, "one-member-counts-the-changes/cp1.prom"));
+        Path brief = Files.writeString(
+                directory.resolve("cp1.prom"),
+                page.replaceAll("(commit.*le=\"0\\.0\\d+\"\\}) 3024000", "$1 " + fast)
+                        .replace(" 3024000", " 19")
+                        .replace("1798365600", "1797760832"));
+
+        assertThat(tune("--from-metrics", brief.toString()).out())
+                .startsWith(status)
+                .contains(phrase);
+    }
+
     @Test
     void namesAnUnreadLineThatMayMatter() throws IOException {
         Path log = Files.writeString(
