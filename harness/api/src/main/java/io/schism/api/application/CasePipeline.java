@@ -87,9 +87,19 @@ final class CasePipeline implements AutoCloseable {
         /** Empty if the case has to be played when it is taken. */
         CompletableFuture<Optional<Outcome>> outcome = CompletableFuture.completedFuture(Optional.empty());
 
+        /** Whether it failed while threads interfered, so that its next play can meet what they left behind. */
+        boolean collided;
+
         Pending(TestCase testCase, boolean withState) {
             this.testCase = testCase;
             this.withState = withState;
+        }
+
+        /** Waits for the outcome. A case that has not been played has not failed. */
+        boolean hasFailed() {
+            return outcome.handle((played, thrown) -> thrown != null
+                            || played.filter(each -> !each.failures().isEmpty()).isPresent())
+                    .join();
         }
     }
 
@@ -166,6 +176,9 @@ final class CasePipeline implements AutoCloseable {
         try {
             Optional<Outcome> screened = oldest.outcome.join();
             if (screened.isEmpty()) {
+                if (oldest.collided) {
+                    var unusedLeftovers = alone(oldest.testCase);
+                }
                 return alone(oldest.testCase);
             } else if (!isNew.test(screened.get())) {
                 return new Result(oldest.testCase, screened.get());
@@ -189,14 +202,15 @@ final class CasePipeline implements AutoCloseable {
 
     /** Plays a case alone that did not pass beside others, and separates cases further if it passes now. */
     private Result confirm(TestCase testCase, String suspicion) {
-        // The first replay can still meet what the others have left behind, such as files in the working directory.
-        var unusedFirst = alone(testCase);
+        // Threads share a working directory, so the first replay can still meet what they have left there.
+        boolean metLeftovers =
+                mode == Mode.THREADS && !alone(testCase).outcome().failures().isEmpty();
         Result result = alone(testCase);
         for (int attempt = 1; attempt < PROBES && result.outcome().failures().isEmpty(); attempt++) {
             result = alone(testCase);
         }
         if (result.outcome().failures().isEmpty()) {
-            separate(suspicion);
+            separate(suspicion + (metLeftovers ? " (and in the first replay after that)" : ""));
         }
         return result;
     }
@@ -236,7 +250,10 @@ final class CasePipeline implements AutoCloseable {
     /** Changes to the next mode, in which the pending cases run again. */
     private void separate(String reason) {
         pause();
-        pending.forEach(each -> each.outcome = CompletableFuture.completedFuture(Optional.empty()));
+        for (Pending each : pending) {
+            each.collided = mode == Mode.THREADS && each.hasFailed();
+            each.outcome = CompletableFuture.completedFuture(Optional.empty());
+        }
         if (mode == Mode.THREADS) {
             onThreads = Optional.of(reason);
             mode = Mode.PROCESSES;

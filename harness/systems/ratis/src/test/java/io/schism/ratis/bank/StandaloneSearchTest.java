@@ -245,11 +245,12 @@ class StandaloneSearchTest {
                 .contains("(snapshot-files) after", "the follower sends the snapshot that it has loaded");
     }
 
-    /** Fails once if a second thread arrives while one waits for it, like code with a static buffer. */
+    /** Fails in the first two threads, once they have met, like code with a static buffer. */
     static void failIfJoined(CountDownLatch others) {
+        boolean early = others.getCount() > 0;
         others.countDown();
         try {
-            if (others.getCount() == 1 && others.await(1, TimeUnit.MINUTES)) {
+            if (early && others.await(1, TimeUnit.MINUTES)) {
                 throw new IllegalStateException("the buffer was overwritten");
             }
         } catch (InterruptedException e) {
@@ -257,7 +258,7 @@ class StandaloneSearchTest {
         }
     }
 
-    /** Without a bug, a collision also leaves something behind that fails the next snapshot of the same state. */
+    /** Without a bug, a collision also leaves something behind that fails the next snapshot of both states. */
     static final class Unsynchronized extends Bank {
         static final Set<String> DAMAGED = ConcurrentHashMap.newKeySet();
         static volatile CountDownLatch meeting = new CountDownLatch(0);
@@ -327,7 +328,8 @@ class StandaloneSearchTest {
             assertThat(report.verdict()).isEqualTo(bug == Bug.NONE ? Verdict.VALID : Verdict.INVALID);
             assertThat(report.failures()).noneMatch(failure -> failure.thrown().isPresent());
             if (bug == Bug.NONE) {
-                assertThat(report.toString()).containsPattern("(one thread|processes) .* the buffer was overwritten");
+                assertThat(report.toString())
+                        .containsPattern("(one thread|processes) .* the buffer was overwritten.*first replay");
             }
         }
     }
