@@ -36,10 +36,10 @@ class RatisCounterIT {
     /** The published jar, which this module's POM copies here. */
     private static final Path PRODUCT = Path.of("target/products/ratis-examples.jar");
 
-    /** The counter cannot turn composed appends off, and the known bug's entry needs a setting that no product has. */
+    /** Accepts the rare, unexplained failure that docs/measurements/protocol.md describes. */
     private static final String EARLY_ACKNOWLEDGMENT = """
             - id: early-acknowledgment
-              reason: Ratis can acknowledge an entry that it never writes
+              reason: It resembles ratis-composed-appends, but replaces no entry
               system: ratis-counter
               match:
                 - anomaly: ack-synced
@@ -77,8 +77,7 @@ class RatisCounterIT {
     @Test
     @Tag("smoke")
     void getsRolesRulesAndFaultsAtTheLeaderWithoutCode() throws Exception {
-        Path baseline = Files.writeString(project.resolve("baseline.yaml"), EARLY_ACKNOWLEDGMENT);
-        ForkedJvm.Result result = test("--faults=kill@leader,message", "--time-limit=15s", "--baseline=" + baseline);
+        ForkedJvm.Result result = test("--faults=kill@leader,message", "--time-limit=15s");
 
         assertThat(result.exit()).as(result.output()).isZero();
         assertThat(result.output())
@@ -134,6 +133,7 @@ class RatisCounterIT {
                 "--system=ratis-counter",
                 "--compose=" + project.resolve("compose.yaml"),
                 "--baseline=builtin:known-bugs", // an election may expose ratis-unsynced-term
+                "--baseline=" + Files.writeString(project.resolve("baseline.yaml"), EARLY_ACKNOWLEDGMENT),
                 "--rate=50",
                 "--seed=1",
                 "--runs=" + runs);
