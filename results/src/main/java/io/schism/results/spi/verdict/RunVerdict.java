@@ -151,7 +151,8 @@ public record RunVerdict(
             return "only the Raft library failed, not the application" + caveat(results.completeness());
         }
         if (decisions.stream().anyMatch(decision -> decision.status() == Status.OLD)) {
-            return result.reason() + doubt().map(reason -> "; but " + reason).orElse("");
+            boolean repeats = results.completeness().reason().contains(result.reason());
+            return result.reason() + (repeats ? "" : caveat(results.completeness()));
         }
         return "the baseline accepts every failure: "
                 + decisions.stream()

@@ -49,6 +49,17 @@ class RunVerdictTest {
     }
 
     @Test
+    void saysWhyARunWithOnlyOldFailuresIsUnknown() {
+        List<Decision> old = List.of(new Decision("a", Status.OLD, "known", List.of(LEASE), false));
+        CheckResult parts = CheckResult.compose("explore", List.of(VIOLATED, CheckResult.unknown("scope", "too few")));
+
+        assertThat(RunVerdict.of(parts.withReason("nothing new"), old, false).reason())
+                .isEqualTo("nothing new; but scope: too few");
+        assertThat(RunVerdict.of(parts.withReason("too few"), old, false).reason())
+                .isEqualTo("too few");
+    }
+
+    @Test
     void isUnknownWhenStoppedAtAnAcceptedFailure() {
         assertResults(
                 RunVerdict.of(VIOLATED, List.of(decision(LEASE, true)), true),
