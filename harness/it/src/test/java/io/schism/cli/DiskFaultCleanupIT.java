@@ -189,14 +189,7 @@ final class DiskFaultCleanupIT {
             }
         }
         if (DockerEngine.unsupportedReason().isEmpty()) {
-            String label = "io.schism.run=" + name();
-            DockerEngine.connect()
-                    .client()
-                    .listContainersCmd()
-                    .withShowAll(true)
-                    .withLabelFilter(List.of(label))
-                    .exec()
-                    .forEach(container -> leftovers.add(container.getNames()[0]));
+            RunResources.of(name()).forEach(resource -> leftovers.add(resource.name()));
         }
         return leftovers;
     }
@@ -208,7 +201,7 @@ final class DiskFaultCleanupIT {
     private Stream<ProcessHandle> agentProcesses() {
         String[][] rows = DockerEngine.connect()
                 .client()
-                .topContainerCmd("schism-" + name() + "-1-agent")
+                .topContainerCmd(RunResources.agent(name()))
                 .withPsArgs("-o pid")
                 .exec()
                 .getProcesses();

@@ -13,6 +13,8 @@ import io.schism.core.spi.plugin.Plugins;
 import io.schism.docker.internal.DockerCleanup;
 import io.schism.docker.internal.DockerEngine;
 import io.schism.docker.internal.RequiresDocker;
+import io.schism.docker.internal.owned.OwnedResources;
+import io.schism.docker.internal.owned.OwnedResources.Resource;
 import io.schism.linux.Requires;
 import io.schism.linux.spi.disk.FuseMounts;
 import java.io.IOException;
@@ -44,8 +46,6 @@ class DockerRunIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     /** The number of acknowledged operations to wait for, so that the history includes every operation type. */
     private static final int MIN_ACKNOWLEDGED = 300;
-
-    private static final String LABEL = "io.schism.run";
 
     @TempDir
     Path runs;
@@ -100,7 +100,7 @@ class DockerRunIT {
 
         DockerEngine.connect()
                 .client()
-                .killContainerCmd("schism-" + name + "-1-agent")
+                .killContainerCmd(RunResources.agent(name))
                 .exec();
 
         assertThat(run.waitFor(180, TimeUnit.SECONDS)).isTrue();
@@ -115,13 +115,14 @@ class DockerRunIT {
     void servesDisksWithoutPrivilegesAndUnmountsThemWhenKilled(String faults, boolean watched) throws Exception {
         Process run = startAndAwaitLine("running ", faults);
         String name = name();
+        String id = RunResources.id(name);
         try {
             DockerClient client = DockerEngine.connect().client();
             List<String> seeingHost = new ArrayList<>();
             List<String> helpers = new ArrayList<>();
             for (Container container : client.listContainersCmd()
                     .withShowAll(true)
-                    .withLabelFilter(List.of(LABEL + "=" + name))
+                    .withLabelFilter(List.of(OwnedResources.RUN_LABEL + "=" + id))
                     .exec()) {
                 HostConfig config =
                         client.inspectContainerCmd(container.getId()).exec().getHostConfig();
@@ -153,14 +154,14 @@ class DockerRunIT {
             assertThat(!seeingHost.isEmpty()).isEqualTo(watched);
             assertThat(Files.readString(runs.resolve("output.log")).contains("host PIDs"))
                     .isEqualTo(watched);
-            assertThat(FuseMounts.all()).anyMatch(mount -> mount.endsWith("schism-" + name + "-mounts/_data/n1"));
+            assertThat(FuseMounts.all()).anyMatch(mount -> mount.endsWith("schism-" + id + "-mounts/_data/n1"));
 
             run.destroyForcibly().waitFor();
 
             Await.until(
                     "the engine unmounts the disks",
                     () -> FuseMounts.all().stream()
-                            .noneMatch(mount -> mount.toString().contains(name + "-mounts")));
+                            .noneMatch(mount -> mount.toString().contains(id + "-mounts")));
         } finally {
             run.destroyForcibly().waitFor();
             new DockerCleanup(DockerEngine.connect()).remove(Optional.of(name));
@@ -278,29 +279,12 @@ class DockerRunIT {
         }
     }
 
-    /** Returns the name with which the run labels its Docker resources. */
+    /** Returns the name by which the run's Docker resources are found. */
     private String name() throws IOException {
         return directory().getFileName().toString().toLowerCase(Locale.ROOT);
     }
 
     private static List<String> leftovers(String run) {
-        DockerClient client = DockerEngine.connect().client();
-        List<String> labels = List.of(LABEL + "=" + run);
-        List<String> leftovers = new ArrayList<>();
-        client.listContainersCmd()
-                .withShowAll(true)
-                .withLabelFilter(labels)
-                .exec()
-                .forEach(container -> leftovers.add(container.getNames()[0]));
-        client.listNetworksCmd()
-                .withFilter("label", labels)
-                .exec()
-                .forEach(network -> leftovers.add(network.getName()));
-        client.listVolumesCmd()
-                .withFilter("label", labels)
-                .exec()
-                .getVolumes()
-                .forEach(volume -> leftovers.add(volume.getName()));
-        return leftovers;
+        return RunResources.of(run).stream().map(Resource::name).toList();
     }
 }

@@ -106,7 +106,7 @@ public final class AttachedEnvironment extends ContainerEnvironment implements A
      */
     public static AttachedEnvironment create(
             DockerEngine engine, EnvironmentRequest request, UserContainers containers) {
-        String run = DockerCleanup.name(request.directory().getFileName().toString());
+        String run = DockerCleanup.id(request.directory());
         NodeRequirements system = NodeRequirements.of(request.database());
         Map<Node, NodeDefinition> definitions = containers.definitions();
         Map<Node, String> data = new HashMap<>();

@@ -4,11 +4,13 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.exception.NotFoundException;
 import io.schism.api.environment.EnvironmentException;
 import io.schism.base.spi.file.Owner;
+import io.schism.base.spi.file.Sha256;
 import io.schism.base.spi.thread.DaemonThread;
 import io.schism.base.spi.thread.Deadline;
 import io.schism.docker.internal.owned.OwnedResources;
 import io.schism.docker.internal.owned.OwnedResources.Resource;
 import io.schism.results.spi.report.CommandLine;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -37,6 +39,7 @@ public final class DockerCleanup {
     /** The label of a {@linkplain #borrow marker volume}. Its value is the ID of the user's container. */
     private static final String BORROWED_LABEL = "io.schism.borrowed";
 
+    private static final int TAG_DIGITS = 6;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration GRACE = Duration.ofSeconds(5);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
@@ -49,7 +52,17 @@ public final class DockerCleanup {
         this.owned = new OwnedResources(client);
     }
 
-    /** Converts the name of a run directory to the run name used in container names and labels. */
+    /**
+     * Returns what the names and labels of a run's resources contain: its {@link #name}, and a tag that differs from
+     * that of any other run with the same start time and seed.
+     */
+    static String id(Path directory) {
+        return name(directory.getFileName().toString())
+                + OwnedResources.TAG_SEPARATOR
+                + Sha256.ofText(Owner.current() + " " + directory.toAbsolutePath(), TAG_DIGITS);
+    }
+
+    /** Converts the name of a run directory to a name that the engine accepts. */
     public static String name(String directory) {
         return directory.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "-");
     }

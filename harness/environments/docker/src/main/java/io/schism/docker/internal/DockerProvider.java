@@ -75,7 +75,7 @@ public final class DockerProvider implements EnvironmentProvider, ContainerImage
         Optional<String> image =
                 request.containers().image().or(() -> Packaged.of(database).flatMap(Packaged::image));
         DockerOptions options = new DockerOptions(
-                DockerCleanup.name(request.directory().getFileName().toString()),
+                DockerCleanup.id(request.directory()),
                 request.nodes().size(),
                 image.orElseGet(() -> images.node(database.name(), ImageSpec.packaging(database, Optional.empty()))),
                 engine.sidecarImage(request.containers().helperImage(), request.progress()),

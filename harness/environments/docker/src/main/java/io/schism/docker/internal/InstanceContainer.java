@@ -50,7 +50,7 @@ public final class InstanceContainer implements AutoCloseable {
 
     public InstanceContainer(GenericContainer<?> container, Path runDirectory, Consumer<String> lines) {
         this.container = container;
-        this.run = DockerCleanup.name(runDirectory.getFileName().toString());
+        this.run = DockerCleanup.id(runDirectory);
         this.output = frame -> frame.getUtf8String().lines().forEach(lines);
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.schism.base.spi.file.Owner;
 import io.schism.docker.internal.image.LocalImages;
 import io.schism.docker.internal.owned.OwnedResources;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -59,6 +60,17 @@ class DockerCleanupTest {
         cleanup().removeOwn("r");
 
         assertThat(engine.requests("DELETE")).isEmpty();
+    }
+
+    @Test
+    void runsOfTheSameNameHaveTheirOwnResourcesAndAreCleanedByThatName() {
+        String first = DockerCleanup.id(Path.of("register/R"));
+        plant(OwnedResources.labels(first));
+
+        cleanup().removeOwn(DockerCleanup.id(Path.of("append/R")));
+        assertThat(engine.requests("DELETE")).isEmpty();
+
+        assertThat(cleanup().remove(Optional.of("r"))).hasSize(3);
     }
 
     @Test

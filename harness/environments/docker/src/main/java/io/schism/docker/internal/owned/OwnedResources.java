@@ -23,6 +23,9 @@ public final class OwnedResources {
     /** The label whose value names the run that a container, network or volume belongs to. */
     public static final String RUN_LABEL = "io.schism.run";
 
+    /** Ends the name in that label, if a tag follows that distinguishes runs of the same name. */
+    public static final String TAG_SEPARATOR = "_";
+
     /** The label whose value is the {@link Owner}. Any other value stands for an unknown owner. */
     public static final String OWNER_LABEL = "io.schism.harness";
 
@@ -68,8 +71,9 @@ public final class OwnedResources {
             return Optional.ofNullable(labels.get(key));
         }
 
+        /** Returns the name of its run, without the tag. */
         public String run() {
-            return label(RUN_LABEL).orElseThrow();
+            return label(RUN_LABEL).orElseThrow().split(TAG_SEPARATOR, 2)[0];
         }
 
         /** Returns whether this process created the resource. */
@@ -105,12 +109,15 @@ public final class OwnedResources {
         return Map.of(IMAGE_LABEL, reference);
     }
 
-    /** Returns the resources of a run, or of all runs, whichever process created them. */
+    /**
+     * Returns the resources of a run, or of all runs, whichever process created them. A name without a tag selects
+     * every run of that name.
+     */
     public List<Resource> list(Optional<String> run) {
-        List<String> filter = List.of(run.map(name -> RUN_LABEL + "=" + name).orElse(RUN_LABEL));
+        List<String> filter = List.of(RUN_LABEL);
         List<Resource> found = new ArrayList<>();
         client.listContainersCmd().withShowAll(true).withLabelFilter(filter).exec().stream()
-                .filter(container -> !inheritsLabels(container))
+                .filter(container -> belongsTo(run, orNone(container.getLabels())) && !inheritsLabels(container))
                 .forEach(it -> found.add(
                         new Resource(Kind.CONTAINER, it.getId(), String.join(",", it.getNames()), it.getLabels())));
         client.listNetworksCmd()
@@ -123,10 +130,15 @@ public final class OwnedResources {
                         .getVolumes())
                 .orElse(List.of())
                 .forEach(it -> found.add(new Resource(Kind.VOLUME, it.getName(), it.getName(), it.getLabels())));
-        found.removeIf(resource -> resource.label(RUN_LABEL)
-                .filter(name -> name.equals(run.orElse(name)))
-                .isEmpty());
+        found.removeIf(resource -> !belongsTo(run, resource.labels));
         return found;
+    }
+
+    private static boolean belongsTo(Optional<String> run, Map<String, String> labels) {
+        String id = labels.get(RUN_LABEL);
+        return id != null
+                && run.map(wanted -> id.equals(wanted) || id.startsWith(wanted + TAG_SEPARATOR))
+                        .orElse(true);
     }
 
     /** Returns whether the user has started a container from an image that they committed from one of Schism's. */
