@@ -40,7 +40,7 @@ public class StoreNode {
             }
         }
         System.out.println("node " + args[0] + (isLeader ? " leads" : " follows") + " in term 1");
-        CompletableFuture.runAsync(() -> serve(args[4], Integer.parseInt(args[2]), true));
+        new Thread(() -> serve(args[4], Integer.parseInt(args[2]), true)).start();
         serve(args[4], Integer.parseInt(args[1]), false);
     }
 
