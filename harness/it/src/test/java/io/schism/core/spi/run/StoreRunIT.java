@@ -139,7 +139,7 @@ class StoreRunIT {
         Map<String, String> settings = store("etcd").settings(explicit).build().settings();
         assertThat(settings).containsAllEntriesOf(explicit);
         assertThat(settings.keySet())
-                .filteredOn(name -> !name.startsWith("etcd.")) // the seed draws these flags
+                .filteredOn(name -> !name.startsWith("etcd.") && !name.equals("tokens")) // the seed draws these
                 .containsOnly(
                         "snapshot-threshold",
                         "catch-up-entries",
