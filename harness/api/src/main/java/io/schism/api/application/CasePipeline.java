@@ -163,7 +163,11 @@ final class CasePipeline implements AutoCloseable {
             separate(unfit.join());
         } else if (waiting == null && mode == Mode.THREADS) {
             var unused = startThreads(players);
-        } else if (waiting == null && mode == Mode.PROCESSES && isLong(casesLeft, timeLeft) && trial.isPresent()) {
+        } else if (waiting == null
+                && mode == Mode.PROCESSES
+                && pending.stream().noneMatch(each -> each.collided)
+                && isLong(casesLeft, timeLeft)
+                && trial.isPresent()) {
             Result tried = alone(trial.get());
             if (!tried.outcome().failures().isEmpty()) {
                 trial = Optional.empty();
@@ -175,10 +179,10 @@ final class CasePipeline implements AutoCloseable {
         String suspicion;
         try {
             Optional<Outcome> screened = oldest.outcome.join();
-            if (screened.isEmpty()) {
-                if (oldest.collided) {
-                    var unusedLeftovers = alone(oldest.testCase);
-                }
+            if (screened.isEmpty() && oldest.collided) {
+                var unusedLeftovers = alone(oldest.testCase);
+                return probe(oldest.testCase);
+            } else if (screened.isEmpty()) {
                 return alone(oldest.testCase);
             } else if (!isNew.test(screened.get())) {
                 return new Result(oldest.testCase, screened.get());
@@ -205,12 +209,18 @@ final class CasePipeline implements AutoCloseable {
         // Threads share a working directory, so the first replay can still meet what they have left there.
         boolean metLeftovers =
                 mode == Mode.THREADS && !alone(testCase).outcome().failures().isEmpty();
+        Result result = probe(testCase);
+        if (result.outcome().failures().isEmpty()) {
+            separate(suspicion + (metLeftovers ? " (and in the first replay after that)" : ""));
+        }
+        return result;
+    }
+
+    /** Plays a case alone until it fails, at most {@link #PROBES} times. */
+    private Result probe(TestCase testCase) {
         Result result = alone(testCase);
         for (int attempt = 1; attempt < PROBES && result.outcome().failures().isEmpty(); attempt++) {
             result = alone(testCase);
-        }
-        if (result.outcome().failures().isEmpty()) {
-            separate(suspicion + (metLeftovers ? " (and in the first replay after that)" : ""));
         }
         return result;
     }
@@ -251,7 +261,7 @@ final class CasePipeline implements AutoCloseable {
     private void separate(String reason) {
         pause();
         for (Pending each : pending) {
-            each.collided = mode == Mode.THREADS && each.hasFailed();
+            each.collided |= mode == Mode.THREADS && each.hasFailed();
             each.outcome = CompletableFuture.completedFuture(Optional.empty());
         }
         if (mode == Mode.THREADS) {
