@@ -122,13 +122,16 @@ record Health(String status, String summary, List<Problem> problems) {
 
     private static Problem problem(Kind kind, List<ObservedProblem> findings, Duration span) {
         long count = findings.stream().mapToLong(ObservedProblem::count).sum();
+        boolean fewSamples = (kind == Kind.SLOW_FSYNC || kind == Kind.SLOW_COMMIT)
+                && !Advisor.isRare(count, span)
+                && findings.stream()
+                        .allMatch(slow ->
+                                slow.count() < MIN_EVENTS && slow.longest().compareTo(ObservedProblem.OUTAGE) < 0);
         boolean inconclusive =
                 switch (kind) {
                     case UNKNOWN_WARNINGS, APPLICATION_MESSAGES, UNLOGGED_RESTART -> true;
                     case UNKNOWN_ERRORS, UNEXPLAINED_ELECTIONS -> count < MIN_EVENTS || Advisor.isRare(count, span);
-                    case SLOW_FSYNC, SLOW_COMMIT ->
-                        findings.stream().allMatch(slow -> slow.count() < MIN_EVENTS) && !Advisor.isRare(count, span);
-                    default -> false;
+                    default -> fewSamples;
                 };
         boolean minor =
                 switch (kind) {
@@ -163,7 +166,7 @@ record Health(String status, String summary, List<Problem> problems) {
                         .toList(),
                 subjects,
                 kind.title + ": " + ClusterDiagnosis.abbreviated(subjects) + ".",
-                kind.action,
+                fewSamples ? "That may be chance; measure for longer." : kind.action,
                 findings.get(0).evidence().stream().toList());
     }
 
@@ -180,14 +183,12 @@ record Health(String status, String summary, List<Problem> problems) {
                                 logs.span().toSeconds() >= 0.9 * member.span().toSeconds())
                         .isEmpty()) {
             long slow = member.logSyncs().countAbove(StallProfile.LONG);
-            Duration longest =
-                    member.logSyncs().last().map(Histogram.Bucket::low).orElse(Duration.ZERO);
             findings.add(new ObservedProblem(
                     Kind.SLOW_DISK,
                     name,
                     counted(Kind.SLOW_DISK, name, slow).subject(),
                     slow,
-                    longest,
+                    longest(member.logSyncs()),
                     Optional.empty()));
             findings.add(counted(
                     Kind.PAUSES, name, slow > 0 ? 0 : member.lateHeartbeats().orElse(0L)));
@@ -202,9 +203,14 @@ record Health(String status, String summary, List<Problem> problems) {
         long slow = bound.compareTo(limit) >= 0 ? times.countAbove(limit) : 0;
         String subject = member + " (above " + Timeouts.format(bound) + ", about "
                 + Timeouts.format(times.percentile(99).orElse(Duration.ZERO))
-                + (slow < MIN_EVENTS ? ", but in only " + slow + " of " + times.count() + "; measure for longer" : "")
+                + (slow < MIN_EVENTS ? ", in " + slow + " of " + times.count() : "")
                 + ")";
-        return new ObservedProblem(kind, member, subject, slow, Duration.ZERO, Optional.empty());
+        return new ObservedProblem(kind, member, subject, slow, longest(times), Optional.empty());
+    }
+
+    /** Returns a time that the slowest operation is certain to have exceeded. */
+    private static Duration longest(Histogram times) {
+        return times.last().map(Histogram.Bucket::low).orElse(Duration.ZERO);
     }
 
     /** A member counts each return to its leader as a change, so one with a bad link counts more than the others. */

@@ -239,12 +239,17 @@ class HealthTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"18, UNKNOWN, but in only 1 of 19", "16, UNHEALTHY, Use a faster disk"})
-    void needsMoreThanTwoSlowCommitsToBlameTheDisk(int fast, String status, String phrase) throws IOException {
+    @CsvSource(delimiter = '|', textBlock = """
+            18 | 0\\.0\\d+   | UNKNOWN   | in 1 of 19). That may be chance
+            16 | 0\\.0\\d+   | UNHEALTHY | Use a faster disk
+            18 | \\d\\.\\d+  | UNHEALTHY | in 1 of 19). Use a faster disk
+            """)
+    void blamesADiskForThreeSlowCommitsOrOneLongStall(int fast, String buckets, String status, String phrase)
+            throws IOException {
         String page = Files.readString(Path.of(INPUTS, "one-member-counts-the-changes/cp1.prom"));
         Path brief = Files.writeString(
                 directory.resolve("cp1.prom"),
-                page.replaceAll("(commit.*le=\"0\\.0\\d+\"\\}) 3024000", "$1 " + fast)
+                page.replaceAll("(commit.*le=\"" + buckets + "\"\\}) 3024000", "$1 " + fast)
                         .replace(" 3024000", " 19")
                         .replace("1798365600", "1797760832"));
 
