@@ -302,14 +302,17 @@ final class EtcdObserver implements AutoCloseable {
 
     /**
      * Compacts every revision so far, and returns false if the user may not. A watch can resume at the compacted
-     * revision, so this first adds two.
+     * revision, so this first adds two. It adds another afterwards, because older releases have no state hash for the
+     * compacted revision, and the application may never write again.
      */
     boolean compact() {
         write(compactionKey(), "1");
         write(compactionKey(), "2");
         CompactionRequest request =
                 CompactionRequest.newBuilder().setRevision(currentRevision()).build();
-        return isPermitted(channel -> channel.call(KVGrpc.getCompactMethod(), request));
+        boolean compacted = isPermitted(channel -> channel.call(KVGrpc.getCompactMethod(), request));
+        write(compactionKey(), "3");
+        return compacted;
     }
 
     private RangeResponse read(String key) {
