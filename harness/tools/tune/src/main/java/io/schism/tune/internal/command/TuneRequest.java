@@ -205,7 +205,8 @@ record TuneRequest(
             ignored.put(
                     "without real servers",
                     Stream.concat(
-                                    Stream.of("--binary", "--budget").filter(given),
+                                    Stream.of("--binary", "--image", "--data", "--budget")
+                                            .filter(given),
                                     deployment().conditions().settings().keySet().stream())
                             .toList());
         }

@@ -67,8 +67,8 @@ class OperatorDataTest {
             --from-logs @journal-starts-with-systemd.log --current 100ms/1s --minimize elections | 0 | CHANGE  Change to 300 ms/6 s
             --from-logs @loki-response.json --current 100ms/1s | 0 | 4 stalls logged & 1 election in 60 min & Change to 400 ms/8 s
             --from-logs @grafana-csv-export.csv --current 100ms/1s | 0 | 3 stalls logged, the longest first: 3.3 s
-            --from-logs @members-merged-by-kubectl.log --current 100ms/1s | 0 | 3 on etcd-cp1, 3 on etcd-cp2, 3 on etcd-cp3 & simulation: 9 in 60 min
-            --from-logs @newest-line-first.log --current 100ms/1s | 0 | 1 election in 60 min & 4 stalls logged & simulation: 2.
+            --from-logs @members-merged-by-kubectl.log --current 100ms/1s | 0 | 3 on etcd-cp1, 3 on etcd-cp2, 3 on etcd-cp3 & elections from 216 to 0 per day
+            --from-logs @newest-line-first.log --current 100ms/1s | 0 | 1 election in 60 min & 4 stalls logged & elections from 55 to 0 per day
             --from-metrics @one-range-query-per-day --current 100ms/1s | 0 | 19 leader changes and 60 WAL fsyncs above 1 s in 48 h
             --from-metrics @federated-metrics.prom --current 100ms/1s | 0 | fix the disk of cp3:2381 & Cluster: 3 members,
             --from-metrics @fsyncs-beyond-the-last-bucket.prom | 1 | FIX & the longest is above 8.19 s

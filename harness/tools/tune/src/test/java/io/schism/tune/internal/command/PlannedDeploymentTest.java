@@ -135,6 +135,10 @@ class PlannedDeploymentTest {
         List<String> lines = List.of(
                 "system: ratis",
                 "binary: etcd",
+                "compose: compose.yaml",
+                "from: " + Files.writeString(directory.resolve("etcd.env"), "ETCD_ELECTION_TIMEOUT=3000\n"),
+                "data: backup.db",
+                "image: etcd",
                 "deployment: k3s",
                 "current: 200ms/2s",
                 "set: {read: stale}",
@@ -170,7 +174,9 @@ class PlannedDeploymentTest {
             assertThat(run.out())
                     .as(line)
                     .isNotEqualTo(onRatis ? tune(file(base), "--json", option).out() : before);
-            assertThat(run.exit() <= 2 || run.err().contains("--group (other) is not in the logs"))
+            assertThat(run.exit() <= 2
+                            || run.err().contains("--group (other) is not in the logs")
+                            || run.err().contains("omit --compose"))
                     .as(run.err())
                     .isTrue();
         }

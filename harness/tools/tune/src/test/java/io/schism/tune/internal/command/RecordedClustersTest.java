@@ -77,6 +77,11 @@ class RecordedClustersTest {
         GRAFANA_JSON,
         GRAFANA_CSV;
 
+        /** Without the names, a merged file cannot prove that the cluster is healthy. */
+        boolean namesMember() {
+            return !List.of(NONE, CRI, DOCKER, GRAFANA_TEXT).contains(this);
+        }
+
         String wrap(List<Line> lines) {
             List<String> all = lines.stream().map(this::wrap).toList();
             return switch (this) {
@@ -162,7 +167,12 @@ class RecordedClustersTest {
         Collections.shuffle(lines, random);
         List<Object> expected = basis(RECORDED.resolve("mix/logs"));
 
-        assertThat(basis(write(lines, envelope, line -> "all"))).isEqualTo(expected);
+        assertThat(basis(write(lines, envelope, line -> "all")))
+                .startsWith(expected.subList(0, expected.size() - 1).toArray())
+                .endsWith(
+                        envelope.namesMember()
+                                ? List.of(Objection.Reach.PRECISION)
+                                : List.of(Objection.Reach.COMPLETENESS, Objection.Reach.PRECISION));
         assertThat(basis(write(lines, envelope, line -> line.member + ".log." + random.nextInt(20))))
                 .isEqualTo(expected);
     }
