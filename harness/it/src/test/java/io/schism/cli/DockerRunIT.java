@@ -214,7 +214,7 @@ class DockerRunIT {
         CommandRun clean = CommandRun.of("clean", "--run", name);
 
         assertThat(clean.exit()).as(clean.err()).isZero();
-        assertThat(clean.out()).contains("removed container /schism-" + name + "-n1");
+        assertThat(clean.out()).containsPattern("removed container /schism-" + name + "_\\w+-n1");
         assertThat(leftovers(name)).isEmpty();
         assertThat(Path.of("/proc/mounts")).content(StandardCharsets.UTF_8).doesNotContain(name);
         assertThat(directory().resolve("nodes/n1/container.log")).isNotEmptyFile();
