@@ -190,7 +190,8 @@ public final class BuildComparison {
             Hit hit = unmatched.getValue();
             onReference.playKnownSchedules(unmatched.getKey(), limits.running());
             Suspect suspect = suspects.computeIfAbsent(
-                    unmatched.getKey(), symptom -> new Suspect(symptom, hit, Sampled.pending(nextOrdinal())));
+                    unmatched.getKey(),
+                    symptom -> new Suspect(symptom, hit, Sampled.pending(nextOrdinal()), reference.isControl()));
             suspect.count(searchEpisode, hit);
             suspect.offerSchedule(hit, replay.followed(hit));
             found.add(suspect);

@@ -53,6 +53,7 @@ public final class Suspect {
             .thenComparingInt(old -> old.hit().step());
 
     private final Symptom symptom;
+    private final boolean identifiesDefect;
     private final List<Example> oldExamples = new ArrayList<>();
     private final BitSet episodes = new BitSet();
     private Hit example;
@@ -77,7 +78,13 @@ public final class Suspect {
 
     /** Creates a suspect. Evidence other than {@linkplain Sampled#pending pending trials} is final. */
     Suspect(Symptom symptom, Hit example, ReferenceEvidence evidence) {
+        this(symptom, example, evidence, false);
+    }
+
+    /** Creates a suspect whose trials may be played {@linkplain Symptom#identifiesDefect on a control}. */
+    Suspect(Symptom symptom, Hit example, ReferenceEvidence evidence, boolean againstControl) {
         this.symptom = symptom;
+        identifiesDefect = symptom.identifiesDefect(againstControl);
         this.example = example;
         this.evidence = evidence;
         ofSchedule = evidence instanceof Sampled pending ? pending : Sampled.PENDING;
@@ -125,9 +132,8 @@ public final class Suspect {
         }
         boolean searched = mutations >= MUTATIONS_BEFORE_NEW;
         boolean absent = !onReference && (finished || searched);
-        boolean scheduleCounts = ofSchedule.parksDiffered()
-                ? !onReference && finished && searched
-                : absent || !symptom.identifiesDefect();
+        boolean scheduleCounts =
+                ofSchedule.parksDiffered() ? !onReference && finished && searched : absent || !identifiesDefect;
         if (showsRise(ofSchedule) && scheduleCounts) {
             evidence = ofSchedule;
         } else if (showsRise(ofMutations) && absent) {
@@ -189,7 +195,7 @@ public final class Suspect {
      * is impossible for a logged error, and unlikely for a known bug in steps that the reference could not follow.
      */
     boolean hasSchedule(boolean onReference) {
-        boolean hopeless = onReference && (symptom.identifiesDefect() || (symptom.explained() && !followed));
+        boolean hopeless = onReference && (identifiesDefect || (symptom.explained() && !followed));
         return schedule.isPresent() && !hopeless && !(showsRise(ofSchedule) && !ofSchedule.parksDiffered());
     }
 
