@@ -50,11 +50,11 @@ public final class ImageSpec {
             "java.se,jdk.unsupported,jdk.crypto.ec,jdk.management,jdk.httpserver,jdk.net,jdk.zipfs";
 
     /**
-     * The libraries that glibc 2.34 merged into libc. The JVM no longer links to them, but the native code that jars
-     * such as RocksDB extract at run time still does.
+     * The libraries that the native code in jars such as RocksDB needs, even if the JVM does not link to them: those
+     * that glibc 2.34 merged into libc, and the C++ runtime, which Temurin links statically.
      */
     private static final List<String> JNI_LIBRARIES =
-            List.of("libpthread.so.0", "libdl.so.2", "librt.so.1", "libutil.so.1");
+            List.of("libpthread.so.0", "libdl.so.2", "librt.so.1", "libutil.so.1", "libstdc++.so.6", "libgcc_s.so.1");
 
     private final String reference;
     private final String description;
