@@ -36,17 +36,6 @@ class RatisCounterIT {
     /** The published jar, which this module's POM copies here. */
     private static final Path PRODUCT = Path.of("target/products/ratis-examples.jar");
 
-    /** Accepts the rare, unexplained failure that docs/measurements/protocol.md describes. */
-    private static final String EARLY_ACKNOWLEDGMENT = """
-            - id: early-acknowledgment
-              reason: It resembles ratis-composed-appends, but replaces no entry
-              system: ratis-counter
-              match:
-                - anomaly: ack-synced
-                  evidence: {recovered: absent}
-              max-violations: 3
-            """;
-
     @TempDir
     Path project;
 
@@ -132,8 +121,7 @@ class RatisCounterIT {
                 "test",
                 "--system=ratis-counter",
                 "--compose=" + project.resolve("compose.yaml"),
-                "--baseline=builtin:known-bugs", // an election may expose ratis-unsynced-term
-                "--baseline=" + Files.writeString(project.resolve("baseline.yaml"), EARLY_ACKNOWLEDGMENT),
+                "--baseline=builtin:known-bugs", // an election may expose ratis-unsynced-term or ratis-composed-appends
                 "--rate=50",
                 "--seed=1",
                 "--runs=" + runs);

@@ -144,12 +144,21 @@ final class DurabilityRules {
                     ack.from() + " acknowledged entry " + ack.index() + " of term " + entryTerm,
                     sent,
                     cite(term.offered.get(ack.from()))
-                            .fact("resentEntry", member.wasResent(term.number, ack.index()))
+                            .fact("resentEntry", member.appends.wasResent(term.number, ack.index()))
+                            .fact("extendedAppend", syncedOnlyShorterAppend(member, ack))
                             .fact("firstIndex", ack.index() == 1)
                             .fact("replacedEntry", member.disk.replaces(entryTerm, ack.index())));
         } else {
             member.lastAck = sent;
         }
+        member.appends.acknowledge(ack.index());
+    }
+
+    private static boolean syncedOnlyShorterAppend(MemberState member, RaftMessage ack) {
+        return member.appends
+                .extendedBy(ack.term(), ack.index())
+                .filter(end -> member.disk.synced.hasEntry(end.term(), end.index()))
+                .isPresent();
     }
 
     private boolean reachedByLaterLeader(RaftMessage ack) {

@@ -2,40 +2,39 @@ package io.schism.checkers.spi.raft;
 
 import io.schism.checkers.raft.RaftEvent.Sent;
 import io.schism.checkers.raft.RaftMessage;
-import java.util.NavigableSet;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The restarts and the disk of one member. */
 final class MemberState {
-    private static final int MAX_RESENT = 1_024;
-
     final MemberDisk disk = new MemberDisk();
     /** The message with the highest term, of the latest incarnation that sent any. */
-    @Nullable Traced highestTerm;
+    @Nullable
+    Traced highestTerm;
     /** The same, of all incarnations before it. */
-    @Nullable Traced termBeforeRestart;
+    @Nullable
+    Traced termBeforeRestart;
 
     /** The latest acknowledgement that did not break {@code ack-synced}. */
-    @Nullable Traced lastAck;
+    @Nullable
+    Traced lastAck;
 
     long incarnation;
 
-    @Nullable Traced start;
+    @Nullable
+    Traced start;
 
-    /** The last indexes of the appends that brought this process no new entry. */
-    private final NavigableSet<Long> resent = new TreeSet<>();
+    /** The appends that the current process has received. */
+    ReceivedAppends appends = new ReceivedAppends();
 
-    private long receivedInTerm;
-    private long lastReceived;
-
-    @Nullable Traced powerLoss;
+    @Nullable
+    Traced powerLoss;
 
     /** Whether the member has sent a message, or a leader has reported it as a voter. */
     boolean active;
 
     /** The last snapshot that was delivered to the member. */
-    @Nullable Traced snapshot;
+    @Nullable
+    Traced snapshot;
 
     /** Where the last delivered append ended that began with the first entry of the log, or 0. */
     long firstBatchEnd;
@@ -73,32 +72,9 @@ final class MemberState {
 
     /** Notes the delivery of an append. */
     void received(RaftMessage append) {
-        if (append.entries().isEmpty()) {
-            return;
+        if (append.index() == 0 && !append.entries().isEmpty()) {
+            firstBatchEnd = append.entries().get(append.entries().size() - 1).index();
         }
-        long last = append.entries().get(append.entries().size() - 1).index();
-        if (append.index() == 0) {
-            firstBatchEnd = last;
-        }
-        if (append.term() != receivedInTerm) {
-            forgetReceived();
-            receivedInTerm = append.term();
-        }
-        if (last > lastReceived) {
-            lastReceived = last;
-        } else if (resent.add(last) && resent.size() > MAX_RESENT) {
-            resent.remove(resent.first());
-        }
-    }
-
-    /** Returns whether a recent append of this term ended at an index that this process had received before. */
-    boolean wasResent(long term, long index) {
-        return term == receivedInTerm && resent.contains(index);
-    }
-
-    /** Forgets the deliveries, as a new process or term does. */
-    void forgetReceived() {
-        lastReceived = 0;
-        resent.clear();
+        appends.add(append);
     }
 }

@@ -94,7 +94,7 @@ final class RaftEpoch {
         } else if (event instanceof Started start) {
             MemberState member = logs.member(start.member());
             member.start = member.incarnation++ == 0 ? null : traced;
-            member.forgetReceived();
+            member.appends = new ReceivedAppends();
 
             member.disk.restart();
 

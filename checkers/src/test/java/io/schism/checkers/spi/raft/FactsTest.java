@@ -104,6 +104,37 @@ final class FactsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "nothing,      ack-synced extendedAppend",
+        "unsynced,     ack-synced",
+        "acknowledged, ack-synced",
+        "restarted,    ack-synced",
+        "next index,   ack-synced"
+    })
+    void notesWhetherAMemberSyncedOnlyTheShorterOfTwoPendingAppends(String difference, String expected) {
+        RaftScript script = new RaftScript()
+                .write("b", 1, "a", 0)
+                .sync("b")
+                .elect("a", "b", 1, 0, 0)
+                .pass(append("a", "b", 1, entry(1, 1), entry(1, 2)));
+        if (!difference.equals("unsynced")) {
+            script.write("b", entry(1, 1), entry(1, 2)).sync("b");
+        }
+        if (difference.equals("acknowledged")) {
+            script.send(ack("b", "a", 1, 2));
+        } else if (difference.equals("restarted")) {
+            script.start("b");
+        }
+        script.pass(
+                        difference.equals("next index")
+                                ? append("a", "b", 1, entry(1, 3))
+                                : append("a", "b", 1, entry(1, 1), entry(1, 2), entry(1, 3)))
+                .send(ack("b", "a", 1, 3));
+
+        assertThat(script.facts()).containsExactly(expected);
+    }
+
+    @ParameterizedTest
     @CsvSource({"1, ack-synced firstIndex", "2, ack-synced"})
     void notesWhetherAnUnsyncedEntryIsTheFirstOfTheLog(long index, String expected) {
         RaftScript script = new RaftScript()

@@ -90,6 +90,7 @@ final class RuleRecognitionTest extends RecognitionFixture {
     @ParameterizedTest
     @CsvSource({
         "ack-synced,           resentEntry,  ratis-resent-append, VALID",
+        "ack-synced,           extendedAppend, ratis-composed-appends, VALID",
         "ack-synced,           neverSynced,  '',                  INVALID",
         "one-vote-per-term,    ownVote,      ratis-double-vote,   VALID",
         "one-vote-per-term,    restarted,    '',                  INVALID",

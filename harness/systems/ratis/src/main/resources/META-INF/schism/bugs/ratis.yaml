@@ -70,6 +70,8 @@
   settings: {append: composed}
   match:
     - anomaly: ack-synced
+      evidence: {extendedAppend: true, recovered: absent}
+    - anomaly: ack-synced
       evidence: {replacedEntry: true, recovered: absent}
   leads-to: lost-write
   workaround: set raft.server.log.append-entries.compose.enabled=false, as --set append=direct does

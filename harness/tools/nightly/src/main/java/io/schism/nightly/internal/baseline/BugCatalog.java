@@ -2,6 +2,7 @@ package io.schism.nightly.internal.baseline;
 
 import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.spi.system.Settings;
+import io.schism.api.spi.system.VariedSettings;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The known bugs of all systems. Immutable. */
 public final class BugCatalog {
@@ -43,15 +45,19 @@ public final class BugCatalog {
     }
 
     /**
-     * Returns the baseline that ships with Schism: the recognizable bugs that occur with a system's default settings.
-     * Those that need a risky setting or workload are left out, so that turning on such a setting fails the campaign.
+     * Returns the baseline that ships with Schism: the recognizable bugs that occur with default settings, be they
+     * Schism's or, as in a product, those of the system itself. Bugs that need a risky setting or workload are left
+     * out, so that turning on such a setting fails the campaign.
      */
     public List<KnownBug> baseline() {
-        return recognizable().stream()
-                .filter(bug ->
-                        bug.appliesTo(Settings.of(plugins.system(bug.system()).parameters(), Map.of())
-                                .all()))
-                .toList();
+        return recognizable().stream().filter(this::occursByDefault).toList();
+    }
+
+    private boolean occursByDefault(KnownBug bug) {
+        DatabaseProvider system = plugins.system(bug.system());
+        return Stream.of(Map.<String, String>of(), VariedSettings.of(system).upstreamDefaults())
+                .anyMatch(defaults ->
+                        bug.appliesTo(Settings.of(system.parameters(), defaults).all()));
     }
 
     /** Returns all bugs, in listing order. */
