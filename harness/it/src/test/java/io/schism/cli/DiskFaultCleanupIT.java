@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.api.Await;
 import io.schism.cli.spi.console.ExitCode;
+import io.schism.docker.RunResources;
 import io.schism.docker.internal.DockerEngine;
 import io.schism.docker.internal.RequiresDocker;
 import io.schism.linux.Requires;
@@ -189,7 +190,7 @@ final class DiskFaultCleanupIT {
             }
         }
         if (DockerEngine.unsupportedReason().isEmpty()) {
-            RunResources.of(name()).forEach(resource -> leftovers.add(resource.name()));
+            leftovers.addAll(RunResources.leftovers(name()));
         }
         return leftovers;
     }

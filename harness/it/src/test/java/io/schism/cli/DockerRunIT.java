@@ -1,5 +1,6 @@
 package io.schism.cli;
 
+import static io.schism.docker.RunResources.leftovers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.dockerjava.api.DockerClient;
@@ -10,11 +11,11 @@ import io.schism.api.environment.DoctorCheck;
 import io.schism.cli.spi.console.ExitCode;
 import io.schism.core.spi.doctor.Doctor;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.docker.RunResources;
 import io.schism.docker.internal.DockerCleanup;
 import io.schism.docker.internal.DockerEngine;
 import io.schism.docker.internal.RequiresDocker;
 import io.schism.docker.internal.owned.OwnedResources;
-import io.schism.docker.internal.owned.OwnedResources.Resource;
 import io.schism.linux.Requires;
 import io.schism.linux.spi.disk.FuseMounts;
 import java.io.IOException;
@@ -282,9 +283,5 @@ class DockerRunIT {
     /** Returns the name by which the run's Docker resources are found. */
     private String name() throws IOException {
         return directory().getFileName().toString().toLowerCase(Locale.ROOT);
-    }
-
-    private static List<String> leftovers(String run) {
-        return RunResources.of(run).stream().map(Resource::name).toList();
     }
 }

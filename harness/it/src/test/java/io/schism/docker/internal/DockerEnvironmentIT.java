@@ -1,5 +1,6 @@
 package io.schism.docker.internal;
 
+import static io.schism.docker.RunResources.leftovers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -415,23 +416,6 @@ class DockerEnvironmentIT {
 
     private static DockerClient client() {
         return DockerEngine.connect().client();
-    }
-
-    private static List<String> leftovers(String run) {
-        List<String> labels = List.of(OwnedResources.RUN_LABEL + "=" + run);
-        List<String> left = new ArrayList<>();
-        client().listContainersCmd()
-                .withShowAll(true)
-                .withLabelFilter(labels)
-                .exec()
-                .forEach(c -> left.add(c.getId()));
-        client().listNetworksCmd().withFilter("label", labels).exec().forEach(n -> left.add(n.getName()));
-        var volumes =
-                client().listVolumesCmd().withFilter("label", labels).exec().getVolumes();
-        if (volumes != null) {
-            volumes.forEach(v -> left.add(v.getName()));
-        }
-        return left;
     }
 
     @Test
