@@ -54,6 +54,13 @@ final class CleanCommand extends Subcommand {
         if (!hosts.isEmpty()) {
             validateHosts();
         }
+        // The environments go by name, and may not find the run's directory if it has another path in its container.
+        List<Path> live = run.map(name -> KilledRuns.live(runs, name)).orElse(List.of());
+        if (!live.isEmpty()) {
+            live.forEach(path -> out.println("kept " + path + ": the run is in progress"));
+            out.flush();
+            return ExitCode.VALID.number();
+        }
         List<String> messages = new ArrayList<>();
         List<String> skipped = new ArrayList<>();
         List<String> failures = new ArrayList<>();

@@ -3,6 +3,7 @@ package io.schism.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.base.spi.file.Owner;
+import io.schism.results.spi.store.RunLock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +41,21 @@ class CleanCommandTest {
 
         assertThat(clean()).contains("the run is in progress");
         assertThat(wal).exists();
+    }
+
+    @Test
+    void keepsARunOfAnotherContainerOnlyWhileItHoldsItsLock() throws IOException {
+        write("run.json", INFO, 0);
+        write(".owner", new Owner("other", self.boot(), "other", 1, 1).toString(), 0);
+        Path wal = write("data/n1/wal", "x", 0);
+
+        try (RunLock lock = RunLock.hold(runs.resolve("training/exp1"))) {
+            assertThat(clean()).contains("the run is in progress");
+            assertThat(wal).exists();
+        }
+
+        clean();
+        assertThat(wal).doesNotExist();
     }
 
     @Test

@@ -35,7 +35,15 @@ public record Owner(String machine, String boot, String namespace, long pid, lon
         ALIVE,
         DEAD,
         /** The owner ran on another machine or in another PID namespace, and may be alive. */
-        UNKNOWN
+        UNKNOWN;
+
+        /**
+         * Returns whether what the owner left behind may be removed: it has ended, or its state is unknown and the user
+         * has named its run. What an owner that is known to be alive has is never removed.
+         */
+        public boolean isGone(boolean named) {
+            return this == DEAD || (named && this == UNKNOWN);
+        }
     }
 
     /** Returns this process. */
@@ -67,7 +75,7 @@ public record Owner(String machine, String boot, String namespace, long pid, lon
             return State.ALIVE;
         }
         if (!boot.equals(CURRENT.boot)) {
-            return machine.equals(CURRENT.machine) ? State.DEAD : State.UNKNOWN;
+            return isOnAnotherMachine() ? State.UNKNOWN : State.DEAD;
         }
         if (!namespace.equals(CURRENT.namespace)) {
             return State.UNKNOWN;
@@ -77,13 +85,14 @@ public record Owner(String machine, String boot, String namespace, long pid, lon
                 .orElse(hidesOtherUsers() ? State.UNKNOWN : State.DEAD);
     }
 
-    /**
-     * Returns whether what this process left behind may be removed: it has ended, or its state is unknown and the user
-     * has named its run. What a process that is known to be alive owns is never removed.
-     */
+    /** Returns whether the process ran neither on this kernel, in whatever container, nor here before a reboot. */
+    public boolean isOnAnotherMachine() {
+        return !boot.equals(CURRENT.boot) && !machine.equals(CURRENT.machine);
+    }
+
+    /** See {@link State#isGone}. */
     public boolean isGone(boolean named) {
-        State state = state();
-        return state == State.DEAD || (named && state == State.UNKNOWN);
+        return state().isGone(named);
     }
 
     /** Returns up to 63 letters, digits and dots, which are valid in a file name and in a label of a container. */

@@ -26,7 +26,7 @@ public final class OwnedRun {
     /** The files of the format, apart from {@code run.json}, the reproducers and the nodes' files. */
     private static final Pattern FORMAT = Pattern.compile(String.join(
             "|",
-            "\\.owner|\\.[^/]+\\.part|test\\.yaml|report\\.html|picture\\.svg|adapter-error\\.txt",
+            "\\.owner|\\.lock|\\.[^/]+\\.part|test\\.yaml|report\\.html|picture\\.svg|adapter-error\\.txt",
             "(verdict|interim|cards|steps|comparison|change)\\.json",
             "(history|faults|replicas|incidents|probe|roles|resources|crash-points|messages)\\.jsonl",
             "(group-[^/]+\\.)?raft\\.jsonl(\\.gz)?",
@@ -88,17 +88,6 @@ public final class OwnedRun {
         }
     }
 
-    /** Returns whether a process has a path below the directory on its command line, as those of a local run do. */
-    public static boolean hasProcesses(Path path) {
-        String below = path.toAbsolutePath().normalize() + "/";
-        return ProcessHandle.allProcesses()
-                .filter(process -> !process.equals(ProcessHandle.current()))
-                .anyMatch(process -> process.info()
-                        .commandLine()
-                        .filter(line -> line.contains(below))
-                        .isPresent());
-    }
-
     public RunDirectory directory() {
         return directory;
     }
@@ -111,12 +100,10 @@ public final class OwnedRun {
     /**
      * Returns whether the run may still be in progress.
      *
-     * @param named see {@link Owner#isGone}
+     * @param named see {@link Owner.State#isGone}
      */
     public boolean isLive(boolean named) {
-        Path path = directory.path();
-        return !isConcluded()
-                && (ownerOf(path).filter(owner -> !owner.isGone(named)).isPresent() || hasProcesses(path));
+        return !RunLock.stateOf(directory.path()).isGone(named);
     }
 
     /** Returns whether a path, relative to the directory, is a file of the run's format. */

@@ -8,16 +8,14 @@ import io.schism.results.spi.result.Result;
 import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.store.RunIndex.Entry;
+import io.schism.results.spi.store.RunLock;
 import io.schism.results.spi.store.RunStoreException;
 import io.schism.results.spi.store.RunSummary;
 import io.schism.results.spi.verdict.RunVerdict;
-import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
@@ -34,7 +32,6 @@ final class RunList {
     /** The number of campaigns, and of tuning results, that are listed unless the user asks for all. */
     private static final int RECENT = 5;
 
-    private static final Duration RUNNING_THRESHOLD = Duration.ofSeconds(10);
     private static final DateTimeFormatter CLOCK =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
@@ -110,12 +107,9 @@ final class RunList {
 
     private static Line line(Entry entry) {
         RunSummary run = entry.summary();
-        Verdict verdict = run.verdict();
         RunInfo info = run.info();
         Optional<Result> result = result(run);
         Verdict color = result.map(Opening::of).map(Opening::color).orElse(Verdict.UNKNOWN);
-        boolean running =
-                verdict == null && recentlyModified(run.directory().history().newestFile());
         return new Line(
                 run.id(),
                 CLOCK.format(entry.started()),
@@ -127,8 +121,16 @@ final class RunList {
                 result.map(ended -> OpeningText.glyph(Opening.of(ended)) + " " + ended.status())
                         .orElse("… none"),
                 result.map(Result::qualifier).orElse(""),
-                result.map(Result::reason).orElse(running ? "running" : "no verdict: still running, or killed"),
+                result.map(Result::reason).orElseGet(() -> whyNoVerdict(run)),
                 Files.isRegularFile(run.directory().reportFile()));
+    }
+
+    private static String whyNoVerdict(RunSummary run) {
+        return switch (RunLock.stateOf(run.directory().path())) {
+            case ALIVE -> "running";
+            case DEAD -> "no verdict: failed to start, or killed";
+            case UNKNOWN -> "no verdict: still running, or killed";
+        };
     }
 
     /** Returns the stored result; empty if the run has none yet. */
@@ -149,15 +151,6 @@ final class RunList {
         } catch (RunStoreException damaged) {
             String reason = verdict == Verdict.VALID ? "verdict.json is damaged" : run.reason();
             return Optional.of(new Result(Verdict.UNKNOWN, reason, List.of(), Scope.EMPTY));
-        }
-    }
-
-    private static boolean recentlyModified(Path history) {
-        try {
-            Instant changed = Files.getLastModifiedTime(history).toInstant();
-            return changed.isAfter(Instant.now().minus(RUNNING_THRESHOLD));
-        } catch (IOException e) {
-            return false; // no history file
         }
     }
 

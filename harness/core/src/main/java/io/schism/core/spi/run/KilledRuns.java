@@ -1,6 +1,8 @@
 package io.schism.core.spi.run;
 
 import io.schism.results.spi.store.OwnedRun;
+import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunLock;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +23,15 @@ public final class KilledRuns {
         return RunStore.at(runs).runs().stream()
                 .flatMap(run -> OwnedRun.of(run.path()).stream())
                 .filter(run -> !run.isConcluded())
+                .toList();
+    }
+
+    /** Returns the runs of a name that are known to be live. Ignores case, because container names are lowercase. */
+    public static List<Path> live(Path runs, String name) {
+        return RunStore.at(runs).runs().stream()
+                .map(RunDirectory::path)
+                .filter(run -> name.equalsIgnoreCase(String.valueOf(run.getFileName())))
+                .filter(run -> !RunLock.stateOf(run).isGone(true))
                 .toList();
     }
 

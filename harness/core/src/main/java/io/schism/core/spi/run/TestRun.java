@@ -33,6 +33,7 @@ import io.schism.nemesis.spi.run.Nemesis;
 import io.schism.nemesis.spi.run.NemesisSummary;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunLock;
 import io.schism.results.spi.store.RunStore;
 import java.util.List;
 import java.util.Optional;
@@ -101,7 +102,8 @@ public final class TestRun {
         runner = Thread.currentThread();
         RunInfo info = RunFacts.of(configuration(), run.system(), load.concurrency());
         RunDirectory directory = RunStore.at(configuration().runs()).create(info);
-        try (SecretSweep sweep = SecretSweep.start(directory.path(), run.progressLog())) {
+        try (RunLock lock = RunLock.hold(directory.path());
+                SecretSweep sweep = SecretSweep.start(directory.path(), run.progressLog())) {
             return execute(info, directory);
         }
     }

@@ -97,7 +97,9 @@ final class ComposeIsolation {
             for (var entry : copy.path(section).properties()) {
                 ObjectNode resource = copy.withObjectProperty(section).withObjectProperty(entry.getKey());
                 resource.remove(List.of("name", "external", "driver", "driver_opts"));
-                labels.forEach(resource.withObjectProperty("labels")::put);
+                // Compose would substitute variables.
+                labels.forEach(
+                        (key, value) -> resource.withObjectProperty("labels").put(key, value.replace("$", "$$")));
             }
         }
         for (JsonNode network : copy.path("networks")) {

@@ -10,6 +10,7 @@ import io.schism.base.spi.thread.Deadline;
 import io.schism.docker.internal.owned.OwnedResources;
 import io.schism.docker.internal.owned.OwnedResources.Resource;
 import io.schism.results.spi.report.CommandLine;
+import io.schism.results.spi.store.RunLock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
@@ -24,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -68,26 +70,27 @@ public final class DockerCleanup {
     }
 
     /**
-     * Removes the containers, networks and volumes of runs whose process has ended. Those of a process on another
-     * machine or in another PID namespace are removed only if their run is named.
+     * Removes the containers, networks and volumes of runs that have ended. Those of a run of which neither the lock nor
+     * the process can be seen from here are removed only if it is named.
      *
      * @param run the {@link #name} of the run, or empty for all runs
      * @return a line for each removed resource, and for each run that was kept
      * @throws EnvironmentException if a resource could not be removed within a minute
      */
     public List<String> remove(Optional<String> run) {
-        return remove(run, resource -> true);
+        return remove(run, resource -> true, resource -> resource.isRemovable(run.isPresent()));
     }
 
     /** Removes the resources that this process created for a run. */
     void removeOwn(String run) {
-        var unused = remove(Optional.of(run), Resource::isOwn);
+        var unused = remove(Optional.of(run), Resource::isOwn, resource -> true);
     }
 
-    private List<String> remove(Optional<String> run, Predicate<Resource> wanted) {
+    private List<String> remove(Optional<String> run, Predicate<Resource> wanted, Predicate<Resource> removable) {
         CompletableFuture<List<String>> result = new CompletableFuture<>();
         // Use a separate thread: a hung engine never responds, and interrupting the caller must not abort cleanup.
-        Thread thread = DaemonThread.start("schism-cleanup", () -> removeWithRetries(run, wanted, result));
+        Thread thread = DaemonThread.start(
+                "schism-cleanup", () -> removeWithRetries(lines -> removeOnce(run, wanted, removable, lines), result));
         boolean interrupted = false;
         try {
             while (true) {
@@ -117,13 +120,12 @@ public final class DockerCleanup {
                 cause);
     }
 
-    private void removeWithRetries(
-            Optional<String> run, Predicate<Resource> wanted, CompletableFuture<List<String>> result) {
+    private static void removeWithRetries(Consumer<Set<String>> attempt, CompletableFuture<List<String>> result) {
         Set<String> lines = new LinkedHashSet<>();
         Deadline deadline = Deadline.after(TIMEOUT);
         while (!result.isDone()) {
             try {
-                removeOnce(run, wanted, lines);
+                attempt.accept(lines);
                 result.complete(List.copyOf(lines));
             } catch (RuntimeException e) {
                 // The engine may be restarting. docker-java wraps a refused connection in a plain RuntimeException.
@@ -134,13 +136,14 @@ public final class DockerCleanup {
         }
     }
 
-    private void removeOnce(Optional<String> run, Predicate<Resource> wanted, Set<String> lines) {
+    private void removeOnce(
+            Optional<String> run, Predicate<Resource> wanted, Predicate<Resource> removable, Set<String> lines) {
         List<Resource> resources = owned.list(run).stream()
                 .filter(wanted)
                 .sorted(Comparator.comparing(Resource::kind).thenComparingInt(it -> removalRank(it.name())))
                 .toList();
         for (Resource resource : resources) {
-            if (resource.isRemovable(run.isPresent())) {
+            if (removable.test(resource)) {
                 resource.label(BORROWED_LABEL).ifPresent(this::thaw);
                 owned.remove(resource, run.isPresent());
                 lines.add("removed " + resource.kind().name().toLowerCase(Locale.ROOT) + " " + resource.name());
@@ -153,7 +156,7 @@ public final class DockerCleanup {
     private static String whyKept(Resource resource) {
         String run = name(resource.run());
         return "kept the containers of run " + run
-                + (resource.ownerState() == Owner.State.ALIVE
+                + (resource.state() == Owner.State.ALIVE
                         ? ", which is in progress"
                         : ", whose process cannot be seen from here; if it has ended, run: " + CommandLine.launcher()
                                 + " clean --run " + run);
@@ -173,7 +176,8 @@ public final class DockerCleanup {
     void giveBack(String run, String marker) {
         var unused = remove(
                 Optional.of(run),
-                resource -> resource.isOwn() && resource.name().equals(marker));
+                resource -> resource.isOwn() && resource.name().equals(marker),
+                resource -> true);
     }
 
     private void thaw(String container) {
@@ -201,8 +205,14 @@ public final class DockerCleanup {
         return name.endsWith(SIDECAR_SUFFIX) ? 3 : 1;
     }
 
-    /** Returns the labels that identify the resources of a run. */
+    /** Returns the labels that identify the resources of a run, and lead to its lock. */
     public static Map<String, String> labels(String run) {
-        return OwnedResources.labels(run);
+        Map<String, String> labels = new HashMap<>(OwnedResources.labels(run));
+        RunLock.heldByThisProcess().stream()
+                .filter(directory -> id(directory).equals(run))
+                .forEach(directory -> labels.put(
+                        OwnedResources.DIRECTORY_LABEL,
+                        directory.toAbsolutePath().toString()));
+        return Map.copyOf(labels);
     }
 }

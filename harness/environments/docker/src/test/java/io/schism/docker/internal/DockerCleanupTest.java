@@ -6,17 +6,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.schism.base.spi.file.Owner;
 import io.schism.docker.internal.image.LocalImages;
 import io.schism.docker.internal.owned.OwnedResources;
+import io.schism.results.spi.store.RunLock;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DockerCleanupTest {
     private static final Owner SELF = Owner.current();
@@ -51,6 +57,25 @@ class DockerCleanupTest {
             unused = cleanup().remove(Optional.of("r"));
             assertThat(engine.requests("DELETE")).isEqualTo(named ? all : List.of());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"other namespace", "this process"})
+    void keepsRunOnlyWhileItHoldsItsLock(String owner, @TempDir Path runs) throws IOException {
+        Path run = Files.createDirectory(runs.resolve("R"));
+        Files.writeString(run.resolve(".owner"), owner(owner));
+
+        try (RunLock lock = RunLock.hold(run)) {
+            Map<String, String> labels = new HashMap<>(DockerCleanup.labels(DockerCleanup.id(run)));
+            labels.put(OwnedResources.OWNER_LABEL, owner(owner));
+            plant(labels);
+
+            assertThat(cleanup().remove(Optional.of("r")))
+                    .containsExactly("kept the containers of run r, which is in progress");
+            assertThat(engine.requests("DELETE")).isEmpty();
+        }
+
+        assertThat(cleanup().remove(Optional.empty())).hasSize(3);
     }
 
     @Test

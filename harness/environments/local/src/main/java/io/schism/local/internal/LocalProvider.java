@@ -15,6 +15,7 @@ import io.schism.linux.spi.clock.VdsoClocks;
 import io.schism.linux.spi.disk.FuseMounts;
 import io.schism.linux.spi.disk.NodeDisks;
 import io.schism.results.spi.store.OwnedRun;
+import io.schism.results.spi.store.RunLock;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,10 +105,11 @@ public final class LocalProvider implements EnvironmentProvider, ImpairmentProbe
      */
     static boolean isAbandoned(Path mount, boolean named) {
         Path run = mount.resolve("../..").normalize();
-        return OwnedRun.ownerOf(run)
-                .or(() -> TemporaryDirectory.around(run).map(TemporaryDirectory::owner))
-                .map(owner -> owner.isGone(named))
-                .orElseGet(() ->
-                        OwnedRun.of(run).isPresent() ? !OwnedRun.hasProcesses(run) : FuseMounts.isDisconnected(mount));
+        if (OwnedRun.ownerOf(run).isPresent() || OwnedRun.of(run).isPresent()) {
+            return RunLock.stateOf(run).isGone(named);
+        }
+        return TemporaryDirectory.around(run)
+                .map(directory -> directory.owner().isGone(named))
+                .orElseGet(() -> FuseMounts.isDisconnected(mount));
     }
 }

@@ -7,6 +7,10 @@ import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Container;
 import io.schism.base.spi.file.Owner;
 import io.schism.nemesis.FaultException;
+import io.schism.results.spi.store.OwnedRun;
+import io.schism.results.spi.store.RunLock;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +32,9 @@ public final class OwnedResources {
 
     /** The label whose value is the {@link Owner}. Any other value stands for an unknown owner. */
     public static final String OWNER_LABEL = "io.schism.harness";
+
+    /** The label whose value is the run's directory, in which the run holds its {@link RunLock}. */
+    public static final String DIRECTORY_LABEL = "io.schism.directory";
 
     /** The label of an image. Its value is the image's reference, because derived images and other tags share it. */
     private static final String IMAGE_LABEL = "io.schism.image";
@@ -81,21 +88,34 @@ public final class OwnedResources {
             return OwnedResources.isOwn(labels);
         }
 
-        /** Returns whether the process that created the resource is running. */
-        public Owner.State ownerState() {
-            return label(OWNER_LABEL).flatMap(Owner::parse).map(Owner::state).orElse(Owner.State.UNKNOWN);
+        /** Returns whether its run is live or, if the run's directory cannot be seen from here, its process. */
+        public Owner.State state() {
+            return directory()
+                    .map(RunLock::stateOf)
+                    .orElseGet(() -> owner().map(Owner::state).orElse(Owner.State.UNKNOWN));
+        }
+
+        private Optional<Owner> owner() {
+            return label(OWNER_LABEL).flatMap(Owner::parse);
+        }
+
+        /** Returns its run's directory, unless that path leads to something else here. */
+        private Optional<Path> directory() {
+            try {
+                return label(DIRECTORY_LABEL)
+                        .map(Path::of)
+                        .filter(run -> owner().isPresent() && owner().equals(OwnedRun.ownerOf(run)));
+            } catch (InvalidPathException foreign) {
+                return Optional.empty();
+            }
         }
 
         /**
-         * Returns whether the resource may be removed: its process has ended, or its run was named and does not belong
-         * to another process that is known to be alive.
+         * Returns whether the resource may be removed by anyone but its run: the run has ended, or was named and is not
+         * known to be live. A process may name what it has created outside any run.
          */
         public boolean isRemovable(boolean named) {
-            return (named && isOwn())
-                    || label(OWNER_LABEL)
-                            .flatMap(Owner::parse)
-                            .map(owner -> owner.isGone(named))
-                            .orElse(named);
+            return state().isGone(named) || (named && isOwn() && directory().isEmpty());
         }
     }
 
@@ -117,25 +137,25 @@ public final class OwnedResources {
         List<String> filter = List.of(RUN_LABEL);
         List<Resource> found = new ArrayList<>();
         client.listContainersCmd().withShowAll(true).withLabelFilter(filter).exec().stream()
-                .filter(container -> belongsTo(run, orNone(container.getLabels())) && !inheritsLabels(container))
+                .filter(it -> belongsTo(run, it.getLabels()) && !inheritsLabels(it))
                 .forEach(it -> found.add(
                         new Resource(Kind.CONTAINER, it.getId(), String.join(",", it.getNames()), it.getLabels())));
-        client.listNetworksCmd()
-                .withFilter("label", filter)
-                .exec()
+        client.listNetworksCmd().withFilter("label", filter).exec().stream()
+                .filter(it -> belongsTo(run, it.getLabels()))
                 .forEach(it -> found.add(new Resource(Kind.NETWORK, it.getId(), it.getName(), it.getLabels())));
         Optional.ofNullable(client.listVolumesCmd()
                         .withFilter("label", filter)
                         .exec()
                         .getVolumes())
                 .orElse(List.of())
+                .stream()
+                .filter(it -> belongsTo(run, it.getLabels()))
                 .forEach(it -> found.add(new Resource(Kind.VOLUME, it.getName(), it.getName(), it.getLabels())));
-        found.removeIf(resource -> !belongsTo(run, resource.labels));
         return found;
     }
 
-    private static boolean belongsTo(Optional<String> run, Map<String, String> labels) {
-        String id = labels.get(RUN_LABEL);
+    private static boolean belongsTo(Optional<String> run, @Nullable Map<String, String> labels) {
+        String id = orNone(labels).get(RUN_LABEL);
         return id != null
                 && run.map(wanted -> id.equals(wanted) || id.startsWith(wanted + TAG_SEPARATOR))
                         .orElse(true);
@@ -156,10 +176,11 @@ public final class OwnedResources {
      * Removes a resource, unless it is gone. A container's anonymous volumes go with it.
      *
      * @param named whether the resource's run was asked for by name
-     * @throws IllegalArgumentException unless the resource {@linkplain Resource#isRemovable is removable}
+     * @throws IllegalArgumentException unless the resource is this process's or {@linkplain Resource#isRemovable
+     *     removable}
      */
     public void remove(Resource resource, boolean named) {
-        if (!resource.isRemovable(named)) {
+        if (!resource.isOwn() && !resource.isRemovable(named)) {
             throw new IllegalArgumentException(resource.name + " may be in use");
         }
         ignoreIfMissing(() -> {

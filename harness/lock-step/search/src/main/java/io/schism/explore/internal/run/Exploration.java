@@ -34,6 +34,7 @@ import io.schism.results.spi.comparison.ReferenceComparison;
 import io.schism.results.spi.result.Omission.Cause;
 import io.schism.results.spi.result.ScopeItem.Kind;
 import io.schism.results.spi.spec.Needs;
+import io.schism.results.spi.store.RunLock;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import io.schism.results.spi.verdict.Status;
@@ -192,68 +193,73 @@ public final class Exploration {
         Reference reference = selectReference(pool, variants.usual());
         requireExtraSteps(pool, variants.usual());
         LockStepRun run = new LockStepRun(target, "explore", options.seed(), pool, variants.usual());
-        run.storeTest(options);
-        Optional<Reference> compared = Optional.ofNullable(reference)
-                .filter(other ->
-                        !seeksOld && !(sought.isPresent() && other.build().unchanged()));
-        InconclusiveEpisodes inconclusive = new InconclusiveEpisodes(
-                pool, compared, run, progress, options.timeLimit().plus(options.shrinkLimit()));
-        FailureSearch failures = new FailureSearch(target, options, pool, run, progress, inconclusive, sought, scope);
-        Optional<String> problem = Optional.empty();
-        // Closing the pool frees the nodes' memory, which concluding may need.
-        try (pool;
-                reference) {
-            pool.open(Optional.of(pool.servers(variants.usual())));
-            RandomSearch search =
-                    new RandomSearch(pool, options.seed(), selectExtraSteps(pool, variants.usual(), scope));
-            search.focusOn(options.focus());
-            addScenarios(search, pool, scope);
-            addPrograms(search, pool, compared, scope);
-            if (compared.isEmpty()) {
-                failures.searchAlone(search, variants);
-            } else {
-                failures.searchAgainst(compared.get(), search, variants);
+        try (RunLock lock = RunLock.hold(run.path())) {
+            run.storeTest(options);
+            Optional<Reference> compared = Optional.ofNullable(reference)
+                    .filter(other ->
+                            !seeksOld && !(sought.isPresent() && other.build().unchanged()));
+            InconclusiveEpisodes inconclusive = new InconclusiveEpisodes(
+                    pool, compared, run, progress, options.timeLimit().plus(options.shrinkLimit()));
+            FailureSearch failures =
+                    new FailureSearch(target, options, pool, run, progress, inconclusive, sought, scope);
+            Optional<String> problem = Optional.empty();
+            // Closing the pool frees the nodes' memory, which concluding may need.
+            try (pool;
+                    reference) {
+                pool.open(Optional.of(pool.servers(variants.usual())));
+                RandomSearch search =
+                        new RandomSearch(pool, options.seed(), selectExtraSteps(pool, variants.usual(), scope));
+                search.focusOn(options.focus());
+                addScenarios(search, pool, scope);
+                addPrograms(search, pool, compared, scope);
+                if (compared.isEmpty()) {
+                    failures.searchAlone(search, variants);
+                } else {
+                    failures.searchAgainst(compared.get(), search, variants);
+                }
+                inconclusive.finish(failures.found().isEmpty());
+                scope.inspectDisks(pool);
+            } catch (IOException | InputException | OutOfMemoryError e) {
+                // A rejected drawn setting makes the run unknown. After a usage error, a campaign would skip lock-step.
+                problem = Optional.of(Heap.exhaustion(e).orElse(String.valueOf(e.getMessage())));
+                if (e instanceof InputException mistake
+                        && target.application().isPresent()
+                        && failures.found().isEmpty()) {
+                    var unused = conclude(run, failures, scope, problem);
+                    throw mistake;
+                }
             }
-            inconclusive.finish(failures.found().isEmpty());
-            scope.inspectDisks(pool);
-        } catch (IOException | InputException | OutOfMemoryError e) {
-            // A rejected drawn setting makes the run unknown. After a usage error, a campaign would skip lock-step.
-            problem = Optional.of(Heap.exhaustion(e).orElse(String.valueOf(e.getMessage())));
-            if (e instanceof InputException mistake
-                    && target.application().isPresent()
-                    && failures.found().isEmpty()) {
-                var unused = conclude(run, failures, scope, problem);
-                throw mistake;
-            }
+            Optional<ChangeReport> change = failures.change().isPresent()
+                    ? Optional.of(failures.change().get().store())
+                    : Optional.empty();
+            RunOutcome outcome = conclude(run, failures, scope, problem);
+            Optional<FailureStory> lead = failures.found()
+                    .flatMap(found -> FailureStory.ofLead(found.example().episode(), outcome.verdict()));
+            return new Result(
+                    outcome,
+                    progress.totals(),
+                    pool.size(),
+                    failures.searchTime(),
+                    failures.serialTime(),
+                    failures.found(),
+                    failures.reproducer()
+                            .map(saved -> new SavedSchedule(saved.file(), saved.lines(), lead.orElse(saved.story()))),
+                    failures.found()
+                            .map(found -> new StepNeeds(
+                                            target.system(),
+                                            pool,
+                                            options.voters().isPresent())
+                                    .of(found.example(), false)),
+                    failures.replays(),
+                    failures.harm(),
+                    failures.listing().map(FailureListing::comparison),
+                    change,
+                    failures.accepted(),
+                    failures.unconfirmed().size(),
+                    inconclusive.summary(),
+                    pool.disksUnsupportedReason(),
+                    scope.skipped());
         }
-        Optional<ChangeReport> change = failures.change().isPresent()
-                ? Optional.of(failures.change().get().store())
-                : Optional.empty();
-        RunOutcome outcome = conclude(run, failures, scope, problem);
-        Optional<FailureStory> lead = failures.found()
-                .flatMap(found -> FailureStory.ofLead(found.example().episode(), outcome.verdict()));
-        return new Result(
-                outcome,
-                progress.totals(),
-                pool.size(),
-                failures.searchTime(),
-                failures.serialTime(),
-                failures.found(),
-                failures.reproducer()
-                        .map(saved -> new SavedSchedule(saved.file(), saved.lines(), lead.orElse(saved.story()))),
-                failures.found()
-                        .map(found -> new StepNeeds(
-                                        target.system(), pool, options.voters().isPresent())
-                                .of(found.example(), false)),
-                failures.replays(),
-                failures.harm(),
-                failures.listing().map(FailureListing::comparison),
-                change,
-                failures.accepted(),
-                failures.unconfirmed().size(),
-                inconclusive.summary(),
-                pool.disksUnsupportedReason(),
-                scope.skipped());
     }
 
     /** Scenarios have a fixed workload and fixed steps, so a search that restricts either plays none. */

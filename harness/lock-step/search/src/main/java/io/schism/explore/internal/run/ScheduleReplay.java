@@ -30,6 +30,7 @@ import io.schism.results.spi.result.Scope;
 import io.schism.results.spi.result.ScopeItem;
 import io.schism.results.spi.run.RecordedCall;
 import io.schism.results.spi.spec.KnownBug;
+import io.schism.results.spi.store.RunLock;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
 import io.schism.statemachine.Route;
@@ -117,18 +118,20 @@ public final class ScheduleReplay {
             var servers = pool.servers(settings);
             StoreLimits.require(servers, shape.kind(), schedule.steps());
             LockStepRun run = new LockStepRun(target, "replay", 0, pool, settings);
-            Optional<Played> played = Optional.empty();
-            Optional<String> problem = Optional.empty();
-            List<Occurrence> old = new ArrayList<>(schedule.old());
-            try {
-                pool.open(shape.disks() ? Optional.of(servers) : Optional.empty());
-                played = Optional.of(play(pool, shape));
-                run.declare(scopeOf(pool, servers));
-                old.addAll(ofLibrary(pool, played.get().episode()));
-            } catch (IOException e) {
-                problem = Optional.of(String.valueOf(e.getMessage()));
+            try (RunLock lock = RunLock.hold(run.path())) {
+                Optional<Played> played = Optional.empty();
+                Optional<String> problem = Optional.empty();
+                List<Occurrence> old = new ArrayList<>(schedule.old());
+                try {
+                    pool.open(shape.disks() ? Optional.of(servers) : Optional.empty());
+                    played = Optional.of(play(pool, shape));
+                    run.declare(scopeOf(pool, servers));
+                    old.addAll(ofLibrary(pool, played.get().episode()));
+                } catch (IOException e) {
+                    problem = Optional.of(String.valueOf(e.getMessage()));
+                }
+                return conclude(run, played, old, problem);
             }
-            return conclude(run, played, old, problem);
         }
     }
 

@@ -34,6 +34,7 @@ import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.RoleLog;
 import io.schism.results.spi.store.RunDirectory;
+import io.schism.results.spi.store.RunLock;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.StoredJson;
 import java.io.IOException;
@@ -141,48 +142,50 @@ public final class RaftLab {
         RunInfo info = describe(script, nodes, system);
         RunStore store = RunStore.at(setup.runs());
         RunDirectory directory = store.create(info);
-        directory.writeTest(info.test()
-                .overriddenBy(script.test())
-                .with(TestKey.CASE, labCase.id())
-                .with(TestKey.TIME_LIMIT, setup.timeLimit())
-                .resolvedAgainst(Path.of("")));
-        LabCluster cluster;
-        CheckResult played;
-        List<String> hints = new ArrayList<>();
+        try (RunLock lock = RunLock.hold(directory.path())) {
+            directory.writeTest(info.test()
+                    .overriddenBy(script.test())
+                    .with(TestKey.CASE, labCase.id())
+                    .with(TestKey.TIME_LIMIT, setup.timeLimit())
+                    .resolvedAgainst(Path.of("")));
+            LabCluster cluster;
+            CheckResult played;
+            List<String> hints = new ArrayList<>();
 
-        List<Checker> systemCheckers;
+            List<Checker> systemCheckers;
 
-        Environment environment = environment(system, nodes, directory);
-        SecretSweep sweep = SecretSweep.start(directory.path(), warnings::add);
-        try {
-            cluster = new LabCluster(
-                    labCase,
-                    (RaftNetwork) system,
-                    nodes,
-                    environment.processes(),
-                    () -> stopped || cancelled.getAsBoolean());
-            ((RaftNetwork) system).steer(cluster::nanos, cluster);
-            labCase.prepare(cluster);
-            environment.prepare(Set.of());
-            Lifecycle.of(system).prepare(environment, directory.path());
-            played = startAndPlay(script, system, environment, cluster);
-            cluster.loseDropped();
-            if (labCase.isIn(LabStage.PERSISTENCE) && !cluster.storesData()) {
-                hints.add(NO_PERSISTENCE);
+            Environment environment = environment(system, nodes, directory);
+            SecretSweep sweep = SecretSweep.start(directory.path(), warnings::add);
+            try {
+                cluster = new LabCluster(
+                        labCase,
+                        (RaftNetwork) system,
+                        nodes,
+                        environment.processes(),
+                        () -> stopped || cancelled.getAsBoolean());
+                ((RaftNetwork) system).steer(cluster::nanos, cluster);
+                labCase.prepare(cluster);
+                environment.prepare(Set.of());
+                Lifecycle.of(system).prepare(environment, directory.path());
+                played = startAndPlay(script, system, environment, cluster);
+                cluster.loseDropped();
+                if (labCase.isIn(LabStage.PERSISTENCE) && !cluster.storesData()) {
+                    hints.add(NO_PERSISTENCE);
+                }
+            } catch (InputException e) {
+                close(environment);
+                store.discard(directory);
+                throw e;
+            } finally {
+                close(environment);
+                systemCheckers = Lifecycle.of(system).finish();
+                sweep.close();
             }
-        } catch (InputException e) {
-            close(environment);
-            store.discard(directory);
-            throw e;
-        } finally {
-            close(environment);
-            systemCheckers = Lifecycle.of(system).finish();
-            sweep.close();
+            hints.addAll(((RaftNetwork) system).notes());
+            hints.addAll(script.notes().get());
+            return conclude(
+                    labCase, info.endedAt(Instant.now()), directory, cluster.finish(), played, systemCheckers, hints);
         }
-        hints.addAll(((RaftNetwork) system).notes());
-        hints.addAll(script.notes().get());
-        return conclude(
-                labCase, info.endedAt(Instant.now()), directory, cluster.finish(), played, systemCheckers, hints);
     }
 
     /** A failed teardown must not cost the verdict. */

@@ -78,6 +78,8 @@ final class CampaignCleaner {
                 String name = String.valueOf(Path.of(run.directory()).getFileName());
                 if (run.verdict() == Verdict.UNKNOWN
                         && run.request().test().find(TestKey.ENV).equals(Optional.of(environment.name()))
+                        && KilledRuns.live(campaignDirectory.path().resolve("runs"), name)
+                                .isEmpty()
                         && environment
                                 .clean(
                                         Optional.of(name),
