@@ -118,7 +118,7 @@ public final class HistoryReader {
             OperationSource source = source(format, name, plain, options, fields, processes);
             List<Operation> operations = new ArrayList<>();
             ValueSharing sharing = new ValueSharing();
-            AbsentResults absent = new AbsentResults();
+            AbsentResults absent = new AbsentResults(format == Format.ROWS ? Map.of() : options.renames());
             boolean hasFields = format != Format.ROWS && format != Format.PLUME;
             for (Operation operation = source.next(); operation != null; operation = source.next()) {
                 operations.add(sharing.deduplicate(operation));
@@ -163,7 +163,9 @@ public final class HistoryReader {
             }
             if (source != null) {
                 source.describe(assumptions);
-                AbsentResults.describe(run, assumptions);
+                if (!(source instanceof RowSource)) {
+                    AbsentResults.describe(run, assumptions);
+                }
             }
             if (!options.renames().isEmpty()) {
                 run.replaceAll(operation -> renamed(operation, options.renames()));
@@ -241,7 +243,8 @@ public final class HistoryReader {
          *
          * @throws MalformedHistoryException if it cannot be parsed; the message names the file, line and column
          */
-        @Nullable Operation next() throws IOException;
+        @Nullable
+        Operation next() throws IOException;
 
         /**
          * Describes the partially written last line that was dropped, if any. Valid once {@link #next} has returned

@@ -92,7 +92,8 @@ final class JsonBlocks implements AutoCloseable {
      *
      * @throws MalformedHistoryException or {@link IOException} if the file must be read sequentially
      */
-    @Nullable List<Operation> next() throws IOException {
+    @Nullable
+    List<Operation> next() throws IOException {
         while (!exhausted && ahead.size() <= 2 * threads) {
             Block block = spare.isEmpty() ? new Block(options, processes) : spare.pop();
             fill(block);
@@ -233,7 +234,8 @@ final class JsonBlocks implements AutoCloseable {
                     throw new MalformedHistoryException("a line is not a JSON object");
                 }
                 Operation plain = options.independentTuples() ? null : scanner.scan(bytes, at, NO_INDEX);
-                if (plain == null) {
+                // The scanner does not know whether a renamed operation needs a value.
+                if (plain == null || (plain.value() == null && isResult(plain) && isRenamed(plain))) {
                     at = parseWithJackson(at, ++surplus > MAX_SURPLUS_OF_OTHER_LINES);
                 } else {
                     add(plain);
@@ -242,6 +244,15 @@ final class JsonBlocks implements AutoCloseable {
                 }
             }
             return this;
+        }
+
+        private boolean isRenamed(Operation operation) {
+            return options.renames().containsKey(operation.f());
+        }
+
+        private boolean isResult(Operation operation) {
+            return AbsentResults.isResult(
+                    operation.type(), options.renames().getOrDefault(operation.f(), operation.f()));
         }
 
         private void add(Operation operation) {
@@ -270,7 +281,7 @@ final class JsonBlocks implements AutoCloseable {
                             || fields.timestamps().hasFractions()) {
                         throw new MalformedHistoryException("an operation has no process or a fractional timestamp");
                     }
-                    if (!fields.hasValue() && AbsentResults.isResult(operation.type(), operation.f())) {
+                    if (!fields.hasValue() && isResult(operation)) {
                         throw new MalformedHistoryException("a read has no value, whose meaning depends on the file");
                     }
                     add(operation);

@@ -42,9 +42,11 @@ public record Operation(
         @Nullable Object value,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Object error,
 
-        @JsonInclude(JsonInclude.Include.NON_NULL) @JsonSetter(nulls = Nulls.SET) @Nullable String node,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @JsonSetter(nulls = Nulls.SET) @Nullable
+        String node,
 
-        @JsonProperty("errorKind") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ErrorKind declaredErrorKind,
+        @JsonProperty("errorKind") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+        ErrorKind declaredErrorKind,
 
         @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
         Map<String, Object> extras) {
@@ -210,6 +212,20 @@ public record Operation(
     /** Returns a copy with another type. */
     public Operation withType(Type newType) {
         return new Operation(index, time, process, newType, f, key, value, error, node, declaredErrorKind, extras);
+    }
+
+    /**
+     * Returns whether the file of another tool lacks this operation's value, so that its reader had to assume one. No
+     * violation should rest on such a value.
+     */
+    public boolean valueAssumed() {
+        return AbsentResults.ASSUMED.equals(error);
+    }
+
+    /** Returns a copy whose {@linkplain #valueAssumed value is assumed}. */
+    Operation withAssumedValue() {
+        return new Operation(
+                index, time, process, type, f, key, value, AbsentResults.ASSUMED, node, declaredErrorKind, extras);
     }
 
     /** Returns a copy with another function and value. */

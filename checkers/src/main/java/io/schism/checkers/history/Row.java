@@ -74,6 +74,8 @@ final class Row {
 
     private final String status;
     private boolean assumedZero;
+    private boolean assumedArgument;
+    private boolean assumedResult;
 
     /** What a row requested, and how it ended. */
     record Call(
@@ -193,7 +195,17 @@ final class Row {
 
     /** Returns whether an absent field was read as zero. Call after the row is interpreted. */
     boolean assumedZero() {
-        return assumedZero;
+        return assumedZero || assumedResult;
+    }
+
+    /** Returns whether the row lacks a value that it wrote or expected. Call after the row is interpreted. */
+    boolean assumedArgument() {
+        return assumedArgument;
+    }
+
+    /** Returns whether an absent result was read as zero. Call after the row is interpreted. */
+    boolean assumedResult() {
+        return assumedResult;
     }
 
     /** Reports a read that has a result but no return time, and would otherwise pass as pending. */
@@ -210,6 +222,8 @@ final class Row {
     /** Reports a field that the request lacks, unless the file omits its zeros. */
     private void require(String f, String field, boolean present, Habits habits) {
         assumedZero |= !present && !habits.spellsZeros();
+        // Every first put omits its version 0.
+        assumedArgument |= !present && (field.equals("value") || field.equals("expected"));
         if (!present && habits.spellsZeros()) {
             unmodeled.accept(
                     new Unmodeled(f + "." + field, "the " + f + " (" + location() + ") has no " + field, true));
@@ -250,7 +264,9 @@ final class Row {
     Call call(String f, Habits habits) {
         boolean cas = f.equals("cas");
         boolean lacksResult = lacksResult(f, habits);
-        assumedZero = READS.contains(f) && !lacksResult && error.isEmpty() && !pending() && omitsValue();
+        boolean omitsResult = READS.contains(f)
+                ? omitsValue()
+                : isUndecidedCas(f) && !habits.casFlags().isEmpty();
         boolean omitsFalse = isUndecidedCas(f) && habits.casFlags().contains(true);
         boolean plainInput = row.has(List.of("input"));
         require(f, "key", hasKey || !habits.hasKeys(), habits);
@@ -281,6 +297,7 @@ final class Row {
             unmodeled.accept(AbsentResults.absent("result", f, location()));
             outcome = Operation.Type.INFO;
         }
+        assumedResult = outcome == Operation.Type.OK && omitsResult && !absent;
         if (outcome == Operation.Type.OK
                 && hasOutput
                 && UPDATES.contains(f)
@@ -356,6 +373,7 @@ final class Row {
             unmodeled.accept(AbsentResults.absent("result", f, location()));
             return new Call(call.f(), call.argument(), Operation.Type.INFO, null, null);
         }
+        assumedResult = call.outcome() == Operation.Type.OK && !complete;
         return call;
     }
 

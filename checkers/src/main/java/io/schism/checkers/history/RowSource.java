@@ -128,7 +128,7 @@ final class RowSource implements OperationSource {
         int process = row.client == null ? 0 : processes.named(row.client);
         Object end = row.pending() ? row.callTime : row.returnTime;
         timestamps.keepFraction(events.size(), row.callTime);
-        events.add(new Operation(
+        Operation invocation = new Operation(
                 0,
                 Timestamps.integerPart(row.callTime),
                 process,
@@ -136,9 +136,10 @@ final class RowSource implements OperationSource {
                 call.f(),
                 row.key,
                 call.argument(),
-                null));
+                null);
+        events.add(row.assumedArgument() ? invocation.withAssumedValue() : invocation);
         timestamps.keepFraction(events.size(), end);
-        events.add(new Operation(
+        Operation completion = new Operation(
                 0,
                 Timestamps.integerPart(end),
                 process,
@@ -148,7 +149,8 @@ final class RowSource implements OperationSource {
                 call.result(),
                 null,
                 null,
-                call.errorKind()));
+                call.errorKind());
+        events.add(row.assumedResult() ? completion.withAssumedValue() : completion);
     }
 
     private String name(Object code) {

@@ -2,6 +2,7 @@ package io.schism.results.spi.run;
 
 import io.schism.base.spi.secret.Secrets;
 import io.schism.base.spi.text.TimeFormat;
+import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.results.spi.spec.FaultPlan;
 import io.schism.results.spi.spec.TestFile;
@@ -61,6 +62,12 @@ public record RunInfo(
 
     /** The key in {@link #configuration} of the consistency models that the run checked, if not the default one. */
     public static final String CONSISTENCY = "consistency";
+
+    /**
+     * The key in {@link #configuration} of the number of client operations in the history, for a run that has no
+     * statistics.
+     */
+    public static final String HISTORY_LINES = "history-lines";
 
     /** The key in {@link #versions} of the Raft library that was recognized in a product, named as a system is. */
     public static final String RAFT_LIBRARY = "raft-library";
@@ -169,6 +176,15 @@ public record RunInfo(
     /** Returns a copy with the given wall-clock origin. */
     public RunInfo withOrigin(Instant zero) {
         return copy(zero, ended, commandLine, configuration, versions);
+    }
+
+    /** Returns a copy that states how long its history is, so that a shorter one is known to be damaged. */
+    public RunInfo withLengthOf(History history) {
+        Map<String, @Nullable Object> options = new LinkedHashMap<>(configuration);
+        options.put(
+                HISTORY_LINES,
+                history.operations().stream().filter(Operation::ofClient).count());
+        return copy(origin, ended, commandLine, options, versions);
     }
 
     /** Returns a copy with other versions. */

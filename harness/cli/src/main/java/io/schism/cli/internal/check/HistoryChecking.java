@@ -186,7 +186,38 @@ final class HistoryChecking {
         return asNumbers;
     }
 
+    /** Returns the result. A violation in another tool's history counts only if it holds for any missing value. */
     private CheckResult result(Optional<Checker> chosen, boolean keysSplit) {
+        CheckResult result = resultAsRead(chosen, keysSplit);
+        if (!MissingValues.mayAffect(result)
+                || source.isOwnRun()
+                || "liveness".equals(name)
+                || !history.census().lacksAValue()) {
+            return result;
+        }
+        if (history instanceof StreamedRecording) {
+            throw new NotStreamableException("a call has no value");
+        }
+        MissingValues missing = new MissingValues(recorded.history(), result, options.initial());
+        HistoryChecking rest = new HistoryChecking(
+                source, Recording.Loaded.of(recorded.withHistory(missing.rest())), request, List.of());
+        rest.name = name;
+        rest.options = options;
+        CheckResult regardless = rest.resultAsRead(chosen, keysSplit);
+        if (regardless.verdict() != Verdict.INVALID) {
+            if (result.verdict() == Verdict.UNKNOWN) {
+                return result;
+            }
+            notes.add("If it is null or zero: " + result.reason());
+            return CheckResult.unknown(
+                    result.checker(),
+                    missing.describe() + ", which may explain the violation; record what each operation wrote or read");
+        }
+        notes.add("The violation holds although " + missing.describe());
+        return regardless;
+    }
+
+    private CheckResult resultAsRead(Optional<Checker> chosen, boolean keysSplit) {
         if (recorded.ambiguity().isPresent()) {
             return CheckResult.unknown("reader", recorded.ambiguity().get());
         }
@@ -195,7 +226,7 @@ final class HistoryChecking {
             return CheckResult.unknown("reader", missingKey.get());
         }
         boolean guessed = chosen.isEmpty();
-        if (guessed && !guess()) {
+        if (guessed && name == null && !guess()) {
             return CheckResult.unknown("reader", ModelFit.noModel(history.profile()));
         }
         boolean plain = source instanceof CheckSource.PlainFile;
@@ -203,9 +234,17 @@ final class HistoryChecking {
             applyFormatDefaults();
         }
         Checker checker = plain ? checker(options) : chosen.orElseThrow();
-        CheckResult result = history.requireProgress(timed(keysSplit ? checker : new IndependentKeys(checker)));
+        CheckResult checked = timed(keysSplit ? checker : new IndependentKeys(checker));
+        // A finished run has its own rules for progress: a case of the lab may leave every request unanswered.
+        CheckResult result = checker instanceof RecheckedRun run && run.sameGuarantees()
+                ? checked
+                : history.requireProgress(checked);
         if (source.isOwnRun()) {
-            return result;
+            // Schism records every value.
+            return result.verdict() == Verdict.VALID && !recorded.unmodeled().isEmpty()
+                    ? CheckResult.unknown(
+                            "history", recorded.unmodeled().get(0).message() + "; history.jsonl has changed")
+                    : result;
         }
         Vocabulary vocabulary = name != null
                         && request.workload() == null
@@ -263,14 +302,6 @@ final class HistoryChecking {
                 relevant.stream().limit(MAX_SHOWN).map(Unmodeled::message).collect(Collectors.joining("; "))
                         + "; if that cannot affect the verdict, add --ignore "
                         + relevant.stream().map(Unmodeled::name).collect(Collectors.joining(",")));
-    }
-
-    /**
-     * Returns the name of the model that was checked. With {@code --workload} this is the checker's name, because the
-     * workload's name may also denote an unrelated model.
-     */
-    private String modelOf(CheckResult result) {
-        return request.workload() != null ? result.checker() : requireNonNull(name);
     }
 
     /** Infers the model from the history, and returns whether that succeeded. */
@@ -367,11 +398,24 @@ final class HistoryChecking {
             option.ifPresent(hint -> notes.add("The history is " + hint));
             return invalid;
         }
-        return option.map(hint -> invalid.reason() + "; " + hint + " (otherwise, confirm the violation with --model "
-                        + name + ")")
-                .or(() -> ModelFit.shapeMismatch(modelOf(invalid), history))
+        return option.or(this::doubtAboutModel)
+                .map(hint -> invalid.reason() + "; " + hint + " (otherwise, confirm the violation with --model " + name
+                        + ")")
+                .or(() -> ModelFit.shapeMismatch(requireNonNull(name), history, options.initial()))
                 .map(reason -> CheckResult.unknown(invalid.checker(), reason))
                 .orElse(invalid);
+    }
+
+    /** Returns a hint if the operations suit another model as well as the inferred one. */
+    private Optional<String> doubtAboutModel() {
+        Optional<String> doubt = ModelGuess.doubt(history);
+        if (doubt.isEmpty() && "counter".equals(name)) {
+            Checker bounds = CheckerChoice.model(request.plugins(), "counter-bounds", options);
+            if (history.check(bounds, request.budget()).result().verdict() == Verdict.VALID) {
+                return Optional.of("valid with --model counter-bounds, as Jepsen checks a counter");
+            }
+        }
+        return doubt;
     }
 
     private boolean needsRealTime() {

@@ -1,8 +1,6 @@
 package io.schism.cli.internal.check;
 
 import io.schism.checkers.history.Operation;
-import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,12 +8,20 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Finds signs that a history does not suit a model. Each result is one sentence that ends with a hint. */
 final class ModelFit {
-    private static final Set<String> REGISTERS = Set.of("register", "cas-register", "kv");
-    private static final Set<String> READS = Set.of("read", "get");
-    private static final Set<String> WRITES = Set.of("write", "put", "append", "add");
+    private static final Set<String> COLLECTIONS = Set.of("set", "set-full", "broadcast", "total-queue", "list-append");
+
+    /** The models whose reads return the values that were written, or collections of them. */
+    private static final Set<String> STORES_VALUES = Stream.concat(
+                    COLLECTIONS.stream(), Stream.of("register", "cas-register", "kv", "multi-register", "rw-register"))
+            .collect(Collectors.toSet());
+
+    private static final Set<String> READS = Set.of("read", "get", "r", "dequeue", "drain");
+    private static final Set<String> WRITES = Set.of("write", "put", "w", "append", "add", "enqueue", "broadcast");
     private static final int MAX_SHOWN = 8;
 
     private ModelFit() {}
@@ -50,44 +56,81 @@ final class ModelFit {
     }
 
     /**
-     * Describes a history in which no read returns the type of value that is written, as when responses are wrapped in
-     * a map. Empty if the types match. A number as text counts as a number, because {@link ValueCensus} covers it.
+     * Describes a history in which a read returns a type of value that is never written, as when responses are wrapped
+     * in a map, or null stands for a missing element. A number as text counts as a number, because {@link ValueCensus}
+     * covers it.
+     *
+     * @param initial the initial value, which reads may return too
      */
-    static Optional<String> shapeMismatch(String checker, Recording history) {
-        boolean set = checker.equals("set-full");
-        if (!set && !REGISTERS.contains(checker)) {
+    static Optional<String> shapeMismatch(String checker, Recording history, @Nullable Object initial) {
+        if (!STORES_VALUES.contains(checker)) {
             return Optional.empty();
         }
-        Set<String> written = new TreeSet<>();
-        Set<String> read = new TreeSet<>();
-        boolean deletes = history.profile().firstIndex("delete").isPresent();
-        Set<String> withEmptyString = new HashSet<>();
-        history.forEachWhile(operation -> {
-            Object value = operation.value();
-            if (!operation.ofClient() || value == null) {
-                return true;
-            }
-            if (operation.type() == Operation.Type.INVOKE && WRITES.contains(operation.f())) {
-                written.add(kind(value));
-            } else if (operation.type() == Operation.Type.OK && READS.contains(operation.f())) {
-                for (Object each : set && value instanceof List<?> elements ? elements : List.of(value)) {
-                    read.add(each == null ? "nulls" : kind(each));
-                }
-            }
-            if (value.equals("") && (operation.type() == Operation.Type.OK || WRITES.contains(operation.f()))) {
-                withEmptyString.add(operation.f());
-            }
-            return deletes || Collections.disjoint(read, written);
-        });
-        if (deletes && !Collections.disjoint(withEmptyString, READS) && Collections.disjoint(withEmptyString, WRITES)) {
+        Shapes shapes = new Shapes(COLLECTIONS.contains(checker));
+        history.forEach(shapes::accept);
+        if (history.profile().firstIndex("delete").isPresent() && shapes.readsEmpty && !shapes.writesEmpty) {
             return Optional.of(
                     "reads return \"\", but a deleted key is null in " + checker + "; record null for a missing key");
         }
-        return written.isEmpty() || read.isEmpty() || read.stream().anyMatch(written::contains)
+        Set<String> foreign = new TreeSet<>(shapes.read);
+        foreign.removeAll(shapes.written);
+        foreign.removeAll(shapes.kindsIn(initial));
+        return shapes.written.isEmpty() || foreign.isEmpty()
                 ? Optional.empty()
-                : Optional.of(
-                        String.join(" and ", written) + " are written, but reads return " + String.join(" and ", read)
-                                + "; convert the values, or specify --model to check them as they are");
+                : Optional.of(String.join(" and ", shapes.written) + " are written, but reads return "
+                        + String.join(" and ", foreign)
+                        + "; convert the values, or specify --model to check them as they are");
+    }
+
+    /** The types of the values that a history writes and reads. */
+    private static final class Shapes {
+        private final boolean collections;
+        private final Set<String> written = new TreeSet<>();
+        private final Set<String> read = new TreeSet<>();
+        private boolean writesEmpty;
+        private boolean readsEmpty;
+
+        Shapes(boolean collections) {
+            this.collections = collections;
+        }
+
+        void accept(Operation operation) {
+            if (!operation.ofClient()) {
+                return;
+            }
+            if (operation.value() instanceof List<?> list
+                    && !list.isEmpty()
+                    && list.stream().allMatch(each -> each instanceof List<?> step && ValueCensus.isStep(step))) {
+                for (Object each : list) {
+                    accept(operation.type(), String.valueOf(((List<?>) each).get(0)), ((List<?>) each).get(2));
+                }
+            } else if (operation.f().equals("cas") && operation.value() instanceof List<?> pair && pair.size() == 2) {
+                accept(operation.type(), "write", pair.get(1));
+            } else {
+                accept(operation.type(), operation.f(), operation.value());
+            }
+        }
+
+        private void accept(Operation.Type type, String f, @Nullable Object value) {
+            if (value != null && type == Operation.Type.INVOKE && WRITES.contains(f)) {
+                written.add(kind(value));
+                writesEmpty |= value.equals("");
+            } else if (value != null && type == Operation.Type.OK && READS.contains(f)) {
+                // A dequeue returns one element or a batch.
+                boolean single = f.equals("dequeue") && written.contains(kind(value));
+                read.addAll(single ? Set.of(kind(value)) : kindsIn(value));
+                readsEmpty |= value.equals("");
+            }
+        }
+
+        Set<String> kindsIn(@Nullable Object state) {
+            if (collections && state instanceof List<?> elements) {
+                return elements.stream()
+                        .map(each -> each == null ? "nulls" : kind(each))
+                        .collect(Collectors.toSet());
+            }
+            return state == null ? Set.of() : Set.of(kind(state));
+        }
     }
 
     private static String kind(Object value) {

@@ -2,6 +2,7 @@ package io.schism.cli.internal.check;
 
 import io.schism.checkers.history.Operation;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,9 @@ record ModelGuess(String name, String reason) {
             Map.entry(Set.of("cas"), "cas-register"),
             Map.entry(Set.of("write"), "register"));
 
+    /** The operations that add no data. */
+    private static final Set<String> OBSERVATIONS = Set.of("read", "get", "dequeue", "drain");
+
     /** The maximum number of elements in a micro-operation, by its name. */
     private static final Map<String, Integer> STEPS =
             Map.of("append", 3, "r", 3, "w", 3, "read", 3, "write", 3, "send", 3, "poll", 2);
@@ -44,7 +48,9 @@ record ModelGuess(String name, String reason) {
     static final class Clues {
         private final Set<String> names = new HashSet<>();
         private final Set<String> steps = new TreeSet<>();
+        private final Set<List<@Nullable Object>> holders = new HashSet<>();
         private @Nullable Object read;
+        private boolean reenters;
         private boolean listAppend;
         private boolean store;
         private boolean lists;
@@ -64,7 +70,11 @@ record ModelGuess(String name, String reason) {
             listAppend = steps.contains("append") && steps.contains("r");
             store |= value instanceof Map<?, ?> request && request.get("key") instanceof String;
             lists |= operation.f().equals("write") && value instanceof List<?>;
-            if (value != null && operation.f().equals("read")) {
+            if (ok && operation.f().equals("acquire")) {
+                reenters |= !holders.add(Arrays.asList(operation.key(), operation.process()));
+            } else if (operation.f().equals("release")) {
+                holders.remove(Arrays.asList(operation.key(), operation.process()));
+            } else if (value != null && operation.f().equals("read")) {
                 versions |= IndependentKeys.VERSIONED_READ.equals(value);
                 last |= "final".equals(value);
                 read = ok ? value : read;
@@ -117,6 +127,21 @@ record ModelGuess(String name, String reason) {
                 .or(() -> names.equals(Set.of("read"))
                         ? Optional.of(new ModelGuess("register", "there are only reads"))
                         : Optional.empty());
+    }
+
+    /** Returns why the history does not settle that it has the inferred model, if it does not. */
+    static Optional<String> doubt(Recording history) {
+        Clues clues = history.profile().clues();
+        if (!clues.steps.isEmpty()) {
+            return Optional.empty(); // Micro-operations name their model.
+        }
+        if (OBSERVATIONS.containsAll(clues.names)) {
+            return Optional.of("the history only reads, so it may have any model");
+        }
+        if (clues.read == null && Set.of("add", "read").containsAll(clues.names)) {
+            return Optional.of("no read has a value, so the adds may be those of a set or a counter");
+        }
+        return clues.reenters ? Optional.of("a holder acquires again, so the lock may be reentrant") : Optional.empty();
     }
 
     /**

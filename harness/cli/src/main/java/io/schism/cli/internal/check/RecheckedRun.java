@@ -8,7 +8,6 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.spi.stats.StatisticsMetrics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -22,8 +21,9 @@ import java.util.concurrent.atomic.LongAdder;
  * @param checker checks the history
  * @param original the run's original result
  * @param sameGuarantees whether the checker checks the same guarantees as the original run
+ * @param recordedLines the number of client operations that the run recorded; 0 if that is unknown
  */
-record RecheckedRun(Checker checker, CheckResult original, boolean sameGuarantees)
+record RecheckedRun(Checker checker, CheckResult original, boolean sameGuarantees, long recordedLines)
         implements StreamedRecording.Wrapper {
     @Override
     public String name() {
@@ -70,17 +70,11 @@ record RecheckedRun(Checker checker, CheckResult original, boolean sameGuarantee
         return CheckResult.compose(name(), parts);
     }
 
-    /**
-     * Describes how much of the history is missing according to the run's statistics. Empty if the history is complete
-     * or there are no statistics.
-     */
+    /** Describes how much of the history is missing, if any is known to be. */
     private Optional<String> lost(long left) {
-        long lines = StatisticsMetrics.in(original)
-                .map(StatisticsMetrics::historyLines)
-                .orElse(0L);
-        return left >= lines
+        return left >= recordedLines
                 ? Optional.empty()
-                : Optional.of(
-                        String.format(Locale.ROOT, "history.jsonl is truncated: %,d of %,d lines remain", left, lines));
+                : Optional.of(String.format(
+                        Locale.ROOT, "history.jsonl is truncated: %,d of %,d lines remain", left, recordedLines));
     }
 }

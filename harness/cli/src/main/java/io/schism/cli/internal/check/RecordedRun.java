@@ -15,6 +15,7 @@ import io.schism.checkers.history.HistoryReader;
 import io.schism.checkers.history.HistoryStream;
 import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.history.RecordedHistory;
+import io.schism.checkers.spi.stats.StatisticsMetrics;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.StoredRun;
@@ -142,6 +143,7 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
         if (info.configuration().get("models") instanceof List<?> models) {
             checkers = models.stream()
                     .map(name -> CheckerChoice.model(plugins, String.valueOf(name), checkerOptions))
+                    .filter(checker -> !hadNothingFor(checker, info))
                     .toList();
         } else if (workload(info).isEmpty() && !CheckerChoice.names(plugins).contains(info.workload())) {
             throw new UsageException("the run's workload (" + info.workload()
@@ -192,8 +194,42 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
 
     private Checker compared(Checker checker, boolean sameGuarantees) {
         return run.readVerdict()
-                .<Checker>map(original -> new RecheckedRun(checker, original, sameGuarantees))
+                .<Checker>map(original -> new RecheckedRun(checker, original, sameGuarantees, recordedLines(original)))
                 .orElse(checker);
+    }
+
+    /** Returns how many client operations the history had at least. */
+    private long recordedLines(CheckResult original) {
+        return StatisticsMetrics.in(original)
+                .map(StatisticsMetrics::historyLines)
+                .or(() -> run.readInfo().map(info -> statedLines(info, original)))
+                .orElse(0L);
+    }
+
+    private static long statedLines(RunInfo info, CheckResult original) {
+        if (info.configuration().get(RunInfo.HISTORY_LINES) instanceof Number lines) {
+            return lines.longValue();
+        }
+        // The lab completes every call, and its checker counts them.
+        record Linearized(long operations) {}
+        return original.find("linearizable")
+                .filter(part -> !info.inLockStep() && info.configuration().containsKey("models"))
+                .flatMap(part -> part.details(Linearized.class))
+                .map(details -> 2 * details.operations())
+                .orElse(0L);
+    }
+
+    /**
+     * Returns whether the run had nothing for this checker, like a case of the lab without clients. A search is
+     * different: its verdict covers all episodes, so it lacks the checkers of the one that it stores.
+     */
+    private boolean hadNothingFor(Checker checker, RunInfo info) {
+        return !info.inLockStep()
+                && !run.history().segmented()
+                && run.historyFile().toFile().length() == 0
+                && run.readVerdict()
+                        .filter(original -> original.find(checker.name()).isEmpty())
+                        .isPresent();
     }
 
     @Override

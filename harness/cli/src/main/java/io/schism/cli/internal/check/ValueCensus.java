@@ -47,9 +47,11 @@ final class ValueCensus {
         final String noun;
         final Map<Object, Place> fields = new HashMap<>();
 
-        @Nullable Sample number;
+        @Nullable
+        Sample number;
 
-        @Nullable Sample text;
+        @Nullable
+        Sample text;
 
         Place(String noun) {
             this.noun = noun;
@@ -70,6 +72,7 @@ final class ValueCensus {
     private boolean writes;
     private boolean hasValue;
     private boolean writesValue;
+    private boolean lacksAValue;
 
     /** Returns whether the value is a text that spells a long or a double. Other numbers are always text. */
     static boolean isNumericText(@Nullable Object value) {
@@ -85,6 +88,7 @@ final class ValueCensus {
             return;
         }
         count(operation.key(), keys, operation.index());
+        lacksAValue = lacksAValue || MissingValues.in(operation);
         // The value of any other completion repeats the invocation, or holds an error.
         if (operation.type() != Operation.Type.INVOKE && operation.type() != Operation.Type.OK) {
             return;
@@ -137,6 +141,11 @@ final class ValueCensus {
                 + ", so there is nothing to compare; record what each operation wrote or read");
     }
 
+    /** Returns whether any call {@linkplain MissingValues lacks a value}. */
+    boolean lacksAValue() {
+        return lacksAValue;
+    }
+
     /** Describes the first place that holds numbers both as numbers and as text, if there is one. */
     Optional<String> mixedTypes() {
         for (Place place : places) {
@@ -158,7 +167,8 @@ final class ValueCensus {
     }
 
     /** Converts the initial value as {@link #withNumbers} converts the operations. */
-    @Nullable Object initialWithNumbers(@Nullable Object initial, boolean byKey) {
+    @Nullable
+    Object initialWithNumbers(@Nullable Object initial, boolean byKey) {
         if (!byKey || initial == null) {
             return convert(convert(initial, values), stepValues);
         }
@@ -181,7 +191,8 @@ final class ValueCensus {
         return pairs;
     }
 
-    private static boolean isStep(List<?> list) {
+    /** Returns whether the list is a step of a transaction, {@code [f key value]}. */
+    static boolean isStep(List<?> list) {
         return list.size() == 3 && list.get(0) instanceof String f && STEPS.contains(f);
     }
 

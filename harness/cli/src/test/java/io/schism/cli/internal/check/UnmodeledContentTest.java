@@ -96,15 +96,17 @@ class UnmodeledContentTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             Op:0 -> {}                                                   | 2 | the get (row 2) has no result
-            Op:0 -> {Value:"a"}; Op:0 -> {}                              | 1 | an absent field is zero
+            Op:0 -> {Value:"a"}; Op:0 -> {}                              | 2 | an absent field is zero
             Op:0,Key:"x" -> {Value:""}; Op:0 -> {}                       | 2 | the get (row 3) has no result
             Op:0 -> {}; Op:0 -> {Value:""}                               | 1 | invalid
             Op:0 -> ABSENT                                               | 2 | the get (row 2) has no result
             Op:1 -> {}; Op:0 -> {Value:""}                               | 2 | the put (row 2) has no value
             Op:1 -> {}; Op:0,Value:"" -> {Value:"b"}                     | 2 | the put (row 2) has no value
             Op:"cas",Old:"x",New:"b" -> ABSENT                           | 2 | the cas (row 2) has no result
+            Op:1 -> {}; Op:0 -> {Value:"b"}                              | 2 | the put (operation 2) has no value
+            Op:0 -> {}; Op:1,Value:"b" -> {}; Op:0 -> {Value:"a"}        | 1 | Stale read
             Op:"cas",Old:"a",New:"b" -> {Ok:true}; Op:"cas",Old:"a",New:"c" -> {}  | 0 | valid
-            Op:"cas",Old:"a",New:"b" -> {Ok:true}; Op:"cas",Old:"b",New:"c" -> {}  | 1 | invalid
+            Op:"cas",Old:"a",New:"b" -> {Ok:true}; Op:"cas",Old:"b",New:"c" -> {}  | 2 | the cas (operation 5) has no value
             Op:"cas",Old:"x",New:"b" -> {Ok:false}; Op:"cas",Old:"x",New:"c" -> {} | 2 | the cas (row 3) has no result
             """)
     void absentFieldOfARowIsZeroOnlyIfTheFileOmitsZeros(String calls, int exit, String text) throws IOException {
@@ -184,7 +186,7 @@ class UnmodeledContentTest {
             0 read nil -> ok ABSENT; 0 read nil -> ok 1            | 2 | add --ignore read.value
             0 read nil -> ok ABSENT; 0 read nil -> ok nil          | 1 | invalid
             0 read ABSENT -> ok ABSENT                             | 2 | has no value
-            0 read ABSENT -> ok ABSENT; 0 read ABSENT -> ok 1      | 1 | invalid
+            0 read ABSENT -> ok ABSENT; 0 read ABSENT -> ok 1      | 2 | Assumed that an absent result is null
             """)
     void absentResultIsNullOnlyIfTheFileOmitsNulls(String calls, int exit, String text) throws IOException {
         String edn = Files.readString(edn("0 write 1 -> ok; " + calls)).replace(" :value ABSENT", "");

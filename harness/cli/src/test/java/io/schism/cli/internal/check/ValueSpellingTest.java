@@ -111,7 +111,7 @@ class ValueSpellingTest {
             write - 2.5 =; read - null 2.50 | | 0 | valid
             write - 0 =; read - null 1e-400 | register | 1 | invalid
             write - null =; read - null null | | 2 | the history has no values
-            write - null =; read - null 1 | register | 2 | no write has a value
+            write - null =; read - null 1 | register | 2 | has no value
             add - null =; read - null [] | set | 2 | no
             txn - [["w",1,null]] =; txn - [["r",1,null]] = | rw-register | 2 | unknown
             write - 1 =; read - null null | | 1 | invalid

@@ -283,7 +283,9 @@ final class LockStepRun {
             List<String> notes,
             Function<Failure, ReferenceEvidence> comparisons)
             throws IOException {
-        RunInfo ended = describe(episode);
+        RunInfo described = describe(episode);
+        RunInfo ended =
+                episode.map(Episode::history).map(described::withLengthOf).orElse(described);
         attempt(() -> {
             directory.writeInfo(ended);
             if (episode.isPresent()) {

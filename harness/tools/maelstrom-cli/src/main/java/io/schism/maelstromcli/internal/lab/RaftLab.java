@@ -183,8 +183,9 @@ public final class RaftLab {
             }
             hints.addAll(((RaftNetwork) system).notes());
             hints.addAll(script.notes().get());
-            return conclude(
-                    labCase, info.endedAt(Instant.now()), directory, cluster.finish(), played, systemCheckers, hints);
+            LabCluster.Recorded recorded = cluster.finish();
+            RunInfo ended = info.endedAt(Instant.now()).withLengthOf(recorded.history());
+            return conclude(labCase, ended, directory, recorded, played, systemCheckers, hints);
         }
     }
 
