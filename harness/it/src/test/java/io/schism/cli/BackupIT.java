@@ -2,6 +2,7 @@ package io.schism.cli;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.schism.etcd.internal.NeedsEtcd;
 import io.schism.etcd.internal.release.EtcdReleases;
@@ -24,6 +25,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -31,6 +33,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Starts clusters from a backup whose keys, values and user have a marker, and looks for that in all output. */
 @Timeout(300)
@@ -48,41 +52,77 @@ class BackupIT {
     /** Saves a compacted store at revision 11, with authentication, expiring leases and the workloads' own keys. */
     @BeforeAll
     static void saveBackup() throws Exception {
-        NeedsEtcd.version("3.7");
-        Path etcd = Path.of(EtcdReleases.ofThisMachine().program("3.7"));
+        backup = source.resolve("backup.db");
+        save("3.7", backup, """
+                for key in "/registry/secrets/$M" "$M" k00 k01 /registry/k00 health probe; do etcdctl put "$key" "$M"; done
+                for ttl in 7 8 600; do etcdctl put "$M$ttl" "$M" --lease "$(etcdctl lease grant $ttl | cut -d' ' -f2)"; done
+                etcdctl compact 11
+                etcdctl user add "root:$M"; etcdctl user add "$M:x"; etcdctl auth enable
+                etcdctl --user "root:$M" snapshot save "$FILE"
+                """);
+    }
+
+    /**
+     * Returns a backup at revision 601. Its Raft index is far above that of a new cluster, and its keys and its roles
+     * both need branch pages.
+     */
+    private static Path largeBackup(String version, boolean compacted) throws Exception {
+        Path whole = source.resolve(version + ".db");
+        if (!Files.exists(whole)) {
+            save(version, whole, """
+                    post() { curl -sSf --noproxy '*' -d "$2" "$URL/v3/$1" >/dev/null; }
+                    etcdctl put "$M" "$M"
+                    encode() { printf %s "$1" | base64 | tr -d '\\n'; }
+                    post 'kv/put?[1-599]' "{\\"key\\":\\"$(encode "/registry/$M")\\",\\"value\\":\\"$(encode "$M$(printf %01000d 0)")\\"}"
+                    for role in $(seq 12); do post auth/role/add "{\\"name\\":\\"$role$M$(printf %0600d 0)\\"}"; done
+                    etcdctl snapshot save "$FILE"
+                    etcdctl compact --physical 300
+                    etcdctl snapshot save "$FILE.compacted"
+                    """);
+        }
+        return compacted ? Path.of(whole + ".compacted") : whole;
+    }
+
+    /** Runs a script against a new member of this version. */
+    private static void save(String version, Path file, String script) throws Exception {
+        Path etcd = program(version);
         String clients = freeUrl();
         String peers = freeUrl();
         Process member = new ProcessBuilder(
                         etcd.toString(),
-                        "--data-dir=" + source.resolve("data"),
+                        "--data-dir=" + file + ".data",
+                        "--unsafe-no-fsync",
                         "--listen-client-urls=" + clients,
                         "--advertise-client-urls=" + clients,
                         "--listen-peer-urls=" + peers,
                         "--initial-advertise-peer-urls=" + peers,
                         "--initial-cluster=default=" + peers)
                 .redirectErrorStream(true)
-                .redirectOutput(source.resolve("log").toFile())
+                .redirectOutput(Path.of(file + ".log").toFile())
                 .start();
-        backup = source.resolve("backup.db");
         try {
-            String script = """
+            ProcessBuilder fill = new ProcessBuilder("sh", "-c", """
                     set -e
                     etcdctl() { "$BIN/etcdctl" --endpoints "$URL" --command-timeout 30s --dial-timeout 30s "$@"; }
-                    for key in "/registry/secrets/$M" "$M" k00 k01 /registry/k00 health probe; do etcdctl put "$key" "$M"; done
-                    for ttl in 7 8 600; do etcdctl put "$M$ttl" "$M" --lease "$(etcdctl lease grant $ttl | cut -d' ' -f2)"; done
-                    etcdctl compact 11
-                    etcdctl user add "root:$M"; etcdctl user add "$M:x"; etcdctl auth enable
-                    etcdctl --user "root:$M" snapshot save "$FILE"
-                    """;
-            ProcessBuilder fill = new ProcessBuilder("sh", "-c", script);
+                    """ + script);
             fill.environment()
-                    .putAll(Map.of("BIN", "" + etcd.getParent(), "URL", clients, "M", MARKER, "FILE", "" + backup));
+                    .putAll(Map.of("BIN", "" + etcd.getParent(), "URL", clients, "M", MARKER, "FILE", "" + file));
             ForkedJvm.Result filled = ForkedJvm.Result.of(fill);
             assertThat(filled.exit()).as(filled.output()).isZero();
         } finally {
             member.destroyForcibly().waitFor();
         }
-        assertThat(leaks(Files.readAllBytes(backup))).isTrue();
+        assertThat(leaks(Files.readAllBytes(file))).isTrue();
+    }
+
+    private static Path program(String version) {
+        if (version.equals("3.4")) {
+            Path debian = Path.of("/usr/bin/etcd");
+            assumeTrue(Files.isExecutable(debian), "needs Debian's etcd-server");
+            return debian;
+        }
+        NeedsEtcd.version(version);
+        return Path.of(EtcdReleases.ofThisMachine().program(version));
     }
 
     private static String freeUrl() throws IOException {
@@ -102,6 +142,62 @@ class BackupIT {
         assertThat(backup).hasBinaryContent(before);
         assertNothingLeaked(run.output());
         assertThat(files(directory.resolve("tmp"))).noneMatch(file -> file.endsWith("db"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            3.4, 3.4, false
+            3.4, 3.4, true
+            3.4, 3.5, false
+            3.4, 3.5, true
+            3.5, 3.5, false
+            3.5, 3.5, true
+            3.5, 3.6, false
+            3.5, 3.6, true
+            3.6, 3.6, false
+            3.6, 3.6, true
+            3.6, 3.7, false
+            3.6, 3.7, true
+            3.7, 3.7, false
+            3.7, 3.7, true
+            """)
+    void isValidOnTheVersionThatSavedTheBackupAndOnTheNext(String saver, String version, boolean compacted)
+            throws Exception {
+        Path data = largeBackup(saver, compacted);
+
+        ForkedJvm.Result run =
+                ForkedJvm.Result.of(command(program(version), data, "--faults none --time-limit 6s --set verify=on"));
+
+        assertThat(run.exit()).as(run.output()).isZero();
+        assertThat(run.output()).contains("at revision 601");
+        assertNothingLeaked(run.output());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            panic: bad entry "MARKER" | panic: bad entry
+            panic: lost key=MARKER | panic: lost key
+            {"level":"fatal","caller":"a.go:1","msg":"no index","error":"at \\"MARKER\\"","key":"MARKER"} | no index: at
+            Exception in thread "main" java.lang.IllegalStateException: closed | Exception in thread "main" java.lang.IllegalStateException: closed
+            """)
+    void showsWhyAMemberExitsAtItsStartWithoutTheData(String line, String message) throws Exception {
+        Path etcd = program("3.7");
+        Path build = Files.createDirectories(directory.resolve("build"));
+        Files.createSymbolicLink(build.resolve("etcdutl"), etcd.resolveSibling("etcdutl"));
+        Path log =
+                Files.writeString(build.resolve("log"), line.replace("MARKER", MARKER) + "\n\tframe".repeat(50) + "\n");
+        Path crashing = Files.writeString(build.resolve("etcd"), """
+                #!/bin/sh
+                case "$*" in *--data-dir*) cat %s >&2; exit 2;; esac
+                exec %s "$@"
+                """.formatted(log, etcd));
+        assertThat(crashing.toFile().setExecutable(true)).isTrue();
+
+        ForkedJvm.Result run = ForkedJvm.Result.of(command(crashing, backup, "--faults none --time-limit 3s"));
+
+        assertThat(run.exit()).as(run.output()).isEqualTo(70);
+        assertThat(run.output()).containsPattern("schism: n\\d exited [^:]+: " + Pattern.quote(message));
+        assertNothingLeaked(run.output());
     }
 
     @Test
@@ -176,8 +272,13 @@ class BackupIT {
     }
 
     private ProcessBuilder command(Path data, String options) throws IOException {
-        List<String> arguments = new ArrayList<>(
-                List.of(("test --system etcd --binary 3.7 --nodes 3 --rate 100 --seed 1 " + options).split(" ")));
+        return command(program("3.7"), data, options);
+    }
+
+    private ProcessBuilder command(Path etcd, Path data, String options) throws IOException {
+        List<String> arguments =
+                new ArrayList<>(List.of(("test --system etcd --nodes 3 --rate 100 --seed 1 " + options).split(" ")));
+        arguments.addAll(List.of("--binary", "" + etcd));
         arguments.addAll(
                 List.of("--data", "" + data, "--runs", "" + Files.createDirectories(directory.resolve("runs"))));
         ProcessBuilder command = ForkedJvm.processBuilder(Map.of(), arguments.toArray(String[]::new));

@@ -87,7 +87,9 @@ public final class Readiness {
                     failOnFatalError(environment, system, dead.get());
                 }
                 throw new EnvironmentException(dead.get() + " exited before " + system.name() + " was ready"
-                        + possibleCause(environment, system, dead.get()) + "\nlast lines of its log:\n"
+                        + CrashReport.clause(environment.logTail(dead.get(), SCANNED_LINES))
+                        + possibleCause(environment, system, dead.get())
+                        + "\nlast lines of its log:\n"
                         + environment.logTail(dead.get(), LOG_TAIL_LINES));
             }
             boolean late = end.passed();

@@ -3,6 +3,7 @@ package io.schism.api.spi.process;
 import static io.schism.base.spi.crash.RuntimeMessage.CAUSED_BY;
 
 import io.schism.base.spi.crash.RuntimeMessage;
+import io.schism.base.spi.secret.Secrets;
 import io.schism.base.spi.text.Texts;
 import io.schism.checkers.SystemFailure;
 import java.util.List;
@@ -96,6 +97,16 @@ public record CrashReport(Severity severity, String message, String frame, List<
         return last < 0 ? Optional.empty() : Optional.of(at(last, Severity.NONE, lines));
     }
 
+    /** Returns a colon and the panic or the error that ends a log, without secrets; empty if there is none. */
+    public static String clause(String log) {
+        // A secret is recognized only in a whole line, and a report cuts its lines.
+        return in(Secrets.blankProse(log).lines().toList())
+                .filter(crash -> crash.severity != Severity.NONE)
+                .map(crash -> ": " + crash.message
+                        + crash.rootCause().map(cause -> ", caused by " + cause).orElse(""))
+                .orElse("");
+    }
+
     /** This sees every line of a log, so it avoids searching most of them with a regular expression. */
     private static boolean isFatal(String line) {
         return RuntimeMessage.FATAL.matches(line)
@@ -144,12 +155,18 @@ public record CrashReport(Severity severity, String message, String frame, List<
      */
     public String signature() {
         // Java wraps many different errors in one message, such as "failed to open the log".
-        String cause = lines.stream()
+        String cause =
+                rootCause().map(text -> ", caused by " + withoutValues(text)).orElse("");
+        return new SystemFailure.Signature(withoutValues(message) + cause, frame).toString();
+    }
+
+    /** Returns the innermost cause of a Java exception, if it has one. */
+    private Optional<String> rootCause() {
+        return lines.stream()
                 .dropWhile(line -> !namesError(line))
                 .filter(line -> line.startsWith(CAUSED_BY))
-                .map(line -> ", caused by " + withoutValues(line.substring(CAUSED_BY.length())))
-                .reduce("", (outer, inner) -> inner);
-        return new SystemFailure.Signature(withoutValues(message) + cause, frame).toString();
+                .map(line -> line.substring(CAUSED_BY.length()))
+                .reduce((outer, inner) -> inner);
     }
 
     /** Returns the start of an error message, with an underscore for each value that differs between occurrences. */

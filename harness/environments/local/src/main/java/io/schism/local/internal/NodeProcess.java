@@ -1,6 +1,7 @@
 package io.schism.local.internal;
 
 import io.schism.api.environment.LaunchSpec;
+import io.schism.api.spi.process.CrashReport;
 import io.schism.api.spi.process.ExitWatch;
 import io.schism.api.spi.process.Signals;
 import io.schism.base.spi.file.Owned;
@@ -47,6 +48,7 @@ final class NodeProcess {
     private static final String NO_STDIN_SCRIPT = SCRIPT + " </dev/null";
 
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+    private static final int CRASH_LOG_LINES = 2_000;
     private static final int KILLED = 128 + 9;
 
     /** The time that a {@link LaunchSpec#stdioHandler} gets to copy the last output of a process to the log. */
@@ -136,7 +138,8 @@ final class NodeProcess {
         onSpawn.run();
         await(10 * SECOND, () -> !started.isAlive() || hasExecedProgram(started.pid()));
         if (!started.isAlive()) {
-            throw new FaultException(node + " exited immediately with status " + started.exitValue() + "; see " + log);
+            throw new FaultException(node + " exited immediately with status " + started.exitValue()
+                    + CrashReport.clause(Directories.tail(log, CRASH_LOG_LINES)) + "; see " + log);
         }
     }
 

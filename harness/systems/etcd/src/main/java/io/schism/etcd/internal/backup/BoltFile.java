@@ -6,11 +6,13 @@ import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Optional;
 
 /**
  * Reads and empties the top-level buckets of a bbolt database, in version 2 of its file format. Changes are made in
- * place and without a transaction, so nothing else may have the file open. Not thread-safe.
+ * place and without a transaction, so nothing else may have the file open. Each is read back by its name.
+ * Not thread-safe.
  *
  * <p>A file that ends too early causes an {@link EOFException}.
  */
@@ -91,11 +93,9 @@ final class BoltFile {
     void zero(String bucket, String key) throws IOException {
         Optional<Item> item = find(bucket, key);
         if (item.isPresent()) {
-            file.seek(item.get().value());
-            file.write(
-                    new byte
-                            [read(file, item.get().value(), item.get().valueBytes())
-                                    .capacity()]);
+            byte[] zeros = new byte[get(bucket, key).orElseThrow().length];
+            write(item.get().value(), zeros);
+            verify(Arrays.equals(get(bucket, key).orElse(null), zeros), bucket + "/" + key);
         }
     }
 
@@ -122,9 +122,20 @@ final class BoltFile {
         if (page.isEmpty() || count(page.get()) == 0) {
             return false;
         }
-        file.seek(page.get() + Long.BYTES);
-        file.write(new byte[] {LEAF, 0, 0, 0});
+        write(page.get() + Long.BYTES, new byte[] {LEAF, 0, 0, 0});
+        verify(has(bucket) && lastKey(bucket).isEmpty(), bucket);
         return true;
+    }
+
+    private void write(long at, byte[] bytes) throws IOException {
+        file.seek(at);
+        file.write(bytes);
+    }
+
+    private static void verify(boolean readsBack, String name) throws IOException {
+        if (!readsBack) {
+            throw new IOException(name + " does not read back as it was written");
+        }
     }
 
     /** Returns the offset of a bucket's root page, which a small bucket holds inline. */

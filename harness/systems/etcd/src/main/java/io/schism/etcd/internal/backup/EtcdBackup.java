@@ -25,11 +25,14 @@ public final class EtcdBackup {
 
     /**
      * A member logs a key that no request has named only when it finds its storage broken: in a field of that name, or
-     * in bbolt's notation.
+     * in bbolt's notation. A panic or a fatal entry may quote any data, so it is hidden from where that could begin.
      */
     private static final List<Pattern> LOGGED_KEYS = List.of(
             Pattern.compile("\"caller\":\"[^\\n]*?\"key\":\"((?:[^\"\\\\\\n]++|\\\\.)++)"),
-            Pattern.compile("\\(hex\\)([0-9a-f]++)"));
+            Pattern.compile("\"caller\":\"[^\\n]*?\"value\":\"((?:[^\"\\\\\\n]++|\\\\.)++)"),
+            Pattern.compile("\\(hex\\)([0-9a-f]++)"),
+            Pattern.compile("(?m)^\\t?panic: [^\\n]*?(?:[\"{/]|\\[(?=\\d+ \\d)|(?i:key|value)[:=] ?)([^\\n]++)"),
+            Pattern.compile("\"level\":\"(?:fatal|panic)\"[^\\n]*?\\\\\"((?:[^\"\\\\\\n]++|\\\\.)++)"));
 
     private final Path file;
     private final Consumer<String> progress;
