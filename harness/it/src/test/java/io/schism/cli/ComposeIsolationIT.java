@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that a run of a Compose file leaves the user's own services and images alone. */
@@ -126,6 +127,55 @@ class ComposeIsolationIT {
         } finally {
             client.removeImageCmd(repository).withNoPrune(true).exec();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            pre_start: [{command: "true", privileged: true}] | has pre_start.privileged
+            pre_stop: [{command: "true", privileged: true}]  | has pre_stop.privileged
+            cgroup_parent: schism-test                       | has cgroup_parent
+            """)
+    void refusesKeyThatIsNotUnderstood(String setting, String expected) throws Exception {
+        ForkedJvm.Result result = test(node(setting));
+
+        assertThat(result.exit()).as(result.output()).isEqualTo(64);
+        assertThat(result.output()).contains("service a " + expected);
+    }
+
+    @Test
+    void hookWritesToACopyOfTheUsersDirectory() throws Exception {
+        Path data = Files.createDirectory(directory.resolve("data"));
+        String hook = "pre_start: [{image: '%s', command: [bash, -c, 'echo >/seed/changed']%s}]";
+        String image = new LocalImages(client, line -> {}).sidecar();
+
+        ForkedJvm.Result result = test(node(hook.formatted(image, ", volumes: ['./data:/seed']")));
+        if (result.output().contains("is not a valid Compose file")) {
+            // Before Compose 5.6, a hook has only the volumes of its service.
+            result = test(node(hook.formatted(image, ""), "volumes: ['./data:/seed']"));
+        }
+
+        assertThat(result.exit()).as(result.output()).isZero();
+        assertThat(data).isEmptyDirectory();
+    }
+
+    @Test
+    void failedHookLeavesNoContainer() throws Exception {
+        String mark = "schism-test-" + UUID.randomUUID();
+
+        ForkedJvm.Result result = test(node(
+                "pre_start: [{image: '%s', command: [bash, -c, 'exit 1', %s]}]"
+                        .formatted(new LocalImages(client, line -> {}).sidecar(), mark),
+                "volumes: ['./data:/data']"));
+
+        assertThat(result.exit()).as(result.output()).isNotZero();
+        assertThat(result.output()).contains("pre_start").doesNotContain("could not remove");
+        assertThat(client.listContainersCmd().withShowAll(true).exec())
+                .noneMatch(container -> container.getCommand().contains(mark));
+    }
+
+    private static String node(String... settings) throws Exception {
+        return "services:\n  a:\n    image: %s\n    %s\n    %s\n"
+                .formatted(StandInImages.of("etcd"), NODE, String.join("\n    ", settings));
     }
 
     private ForkedJvm.Result test(String compose) throws Exception {

@@ -1,5 +1,6 @@
 package io.schism.docker.internal;
 
+import io.schism.checkers.UsageException;
 import io.schism.docker.internal.ComposeMounts.Substitute;
 import io.schism.docker.internal.owned.OwnedResources;
 import java.io.File;
@@ -9,20 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import shaded.schism.com.fasterxml.jackson.databind.JsonNode;
 import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 
 /** Keeps an instance of a Compose file apart from this machine and from other instances. */
 final class ComposeIsolation {
-    /**
-     * Capabilities that act on the machine. With SYS_TIME, an NTP client could answer a clock fault by setting its
-     * clock.
-     */
-    private static final Pattern HOST_CAPABILITY =
-            Pattern.compile("(?i)(CAP_)?(ALL|SYS_(ADMIN|BOOT|MODULE|RAWIO|TIME))");
-
     private static final List<Path> ENGINE_SOCKETS =
             List.of(Path.of("/run/docker.sock"), Path.of("/var/run/docker.sock"));
 
@@ -35,32 +28,27 @@ final class ComposeIsolation {
         this.model = model;
     }
 
+    /** Throws {@link UsageException} if the file has a key outside its services that is not understood. */
+    void requireUnderstood() {
+        List<String> unknown = ComposeKeys.unknownInFile(model.root());
+        model.refuseIf(
+                !unknown.isEmpty(),
+                "Schism cannot isolate " + String.join(", ", unknown)
+                        + " from this machine; remove that from the file that you test");
+    }
+
     /** Returns every reason why a service must not be started, each as a predicate such as "has privileged". */
     List<String> obstacles(String name) {
         JsonNode service = model.service(name);
         List<String> obstacles = new ArrayList<>();
-        for (String key : List.of("network_mode", "pid", "ipc", "uts", "cgroup", "userns_mode")) {
-            String mode = service.path(key).asText();
-            if (!mode.matches("|none|private|shareable|keep-id.*|service:.*")) {
-                obstacles.add("has " + key + ": " + mode);
-            }
-        }
-        Stream.of("privileged", "devices", "device_cgroup_rules", "external_links", "provider", "use_api_socket")
-                .filter(service::has)
+        List<String> unknown = ComposeKeys.unknownInService(service);
+        unknown.stream()
+                .filter(key -> !key.startsWith("pre_start.") || !unknown.contains(key.substring("pre_start.".length())))
                 .forEach(key -> obstacles.add("has " + key));
-        ComposeModel.words(service, "cap_add").stream()
-                .filter(HOST_CAPABILITY.asMatchPredicate())
-                .forEach(capability -> obstacles.add("has cap_add: " + capability));
-        if (service.path("post_start")
-                .valueStream()
-                .anyMatch(hook -> hook.path("privileged").asBoolean())) {
-            obstacles.add("has a privileged post_start hook");
+        if (service.path("pre_start").valueStream().anyMatch(hook -> hasOtherNetworks(hook, service))) {
+            obstacles.add("has pre_start.networks (a hook must use those of its service)");
         }
-        ComposeModel.words(service, "volumes_from").stream()
-                .filter(source -> source.startsWith("container:"))
-                .forEach(source -> obstacles.add("uses the volumes of " + source));
-        for (JsonNode mount : ComposeMounts.binds(service)) {
-            File source = ComposeMounts.source(mount);
+        for (File source : mountedPaths(service)) {
             if (source.getName().endsWith(".sock") || (source.exists() && !source.isFile() && !source.isDirectory())) {
                 obstacles.add("mounts " + source + " (a socket or device)");
             } else if (ENGINE_SOCKETS.stream()
@@ -81,6 +69,30 @@ final class ComposeIsolation {
         return obstacles;
     }
 
+    private static boolean hasOtherNetworks(JsonNode hook, JsonNode service) {
+        return hook.hasNonNull("networks") && !hook.path("networks").equals(service.path("networks"));
+    }
+
+    /** Returns the paths of this machine that a service and its hooks mount, also as secrets and configs. */
+    private List<File> mountedPaths(JsonNode service) {
+        List<File> paths = new ArrayList<>();
+        for (JsonNode container : ComposeModel.withHooks(service)) {
+            ComposeMounts.binds(container).forEach(mount -> paths.add(ComposeMounts.source(mount)));
+            for (String section : List.of("secrets", "configs")) {
+                container
+                        .path(section)
+                        .valueStream()
+                        .map(grant -> model.root()
+                                .path(section)
+                                .path(grant.path("source").asText())
+                                .path("file"))
+                        .filter(file -> file.isTextual() && !file.asText().equals("/dev/null"))
+                        .forEach(file -> paths.add(new File(file.asText())));
+            }
+        }
+        return paths.stream().distinct().toList();
+    }
+
     /**
      * Returns a copy that shares nothing with the machine or with another instance of the file: it publishes no ports,
      * has no fixed names, writes none of the user's image tags, and uses only new volumes and networks. A network leads
@@ -90,8 +102,10 @@ final class ComposeIsolation {
      * @throws IllegalStateException if a service has {@link #obstacles}
      */
     ObjectNode isolated(Map<String, String> labels, String helperImage) {
+        requireUnderstood();
         ObjectNode copy = model.root().deepCopy();
-        copy.remove("name");
+        // Compose has resolved the includes, and a service that uses a model is left out.
+        copy.remove(List.of("name", "include", "models"));
         model.services().forEach(name -> isolate(name, copy, helperImage));
         for (String section : List.of("services", "volumes", "networks")) {
             for (var entry : copy.path(section).properties()) {
@@ -127,6 +141,12 @@ final class ComposeIsolation {
             throw new IllegalStateException("service " + name + " must be left out: " + obstacles(name));
         }
         ObjectNode service = project.withObjectProperty("services").withObjectProperty(name);
+        // Compose prints a hook with all that it inherits. It must inherit from the changed service instead.
+        for (JsonNode hook : service.path("pre_start")) {
+            Stream.concat(ComposeOverlay.OF_NETWORK.stream(), Stream.of("network_mode", "sysctls", "image"))
+                    .filter(key -> hook.path(key).equals(service.path(key)))
+                    .forEach(((ObjectNode) hook)::remove);
+        }
         if (service.has("container_name")) { // peers may use it as a host name
             for (var network : service.path("networks").properties()) {
                 service.withObjectProperty("networks")
@@ -135,20 +155,31 @@ final class ComposeIsolation {
                         .add(service.path("container_name"));
             }
         }
-        // A proxy such as Traefik finds its backends by label, and would send real requests to the copy.
-        service.remove(List.of("container_name", "ports", "logging", "labels", "label_file", "profiles"));
+        service.remove(List.of("container_name", "ports", "profiles", "develop", "extends"));
         service.put("image", model.image(name));
-        if (!service.path("pull_policy").asText().equals("never")) {
-            service.remove("pull_policy"); // pulling an image that the engine has would move its tag
-        }
         if (service.path("build") instanceof ObjectNode build) {
             build.remove(List.of("tags", "cache_to"));
             OwnedResources.imageLabels(model.image(name)).forEach(build.withObjectProperty("labels")::put);
         }
-        for (JsonNode bind : ComposeMounts.binds(service)) {
+        ComposeModel.withHooks(service)
+                .forEach(container -> isolateContainer(name, (ObjectNode) container, project, helperImage));
+    }
+
+    /** Isolates the container of a service, or that of one of its hooks. */
+    private void isolateContainer(String name, ObjectNode container, ObjectNode project, String helperImage) {
+        // A proxy such as Traefik finds its backends by label, and would send real requests to the copy.
+        container.remove(List.of("logging", "labels", "label_file", "annotations"));
+        if (!container.path("pull_policy").asText().equals("never")) {
+            container.remove("pull_policy"); // pulling an image that the engine has would move its tag
+        }
+        for (JsonNode bind : ComposeMounts.binds(container)) {
             ObjectNode mount = (ObjectNode) bind;
             if (!ComposeMounts.isReplaced(mount)) {
-                mount.put("read_only", true).withObjectProperty("bind").put("create_host_path", false);
+                ObjectNode options =
+                        mount.put("read_only", true).withObjectProperty("bind").put("create_host_path", false);
+                if (options.has("selinux")) {
+                    options.put("selinux", "z"); // a private label would lock the user's own containers out
+                }
                 continue;
             }
             File source = ComposeMounts.source(mount);

@@ -33,7 +33,10 @@ final class ComposeModel {
     ComposeModel(Path file, ObjectNode root) {
         this.file = file;
         this.root = root;
-        for (JsonNode service : root.path("services")) {
+        for (JsonNode service : root.path("services")
+                .valueStream()
+                .flatMap(it -> withHooks(it).stream())
+                .toList()) {
             Map<String, String> variables = new HashMap<>();
             service.path("environment").forEachEntry((name, value) -> variables.put(name, value.asText("")));
             for (String key : List.of("entrypoint", "command")) {
@@ -80,6 +83,12 @@ final class ComposeModel {
     /** Returns a service's part of the file, which the caller must not change. */
     JsonNode service(String name) {
         return root.path("services").path(name);
+    }
+
+    /** Returns a service, followed by its hooks that run in containers of their own. */
+    static List<JsonNode> withHooks(JsonNode service) {
+        return Stream.concat(Stream.of(service), service.path("pre_start").valueStream())
+                .toList();
     }
 
     int replicas(String name) {

@@ -104,7 +104,8 @@ final class ComposeMounts {
     /** Returns the sorted files of which the services get copies. Old data may be among them. */
     List<File> copiedFiles() {
         return model.services().stream()
-                .flatMap(name -> binds(model.service(name)).stream())
+                .flatMap(name -> ComposeModel.withHooks(model.service(name)).stream())
+                .flatMap(container -> binds(container).stream())
                 .filter(ComposeMounts::isReplaced)
                 .flatMap(mount -> filesToCopy(source(mount)).orElse(List.of()).stream())
                 .sorted()

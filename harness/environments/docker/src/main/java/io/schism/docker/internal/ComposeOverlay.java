@@ -12,7 +12,7 @@ import shaded.schism.com.fasterxml.jackson.databind.node.ObjectNode;
 /** Adds Schism's side to an {@linkplain ComposeIsolation#isolated isolated} Compose project. Not thread-safe. */
 final class ComposeOverlay {
     /** The settings that belong to a network namespace. */
-    private static final List<String> OF_NETWORK =
+    static final List<String> OF_NETWORK =
             List.of("networks", "hostname", "domainname", "dns", "dns_opt", "dns_search", "extra_hosts", "mac_address");
 
     /**
@@ -66,7 +66,7 @@ final class ComposeOverlay {
 
     /**
      * Mounts a disk in place of whatever the service has at that directory. If that is in a volume, the disk starts with
-     * what the earlier jobs have left there, and the later jobs see the disk.
+     * what the earlier jobs have left there, and its hooks and the later jobs see the disk.
      *
      * @param earlier the jobs that the service depends on
      */
@@ -86,7 +86,9 @@ final class ComposeOverlay {
                             Stream.of(volume).filter(services.path(name).path("depends_on")::has);
                     List<String> writers = Stream.concat(earlier.stream(), preparer)
                             .distinct()
-                            .filter(job -> !mounts(job, volume).isEmpty())
+                            .filter(job -> ComposeModel.withHooks(services.path(job)).stream()
+                                    .anyMatch(container ->
+                                            !mounts(container, volume).isEmpty()))
                             .toList();
                     if (!writers.isEmpty()) {
                         VolumeJob fill = new VolumeJob(
@@ -96,19 +98,26 @@ final class ComposeOverlay {
                         services.withObjectProperty(name + "-schism-fill")
                                 .set("labels", services.path(name).path("labels"));
                     }
-                    later.forEach(job -> mounts(job, volume)
-                            .forEach(old -> replace(
-                                            job,
-                                            new UserContainers.DiskVolume(
-                                                    disk.name(),
-                                                    target(old).resolve(inside).toString()))
-                                    .put("read_only", old.path("read_only").asBoolean())));
+                    Stream.concat(
+                                    later.stream().flatMap(job -> ComposeModel.withHooks(services.path(job)).stream()),
+                                    services.path(name).path("pre_start").valueStream())
+                            .forEach(container -> mounts(container, volume)
+                                    .forEach(old -> replace(
+                                                    (ObjectNode) container,
+                                                    new UserContainers.DiskVolume(
+                                                            disk.name(),
+                                                            target(old)
+                                                                    .resolve(inside)
+                                                                    .toString()))
+                                            .put(
+                                                    "read_only",
+                                                    old.path("read_only").asBoolean())));
                 });
-        replace(name, disk);
+        replace(services.withObjectProperty(name), disk);
     }
 
-    private List<JsonNode> mounts(String service, String volume) {
-        return services.path(service)
+    private static List<JsonNode> mounts(JsonNode container, String volume) {
+        return container
                 .path("volumes")
                 .valueStream()
                 .filter(mount -> mount.path("source").asText().equals(volume))
@@ -120,8 +129,7 @@ final class ComposeOverlay {
     }
 
     /** Returns the new mount. */
-    private ObjectNode replace(String name, UserContainers.DiskVolume disk) {
-        ObjectNode service = services.withObjectProperty(name);
+    private ObjectNode replace(ObjectNode service, UserContainers.DiskVolume disk) {
         ArrayNode mounts = service.withArrayProperty("volumes");
         mounts.removeIf(mount -> target(mount).equals(Path.of(disk.target())));
         ObjectNode added = mounts.addObject()

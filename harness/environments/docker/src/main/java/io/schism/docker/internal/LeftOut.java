@@ -20,9 +20,10 @@ final class LeftOut {
     /** The services that the file itself rules out. */
     private final Set<String> refused;
 
-    /** Starts with the services that have {@linkplain ComposeIsolation#obstacles obstacles}. */
+    /** Starts with the services that have {@linkplain ComposeIsolation#obstacles obstacles}. May refuse the file. */
     LeftOut(ComposeModel model) {
         this.model = model;
+        new ComposeIsolation(model).requireUnderstood();
         for (String service : model.services()) {
             List<String> obstacles = new ArrayList<>(new ComposeIsolation(model).obstacles(service));
             model.missingVariableFiles(service).forEach(path -> obstacles.add("lacks its env_file " + path));

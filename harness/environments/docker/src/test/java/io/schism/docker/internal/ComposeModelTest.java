@@ -3,6 +3,7 @@ package io.schism.docker.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.checkers.UsageException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -34,11 +35,26 @@ class ComposeModelTest {
             cap_add: ["IPC_LOCK", "SYS_TIME"]                                   | cap_add: SYS_TIME
             post_start: [{privileged: true}]                                    | post_start
             volumes: [{type: "bind", source: "/var/run", read_only: true}]      | socket
-            volumes_from: ["container:other"]                                   | volumes of container:other
+            volumes_from: ["container:other"]                                   | volumes_from: container:other
             volumes: [{type: "bind", source: "DIR/a.sock", read_only: true}]    | a socket
+            pre_start: [{command: ["a"]}, {privileged: true}]                   | pre_start.privileged
+            pre_start: [{network_mode: "host"}]                                 | pre_start.network_mode: host
+            pre_start: [{networks: {other: null}}]                              | pre_start.networks
+            pre_start: [{volumes: [{type: "bind", source: "DIR/a.sock"}]}]      | a socket
+            pid: "host", pre_start: [{pid: "host"}]                             | has pid: host
+            pre_stop: [{privileged: true}]                                      | pre_stop.privileged
+            cap_add: ["BPF"]                                                    | cap_add: BPF
+            security_opt: ["no-new-privileges:true", "systempaths=unconfined"]  | security_opt: systempaths
+            deploy: {resources: {reservations: {devices: [{count: 1}]}}}        | deploy.resources.reservations.devices
+            build: {entitlements: ["security.insecure"]}                        | build.entitlements
+            volumes: [{type: "npipe"}]                                          | volumes.type: npipe
+            volumes: [{type: "bind", source: "DIR", bind: {recursive: "writable"}}] | volumes.bind.recursive: writable
+            secrets: [{source: "socket"}]                                       | a socket
+            future: false                                                       | has future
+            networks: {n: {future: 1}}                                          | networks.n.future
             """)
     void refusesServiceThatReachesBeyondTheTest(String setting, String expected) throws IOException {
-        ComposeModel model = model("{services: {a: {" + setting + "}}}");
+        ComposeModel model = model("{secrets: {socket: {file: \"DIR/a.sock\"}}, services: {a: {" + setting + "}}}");
 
         assertThat(new ComposeIsolation(model).obstacles("a"))
                 .singleElement()
@@ -46,6 +62,56 @@ class ComposeModelTest {
                 .contains(expected);
         assertThatThrownBy(() -> new ComposeIsolation(model).isolated(Map.of(), "helper"))
                 .isInstanceOf(IllegalStateException.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            jobs: {backup: {}}                      | jobs
+            volumes: {v: {future: 1}}               | volumes.v.future
+            networks: {n: {ipam: {driver: "dhcp"}}} | networks.n.ipam.driver: dhcp
+            secrets: {s: {driver: "vault"}}         | secrets.s.driver
+            configs: {c: {future: 1}}               | configs.c.future
+            """)
+    void refusesFileWithUnknownKeyOutsideItsServices(String section, String expected) throws IOException {
+        ComposeModel model = model("{services: {a: {}}, " + section + "}");
+
+        assertThatThrownBy(() -> new LeftOut(model))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContaining("cannot isolate " + expected + " from");
+    }
+
+    @Test
+    void passesExtensionsAndTheUsersOwnNames() throws IOException {
+        ComposeModel model = model("""
+                {"x-a": {privileged: true}, volumes: {devices: {"x-b": 1}},
+                 services: {a: {"x-c": 1, unset: null, environment: {privileged: "1"}, build: {"x-d": 1},
+                   networks: {devices: null}, pre_start: [{"x-e": 1}]}}}
+                """);
+
+        assertThat(new LeftOut(model).notes()).isEmpty();
+    }
+
+    @Test
+    void isolatesHookLikeItsService() throws IOException {
+        Files.createFile(directory.resolve("config"));
+
+        ObjectNode isolated = new ComposeIsolation(model("""
+                {services: {a: {image: "production", build: {context: "."}, networks: {n: null}, hostname: "a",
+                  volumes: [{type: "bind", source: "DIR", target: "/data"}],
+                  pre_start: [{image: "production", networks: {n: null}, hostname: "a", labels: {route: "production"},
+                    volumes: [{type: "bind", source: "DIR", target: "/host"},
+                              {type: "bind", source: "DIR/config", target: "/config", bind: {selinux: "Z"}}]}]}}}
+                """)).isolated(Map.of(), "helper");
+
+        JsonNode hook = isolated.at("/services/a/pre_start/0");
+        assertThat(hook.fieldNames()).toIterable().containsExactly("volumes");
+        assertThat(hook.at("/volumes/0/source")).isEqualTo(isolated.at("/services/a/volumes/0/source"));
+        assertThat(hook.at("/volumes/0/type").asText()).isEqualTo("volume");
+        assertThat(hook.at("/volumes/1/read_only").asBoolean()).isTrue();
+        assertThat(hook.at("/volumes/1/bind/selinux").asText()).isEqualTo("z");
+
+        new ComposeOverlay(isolated).mount("a", new UserContainers.DiskVolume("disk", "/data"), Set.of(), Set.of(), "");
+        assertThat(hook.path("volumes").findValuesAsText("source")).contains("disk");
     }
 
     @ParameterizedTest

@@ -12,6 +12,7 @@ import io.schism.results.spi.store.RunLock;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,6 +39,9 @@ public final class OwnedResources {
 
     /** The label of an image. Its value is the image's reference, because derived images and other tags share it. */
     private static final String IMAGE_LABEL = "io.schism.image";
+
+    private static final String PROJECT_LABEL = "com.docker.compose.project";
+    private static final String HOOK_LABEL = "com.docker.compose.hook";
 
     private final DockerClient client;
 
@@ -151,7 +155,31 @@ public final class OwnedResources {
                 .stream()
                 .filter(it -> belongsTo(run, it.getLabels()))
                 .forEach(it -> found.add(new Resource(Kind.VOLUME, it.getName(), it.getName(), it.getLabels())));
+        found.addAll(0, unlabelledHooks(found));
         return found;
+    }
+
+    /**
+     * Before version 5.6, Compose gives a hook's container only labels of its own, and keeps the container if the hook
+     * fails. It belongs to the run that has the networks and volumes of its project, whose name is random. A container
+     * is no such proof, because it may have the project's label from its image.
+     */
+    private List<Resource> unlabelledHooks(List<Resource> labelled) {
+        Map<String, Resource> projects = new HashMap<>();
+        labelled.stream()
+                .filter(resource -> resource.kind != Kind.CONTAINER)
+                .forEach(resource -> resource.label(PROJECT_LABEL).ifPresent(name -> projects.put(name, resource)));
+        List<Resource> hooks = new ArrayList<>();
+        projects.forEach((project, proof) -> client
+                .listContainersCmd()
+                .withShowAll(true)
+                .withLabelFilter(List.of(PROJECT_LABEL + "=" + project, HOOK_LABEL))
+                .exec()
+                .stream()
+                .filter(it -> !orNone(it.getLabels()).containsKey(RUN_LABEL))
+                .forEach(it -> hooks.add(
+                        new Resource(Kind.CONTAINER, it.getId(), String.join(",", it.getNames()), proof.labels))));
+        return hooks;
     }
 
     private static boolean belongsTo(Optional<String> run, @Nullable Map<String, String> labels) {
