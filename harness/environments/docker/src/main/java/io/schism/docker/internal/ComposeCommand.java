@@ -179,9 +179,10 @@ final class ComposeCommand {
                         .orElse(""));
     }
 
-    /** Returns the IDs of a service's containers, in the order of their numbers. */
+    /** Returns the IDs of a service's containers, without those of its hooks, in the order of their numbers. */
     List<String> containers(String service) {
         return list(Map.of(LABEL + "project", project, LABEL + "service", service)).stream()
+                .filter(container -> !container.getLabels().containsKey(LABEL + "hook"))
                 .sorted(Comparator.comparing(container ->
                         Integer.valueOf(container.getLabels().getOrDefault(LABEL + "container-number", "1"))))
                 .map(Container::getId)

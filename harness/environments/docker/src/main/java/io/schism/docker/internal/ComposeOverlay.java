@@ -162,7 +162,8 @@ final class ComposeOverlay {
             }
         }
         service.remove("expose");
-        service.put("network_mode", "service:" + holderName);
+        // Before version 5.6, Compose does not resolve a service's name for a hook. The holders start first anyway.
+        service.put("network_mode", service.has("pre_start") ? "container:" + container : "service:" + holderName);
         return holderName;
     }
 }
