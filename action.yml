@@ -191,18 +191,35 @@ runs:
         DIRECTORY: ${{ steps.schism.outputs.directory }}
         STATUS: ${{ steps.schism.outputs.status }}
         BINARY: ${{ inputs.binary }}
+        # The files that are harmless, as in PublishedFiles.java. The nodes' data and keys are not among them.
+        PUBLISHED: >-
+          (?x) ^ (?! (.*/)? (?<!runs/) data/ ) (.*/)? (
+          (report|campaign|tune)\.html | picture\.svg | summary\.(md|json) | junit\.xml | metrics\.prom | plan\.txt
+          | (run|verdict|interim|cards|steps|comparison|change|plan|shard|choice|trials|tune)\.json
+          | (history|faults|replicas|incidents|probe|roles|resources|crash-points|messages)\.jsonl
+          | history/[0-9-]+\.jsonl(\.gz)? | ([^/]+\.)?raft\.jsonl(\.gz)?
+          | (campaign|targets|baseline|trials|lost-nodes|losses|crash-points-[0-9a-f-]+)\.jsonl
+          | (test|nightly|baseline|reproducer-[^/]+|tests/[0-9a-f-]+)\.yaml | [^/]+\.schedule
+          | (client|fault-gaps|last-run|nodes/disks|nodes/[^/]+/[^/]+|application/[^/]+/output)\.log(\.times)?
+          | (adapter-error|threads)\.txt
+          ) $
       run: |
         [ -d "$DIRECTORY" ] || exit 0
         if [ -L "$DIRECTORY" ]; then
           DIRECTORY=${DIRECTORY%/*}/$(basename -- "$(readlink -- "$DIRECTORY")")
         fi
-        echo "directory=$DIRECTORY" >>"$GITHUB_OUTPUT"
+        artifact=$(mktemp -d "$RUNNER_TEMP/schism-artifact-XXXXXX")
+        printf 'directory=%s\nartifact=%s\n' "$DIRECTORY" "$artifact" >>"$GITHUB_OUTPUT"
+        # Containers may have left data that this user cannot read.
+        (cd "$DIRECTORY" && { find . -type f -printf '%P\0' 2>/dev/null || true; } |
+          { LC_ALL=C grep -zP "$PUBLISHED" || [ $? = 1 ]; } |
+          xargs -0 --no-run-if-empty cp --parents --preserve=timestamps -t "$artifact" --)
         # Proving a fix takes the failing build. An artifact keeps no permissions, but an archive does.
         if [ "$STATUS" != 0 ] && [ -e "$BINARY" ]; then
           cd "$(dirname -- "$BINARY")"
           build=./$(basename -- "$BINARY")
           find -H "$build" -type f \( -path "$build" -o -name '*.jar' \) -print0 |
-            tar --null --dereference -czf "$DIRECTORY/build.tar.gz" -T -
+            tar --null --dereference -czf "$artifact/build.tar.gz" -T -
         fi
 
     - name: Save the history
@@ -222,9 +239,7 @@ runs:
       uses: actions/upload-artifact@v4
       with:
         name: ${{ inputs.id }}-report-${{ github.run_attempt }}
-        path: |
-          ${{ steps.results.outputs.directory }}
-          !${{ steps.results.outputs.directory }}/runs/*/latest
+        path: ${{ steps.results.outputs.artifact }}
 
     - name: Write the job summary
       if: always() && steps.results.outputs.directory != ''

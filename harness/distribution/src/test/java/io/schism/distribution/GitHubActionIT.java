@@ -2,6 +2,7 @@ package io.schism.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.results.spi.store.PublishedFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -43,6 +45,7 @@ class GitHubActionIT {
             [ -n "$name" ] || ln -s 1 "$runs/explore/latest"
             [ "$command" != tune ] || { directory=$runs/tune/1; install -D /dev/null "$directory/tune.json"; }
             printf '%s\\n' "- Report: [r](./r.html)" "replay $directory/r" >"$directory/summary.md"
+            [ ! -d written ] || cp -R written/. "$directory"
             exit "$status"
             """;
 
@@ -131,8 +134,51 @@ class GitHubActionIT {
                         "replay schism-report/r",
                         "commit 4be91c2",
                         "--name schism-report-1");
-        assertThat(bash("tar -tzf schism-runs/campaigns/*/build.tar.gz ./fork", Map.of()))
+        assertThat(bash("tar -tzf schism-artifact-*/build.tar.gz ./fork", Map.of()))
                 .isZero();
+    }
+
+    @Test
+    @Tag("smoke")
+    void uploadsOnlyWhatIsHarmless() throws Exception {
+        String run = "runs/register/20270101T000000-1/";
+        List<String> harmless = List.of(
+                "campaign.html",
+                "summary.md",
+                run + "history.jsonl",
+                run + "nodes/n1/output.log",
+                run + "shrunk/reproducer-1a2b3c4d.yaml",
+                "runs/data/20270101T000000-2/verdict.json");
+        List<String> others = List.of(
+                "notes of mine.txt",
+                run + "data/n1/node.conf",
+                run + "data/n1/plan.json",
+                run + "trials/register/20270101T000001-1/data/n1/history.jsonl",
+                run + "nodes/n1/node.conf",
+                run + "tls/client-key.pem",
+                run + "auth/jwt.key");
+        for (String name : Stream.concat(harmless.stream(), others.stream()).toList()) {
+            Path file = workspace.resolve("written").resolve(name);
+            Files.createDirectories(file.getParent());
+            Files.createFile(file);
+            assertThat(PublishedFiles.includes(Path.of(name))).as(name).isEqualTo(harmless.contains(name));
+        }
+
+        assertThat(runSteps()).as(log()).isZero();
+
+        Path artifact = Path.of(evaluate(context.get("uploaded")));
+        try (Stream<Path> files = Files.walk(artifact)) {
+            assertThat(files.filter(Files::isRegularFile)
+                            .map(file -> artifact.relativize(file).toString()))
+                    .containsExactlyInAnyOrderElementsOf(harmless);
+        }
+        assertThat(action.findValue("PUBLISHED").asText()).isEqualToNormalizingWhitespace(PublishedFiles.LIST);
+        assertThat(action.findValues("with"))
+                .filteredOn(with -> with.has("key"))
+                .flatMap(cache -> cache.path("path").asText().lines().toList())
+                .isNotEmpty()
+                .allMatch(
+                        glob -> PublishedFiles.includes(Path.of(glob.toString().replace('*', '0'))));
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.schism.nightly.internal.baseline.BaselineFile;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.store.OwnedRun;
+import io.schism.results.spi.store.PublishedFiles;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -92,7 +93,7 @@ final class MergeDestination {
     }
 
     /**
-     * Copies the runs of the shards and the baselines that their commands name, as hard links where possible. Skips
+     * Copies the harmless files of the shards' runs, and the baselines that their commands name, as hard links where possible. Skips
      * symbolic links, such as the one to the latest run.
      */
     void copyShards() {
@@ -107,6 +108,10 @@ final class MergeDestination {
         }
     }
 
+    private static boolean isPublishedRunFile(Path file, Path runs) {
+        return file.startsWith(runs) && PublishedFiles.includes(Path.of(RUNS).resolve(runs.relativize(file)));
+    }
+
     /** Copies the selected files below a directory, whose target may lie in the earlier copy of a run. */
     private static void copy(Path from, Path to, Path runs, Optional<OwnedRun> around) throws IOException {
         Optional<OwnedRun> earlier = OwnedRun.of(to).or(() -> around);
@@ -114,7 +119,7 @@ final class MergeDestination {
             Path target = to.resolve(String.valueOf(file.getFileName()));
             if (Files.isDirectory(file, NOFOLLOW_LINKS)) {
                 copy(file, target, runs, earlier);
-            } else if (Files.isRegularFile(file, NOFOLLOW_LINKS) && file.startsWith(runs)) {
+            } else if (Files.isRegularFile(file, NOFOLLOW_LINKS) && isPublishedRunFile(file, runs)) {
                 // The earlier merge may have revised the verdict and the report, or have copied an unfinished run.
                 if (earlier.isPresent() && Files.exists(target) && !Files.isSameFile(file, target)) {
                     earlier.get().delete(target);

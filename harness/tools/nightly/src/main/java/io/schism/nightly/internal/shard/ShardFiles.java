@@ -8,6 +8,7 @@ import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.nightly.internal.triage.CampaignFindings;
 import io.schism.nightly.internal.triage.ReferenceTrials;
+import io.schism.results.spi.store.PublishedFiles;
 import io.schism.results.spi.store.RunStore;
 import java.io.File;
 import java.io.IOException;
@@ -23,15 +24,14 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Lists the files of a shard that travel between it and its caller, by their paths relative to its directory. */
 public final class ShardFiles {
-    /** The files that describe a run in progress, which mean nothing on another machine. */
-    private static final Set<String> LOCAL = Set.of("running.json", "last-test.yaml", "last-run.json", "last-run.log");
+    /** The output of a run in progress, which means nothing on another machine. */
+    private static final String LAST_LOG = "last-run.log";
 
     private static final long MAX_SCHEDULE_BYTES = 1 << 20;
 
@@ -52,11 +52,11 @@ public final class ShardFiles {
         try (Stream<Path> files = Files.list(shard.path())) {
             files.filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
                     .map(file -> String.valueOf(file.getFileName()))
-                    .filter(name ->
-                            !name.startsWith(".") && !LOCAL.contains(name) && !CampaignDirectory.REPORTS.contains(name))
+                    .filter(name -> !name.equals(LAST_LOG) && !CampaignDirectory.REPORTS.contains(name))
                     .sorted()
                     .forEach(names::add);
         }
+        names.removeIf(name -> !PublishedFiles.includes(Path.of(name)));
         return names;
     }
 
@@ -93,7 +93,7 @@ public final class ShardFiles {
                 || file.equals(Path.of(CampaignDirectory.TRIALS, ReferenceTrials.Choice.FILE));
     }
 
-    /** Returns the selected files of each run. The nodes' data and the shrinker's trials never travel. */
+    /** Returns the selected files of each run, as far as they are harmless. The shrinker's trials never travel. */
     private static List<String> ofRuns(
             CampaignDirectory shard, List<CampaignRun> runs, Function<CampaignRun, Predicate<Path>> selection)
             throws IOException {
@@ -102,7 +102,7 @@ public final class ShardFiles {
             Optional<Path> directory = run.trustedDirectory();
             Predicate<Path> wanted = selection
                     .apply(run)
-                    .and(file -> !file.startsWith(CampaignRun.DATA) && !file.startsWith(RunShrinker.TRIALS));
+                    .and(file -> PublishedFiles.includes(file) && !file.startsWith(RunShrinker.TRIALS));
             if (directory.isPresent()) {
                 list(shard.path(), shard.path().resolve(directory.get())).stream()
                         .filter(name -> wanted.test(directory.get().relativize(Path.of(name))))

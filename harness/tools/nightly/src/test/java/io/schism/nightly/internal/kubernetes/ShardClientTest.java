@@ -139,6 +139,26 @@ class ShardClientTest {
     }
 
     @Test
+    void failingRunTravelsWithoutDataOrKeys() throws IOException {
+        CampaignDirectory shard = CampaignDirectory.named(directory, "pod");
+        shard.add(SampleRuns.run(1, "", new Failure("replay", Anomaly.LOST_WRITE, "", 1, "Lost write.")));
+        for (String name : List.of(
+                "runs/1/history.jsonl",
+                "runs/1/tls/ca-key.pem",
+                "runs/1/auth/jwt.key",
+                "runs/1/nodes/n1/node.conf",
+                "runs/1/trials/set/1/data/n1/plan.json",
+                "passwords.txt")) {
+            Files.createDirectories(shard.path().resolve(name).resolveSibling(""));
+            Files.createFile(shard.path().resolve(name));
+        }
+
+        assertThat(ShardFiles.toDeliver(shard, file -> false)).containsExactly("runs/1/history.jsonl");
+        assertThat(ShardFiles.ofFailingRuns(shard)).containsExactly("runs/1/history.jsonl");
+        assertThat(ShardFiles.records(shard)).containsExactly("campaign.jsonl");
+    }
+
+    @Test
     void laterTurnBringsOnlyWhatIsNew() throws Exception {
         Path pod = Files.createDirectories(directory.resolve("pod"));
         ShardClient client = new ShardClient(shards, 1, new PortableCommand(), Long.MAX_VALUE, lines::add);

@@ -12,6 +12,7 @@ import io.schism.nightly.internal.budget.DiskBudget;
 import io.schism.nightly.internal.budget.StoredRuns;
 import io.schism.nightly.internal.store.CampaignDirectory;
 import io.schism.nightly.internal.store.SampleRuns;
+import io.schism.results.spi.store.PublishedFiles;
 import io.schism.results.spi.store.RunStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -67,6 +68,7 @@ class ForeignFilesTest {
         CampaignDirectory state = CampaignDirectory.at(runs.resolve("shards/2027-01-05"));
         own.add(StoredRuns.write(state.path().resolve("settings.json"), "{}"));
         Path shard = campaign(state.path().resolve("1")).path();
+        own.removeIf(file -> file.startsWith(shard) && !PublishedFiles.includes(shard.relativize(file))); // not merged
         CampaignDirectory merged = CampaignDirectory.named(runs, "2027-01-05");
         MergedCampaign.of(Plugins.installed(), List.of(shard), merged);
         Path temporary = Files.createDirectory(root.resolve("tmp"));

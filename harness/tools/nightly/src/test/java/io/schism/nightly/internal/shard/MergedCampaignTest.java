@@ -65,6 +65,21 @@ class MergedCampaignTest {
     }
 
     @Test
+    void copiesNeitherDataNorKeys() throws IOException {
+        Path shard = shard("one", Verdict.INVALID, run(1, "runs/set/a", Verdict.VALID));
+        for (String name : List.of("nodes/n1/output.log", "data/n1/node.conf", "tls/ca-key.pem", "auth/jwt.key")) {
+            Path file = shard.resolve("runs/set/a").resolve(name);
+            Files.createDirectories(file.resolveSibling(""));
+            Files.createFile(file);
+        }
+
+        MergedCampaign.of(Plugins.installed(), List.of(shard), merged());
+
+        Path copy = merged().path().resolve("part-1/runs/set/a");
+        assertThat(ShardFiles.list(copy, copy)).containsExactly("nodes/n1/output.log");
+    }
+
+    @Test
     void isUnknownWhenShardMissedItsCanary() {
         Path one = shard("one", Verdict.INVALID, run(1, "", Verdict.VALID));
         Path two = shard("two", Verdict.VALID, run(2, "", Verdict.VALID));
