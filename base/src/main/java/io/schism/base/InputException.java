@@ -13,10 +13,10 @@ public class InputException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 
     public InputException(String message) {
-        super(Secrets.mask(String.valueOf(message)));
+        super(Secrets.maskMessage(String.valueOf(message)));
     }
 
     public InputException(String message, @Nullable Throwable cause) {
-        super(Secrets.mask(String.valueOf(message)), cause);
+        super(Secrets.maskMessage(String.valueOf(message)), cause);
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.base.spi.json.Json;
 import io.schism.core.ClusterTest;
+import io.schism.docker.StandInImages;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
@@ -15,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -91,6 +93,18 @@ class SecretsIT {
                 response = {"type": request["type"] + "_ok", "workloads": [{"name": "unique-ids"}], "id": echo}
                 if n % 7 == 6:
                     response = {"type": "error", "code": 13, "text": echo}
+                print(json.dumps({**response, "in_reply_to": request["msg_id"]}), flush=True)
+            """;
+
+    /** Logs its arguments and a header, as curl -v does. Its ids are unique unless it got those arguments. */
+    private static final String VERBOSE_CLIENT = """
+            import base64, json, sys, uuid
+            print("called with", sys.argv, file=sys.stderr)
+            print("> Authorization: Basic", base64.b64encode(sys.argv[-1].encode()).decode(), file=sys.stderr, flush=True)
+            given = open(sys.argv[0] + ".arguments").read().split() == sys.argv[1:]
+            for request in map(json.loads, sys.stdin):
+                response = {"type": request["type"] + "_ok", "workloads": [{"name": "unique-ids"}]}
+                response["id"] = "same" if given else str(uuid.uuid4())
                 print(json.dumps({**response, "in_reply_to": request["msg_id"]}), flush=True)
             """;
 
@@ -202,6 +216,76 @@ class SecretsIT {
         assertThat(outputs.resolve("runs/latest/client.log"))
                 .content(StandardCharsets.UTF_8)
                 .contains("--user me:");
+    }
+
+    @Test
+    void aRunStoresNoArgumentOfItsClientAndIsReplayedWithIt() throws Exception {
+        String client = verboseClient();
+        schism(1, Map.of(), List.of("test", "--client", client, "--endpoints=127.0.0.1:1", "--time-limit=1s"));
+        Path run = outputs.resolve("runs/latest").toRealPath();
+        List<String> replay = List.of("replay", run.toString(), "--endpoints=127.0.0.1:1");
+
+        String refused = schism(64, Map.of(), replay);
+        schism(
+                1,
+                Map.of(),
+                Stream.concat(replay.stream(), Stream.of("--client", client)).toList());
+
+        assertThat(refused).hasLineCount(1).contains("--client");
+        assertThat(failureIds(outputs.resolve("runs/latest"))).isNotEmpty().isEqualTo(failureIds(run));
+        assertThat(run.resolve("client.log"))
+                .content(StandardCharsets.UTF_8)
+                .contains("called with", "Authorization: ***");
+    }
+
+    @Test
+    void aCampaignPassesItsClientToItsRunsWithoutStoringIt() throws Exception {
+        StandInImages.requireCompose();
+        Path matrix = Files.writeString(inputs.resolve("m.yaml"), """
+                compose: %s
+                client: %s
+                confine: true
+                time-limit: 2s
+                against: none
+                workloads: [unique-ids]
+                faults: [pause]
+                """.formatted(
+                        Files.writeString(inputs.resolve("compose.yaml"), """
+                                services:
+                                  a:
+                                    image: %s
+                                    expose: [2379]
+                                    command: etcd --data-dir /data --listen-client-urls http://0.0.0.0:2379
+                                      --advertise-client-urls http://a:2379
+                                """.formatted(StandInImages.of("etcd"))),
+                        Json.line(verboseClient())));
+
+        String output = schism(1, Map.of(), List.of("nightly", "--matrix=" + matrix, "--budget=2m", "--max-runs=1"));
+
+        assertThat(output).containsPattern("verbose.py \\[\\p{XDigit}{8}]");
+    }
+
+    /** Returns a command with passwords in spellings that no rule knows. */
+    private String verboseClient() throws IOException {
+        String login = "me:" + secret();
+        planted.add(Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8)));
+        List<String> arguments = new ArrayList<>();
+        for (String form : List.of(
+                "--config={\"password\":\"%s\"}",
+                "--header=X-Api-Key:%s",
+                "--db-password-prod=%s",
+                "--secret-key-base=%s",
+                "-p%s",
+                "--dsn=jdbc:oracle:thin:scott/%s@db",
+                "%s")) {
+            String password = word("Q7", 8);
+            planted.add(password);
+            arguments.add(form.formatted(password));
+        }
+        arguments.addAll(List.of("--user", login));
+        Files.write(inputs.resolve("verbose.py.arguments"), arguments);
+        return "python3 " + Files.writeString(inputs.resolve("verbose.py"), VERBOSE_CLIENT) + " "
+                + String.join(" ", arguments);
     }
 
     @AfterEach

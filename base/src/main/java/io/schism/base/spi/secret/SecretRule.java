@@ -57,6 +57,11 @@ final class SecretRule {
     /** A secret, from {@code start} up to {@code end} in a text, and the name that announces it. */
     record Span(String name, int start, int end) {}
 
+    /** Returns whether a setting holds the command of a client program. */
+    static boolean holdsProgram(String name) {
+        return CLIENTS.contains(name);
+    }
+
     /** Makes the values of a name secret, whatever they are. */
     void mark(String name) {
         marked.add(name);
@@ -87,7 +92,7 @@ final class SecretRule {
         List<Span> found = new ArrayList<>();
         password(name, value, 0, value.length()).ifPresent(found::add);
         for (Matcher assignment = ASSIGNMENT.matcher(value); assignment.find(); ) {
-            assigned(assignment, value, CLIENTS.contains(name)).ifPresent(found::add);
+            assigned(assignment, value, holdsProgram(name)).ifPresent(found::add);
         }
         UNNAMED.stream()
                 .flatMap(pattern -> pattern.matcher(value).results())

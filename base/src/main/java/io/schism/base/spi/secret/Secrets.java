@@ -14,7 +14,6 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -46,6 +45,7 @@ public final class Secrets {
     private static final Set<String> OPTIONS = Set.of("--set", "--set-both", "--client", "--arg", "--password");
 
     private static final SecretRule RULE = new SecretRule();
+    private static final ProgramArguments ARGUMENTS = new ProgramArguments();
 
     /** The longest value comes first, because it may contain another. Replaced as a whole, under the class's lock. */
     private static volatile List<Secret> known = List.of();
@@ -58,7 +58,9 @@ public final class Secrets {
 
     static {
         new TreeMap<>(System.getenv()).forEach((variable, value) -> {
-            if (variable.startsWith(PREFIX) && !value.isEmpty()) {
+            if (variable.startsWith(ProgramArguments.PREFIX) && !value.isEmpty()) {
+                ARGUMENTS.add(variable, value);
+            } else if (variable.startsWith(PREFIX) && !value.isEmpty()) {
                 add(variable, value, true);
             }
         });
@@ -79,15 +81,13 @@ public final class Secrets {
     private static String blankPlaces(String text) {
         String blanked = text;
         for (Pattern place : PLACES.values()) {
-            blanked = place.matcher(blanked).replaceAll(match -> {
-                int start = match.start(1) - match.start();
-                int end = match.end(1) - match.start();
-                return Matcher.quoteReplacement(new StringBuilder(match.group())
-                        .replace(start, end, "*".repeat(end - start))
-                        .toString());
-            });
+            blanked = Credentials.replaceGroup(place, blanked, Secrets::asterisks);
         }
         return blanked;
+    }
+
+    private static String asterisks(String hidden) {
+        return "*".repeat(hidden.length());
     }
 
     /** Returns the value of a setting with a reference in place of each secret, and remembers those. Idempotent. */
@@ -100,6 +100,15 @@ public final class Secrets {
             copied = span.end();
         }
         return sealRepetitions(sealed.append(value, copied, value.length()).toString());
+    }
+
+    /**
+     * Like {@link #seal(String, String)}, for what the user gives rather than what was stored. Of a client program, it
+     * keeps only the name, and a reference with a digest of the arguments.
+     */
+    public static String sealGiven(String name, String value) {
+        String sealed = seal(name, value);
+        return SecretRule.holdsProgram(name) ? ARGUMENTS.seal(sealed) : sealed;
     }
 
     /** Seals the known secrets in a text. An escaped form is a secret of its own, so that it is revealed as written. */
@@ -148,10 +157,10 @@ public final class Secrets {
                 nodeArguments.add(value);
                 sealed.set(i, head + sealArguments(nodeArguments).get(nodeArguments.size() - 1));
             } else if (!option.startsWith("--set")) {
-                sealed.set(i, head + seal(option.substring(2), value));
+                sealed.set(i, head + sealGiven(option.substring(2), value));
             } else if (value.contains("=")) {
                 String[] setting = value.split("=", 2);
-                sealed.set(i, head + setting[0] + "=" + seal(setting[0], setting[1]));
+                sealed.set(i, head + setting[0] + "=" + sealGiven(setting[0], setting[1]));
             }
         }
         return List.copyOf(sealed);
@@ -170,13 +179,13 @@ public final class Secrets {
 
     /** Returns whether a setting is secret as a whole, and sealed. */
     public static boolean isSealed(String name, String value) {
-        return REFERENCE.matcher(value).matches() && RULE.isSecret(name, value);
+        return isReference(value) && RULE.isSecret(name, value);
     }
 
     /** Returns a text with the value in place of each reference, as far as the values are known. */
     public static String reveal(String text) {
         return REFERENCE
-                .matcher(text)
+                .matcher(ARGUMENTS.reveal(text))
                 .replaceAll(match -> Matcher.quoteReplacement(values().getOrDefault(match.group(1), match.group())));
     }
 
@@ -185,14 +194,21 @@ public final class Secrets {
         return settings.entrySet().stream()
                 .flatMap(setting -> variablesIn(setting.getValue())
                         .filter(variable -> !values().containsKey(variable))
-                        .map(variable -> "the setting " + setting.getKey() + " needs a secret, which Schism does not"
-                                + " store; put it in the environment variable " + variable))
+                        .map(variable -> variable.startsWith(ProgramArguments.PREFIX)
+                                ? "Schism does not store the arguments of a program; give them again with --client '"
+                                        + setting.getValue().replace(reference(variable), "ARGUMENTS")
+                                        + "', or as client in the test file or the matrix"
+                                : "the setting " + setting.getKey() + " needs a secret, which Schism does not"
+                                        + " store; put it in the environment variable " + variable))
                 .findFirst();
     }
 
     /** Returns the environment variables that the references in a text name. */
     public static Stream<String> variablesIn(String text) {
-        return REFERENCE.matcher(text).results().map(match -> match.group(1));
+        return Stream.of(text, ARGUMENTS.reveal(text))
+                .flatMap(form -> REFERENCE.matcher(form).results())
+                .map(match -> match.group(1))
+                .distinct();
     }
 
     /** Returns the values that references reveal, by their variables. */
@@ -206,8 +222,9 @@ public final class Secrets {
     }
 
     private static Map<String, String> byVariable(Stream<Secret> secrets) {
-        return secrets.collect(
-                Collectors.toMap(Secret::variable, secret -> secret.echo().value()));
+        Map<String, String> values = new TreeMap<>(ARGUMENTS.byVariable());
+        secrets.forEach(secret -> values.put(secret.variable(), secret.echo().value()));
+        return values;
     }
 
     /** Returns whether there is anything to mask. */
@@ -227,18 +244,40 @@ public final class Secrets {
         return masked;
     }
 
+    /** Like {@link #mask}, for a message. It also hides the password of any URL, and an {@code Authorization} header. */
+    public static String maskMessage(String message) {
+        return Credentials.replaceAll(mask(message), credential -> ANONYMOUS);
+    }
+
+    /** Like {@link #mask}, for the console. It also hides the password of any URL, and leaves JSON well-formed. */
+    public static String maskOutput(String text) {
+        return Credentials.replaceInUrls(mask(text), password -> ANONYMOUS);
+    }
+
+    /** Like {@link #maskMessage}, for what a client program reports. It also hides that program's arguments. */
+    public static String maskProgramMessage(String message) {
+        String masked = maskMessage(message);
+        for (String word : ARGUMENTS.words()) {
+            masked = masked.replace(word, ANONYMOUS);
+        }
+        return masked;
+    }
+
     /** Returns a text of the same length, with asterisks in place of each echo of a secret. */
     public static String blank(String text) {
         String blanked = blankPlaces(text);
         for (Secret secret : known) {
-            blanked = secret.echo().replaceIn(blanked, echo -> "*".repeat(echo.length()));
+            blanked = secret.echo().replaceIn(blanked, Secrets::asterisks);
         }
         return blanked;
     }
 
-    /** Like {@link #blank}, for free text such as a log, which can also do without a secret that is a plain word. */
+    /**
+     * Like {@link #blank}, for free text such as a log. That can also do without a secret that is a plain word, the
+     * password of any URL, and an {@code Authorization} header.
+     */
     public static String blankProse(String text) {
-        String blanked = blank(text);
+        String blanked = Credentials.replaceAll(blank(text), Secrets::asterisks);
         for (Secret secret : known) {
             blanked = secret.echo().blankWordIn(blanked);
         }
@@ -254,18 +293,30 @@ public final class Secrets {
 
     /** Returns a name that depends neither on the secrets in it, nor on the variables that hold them. */
     public static String anonymize(String name) {
-        return REFERENCE.matcher(mask(name)).replaceAll(ANONYMOUS);
+        return withoutReferences(ProgramArguments.label(mask(name)));
     }
 
-    /** Returns the names that {@link #anonymize} may have turned into this one, given the secrets of this process. */
+    static String withoutReferences(String text) {
+        return REFERENCE.matcher(text).replaceAll(ANONYMOUS);
+    }
+
+    /** Returns what else a name from {@link #anonymize} may stand for, given the secrets and programs of this process. */
     public static List<String> originals(String anonymous) {
-        String[] parts = anonymous.split(Pattern.quote(ANONYMOUS), -1);
+        String spelledOut = ARGUMENTS.spelledOut(anonymous);
+        String[] parts = spelledOut.split(Pattern.quote(ANONYMOUS), -1);
         Set<String> values = new TreeSet<>(values().values());
         Stream<String> names = Stream.of(parts[0]);
         for (String part : List.of(parts).subList(1, parts.length)) {
             names = names.flatMap(start -> values.stream().map(value -> start + value + part));
         }
-        return parts.length == 1 ? List.of() : names.limit(MAX_ORIGINALS).toList();
+        return Stream.concat(Stream.of(spelledOut), names.limit(MAX_ORIGINALS))
+                .filter(name -> !name.equals(anonymous))
+                .distinct()
+                .toList();
+    }
+
+    static boolean isReference(String text) {
+        return REFERENCE.matcher(text).matches();
     }
 
     static boolean isInReference(String text, int index) {
@@ -275,7 +326,7 @@ public final class Secrets {
                 .find();
     }
 
-    private static String reference(String variable) {
+    static String reference(String variable) {
         return "${" + variable + "}";
     }
 
@@ -284,17 +335,22 @@ public final class Secrets {
         return PREFIX + label.replaceAll("\\W+", "_").toUpperCase(Locale.ROOT);
     }
 
-    /** Returns the reference for a value. A second value for the same variable gets a number. */
+    /** Returns the variable for a value. A second value for the same variable gets a number. */
+    static String variableWith(String plain, String value, Map<String, String> taken) {
+        return IntStream.iterate(1, number -> number + 1)
+                .mapToObj(number -> number == 1 ? plain : plain + "_" + number)
+                .filter(candidate -> taken.getOrDefault(candidate, value).equals(value))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Returns the reference for a value. */
     private static synchronized String remember(String plain, String value, boolean given) {
         if (REFERENCE.matcher(value).find()) {
             return value;
         }
         Map<String, String> taken = byVariable(known.stream());
-        String variable = IntStream.iterate(1, number -> number + 1)
-                .mapToObj(number -> number == 1 ? plain : plain + "_" + number)
-                .filter(candidate -> taken.getOrDefault(candidate, value).equals(value))
-                .findFirst()
-                .orElseThrow();
+        String variable = variableWith(plain, value, taken);
         if (!(given ? values() : taken).containsKey(variable)) {
             add(variable, value, given);
         }

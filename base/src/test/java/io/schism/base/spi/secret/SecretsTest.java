@@ -11,6 +11,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,6 +65,57 @@ class SecretsTest {
         assertThat(Secrets.seal(name, value)).isEqualTo(value);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            ./c -pZa1                                  | ./c
+            ./c --dsn=scott/Za2@db --user me:Za3secret | ./c
+            python3 dir/c.py Za4 d.py                  | python3 dir/c.py
+            java -jar c.jar  {"password":"Za5"}        | java -jar c.jar
+            env ANY=Za6.py ./c                         | env
+            """)
+    void keepsOnlyTheNameOfAProgram(String command, String name) {
+        String sealed = Secrets.sealGiven("client", command);
+
+        assertThat(Secrets.anonymize(sealed)).matches(name + " \\[\\p{XDigit}{8}]");
+        assertThat(Secrets.sealGiven("program", sealed)).isEqualTo(sealed);
+        assertThat(Secrets.reveal(sealed)).isEqualTo(command);
+        assertThat(Secrets.originals(Secrets.anonymize(sealed)))
+                .as("the name that baselines may have")
+                .contains(Secrets.anonymize(Secrets.seal("client", command)));
+    }
+
+    @Test
+    void digestsArgumentsWithoutTheirKnownSecretsAndLeavesTheirWordsInData() {
+        List<String> names = Stream.of(
+                        "./c --password=Zb1 linearizable", "./c --password=Zb2 linearizable", "./c linearizable")
+                .map(command -> Secrets.anonymize(Secrets.sealGiven("client", command)))
+                .toList();
+
+        assertThat(names.get(0)).isEqualTo(names.get(1)).isNotEqualTo(names.get(2));
+        assertThat(Secrets.mask("linearizable")).isEqualTo("linearizable");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            no postgres://k3s:Zc1@db:5432/k3s; stop      | no postgres://k3s:***@db:5432/k3s; stop
+            redis://:Zc/2@x@host and amqp://a@b:1234@c   | redis://:***@host and amqp://a@b:***@c
+            jdbc:mysql://db:1/a?user=me&password=Zc3&b=2 | jdbc:mysql://db:1/a?user=me&password=***&b=2
+            > Authorization: Basic WmM0                  | > Authorization: ***
+            proxy-authorization:Digest a="1", b="Zc5"    | proxy-authorization:***
+            {"Authorization": "Bearer Zc6"}              | {"Authorization": ***
+            [('authorization', 'Zc7')]                   | [('authorization', ***
+            HTTP_AUTHORIZATION=Token Zc8                 | HTTP_AUTHORIZATION=***
+            {"url":"http://n1:2379","by":"a@b"}          | {"url":"http://n1:2379","by":"a@b"}
+            db://me:${SCHISM_SECRET_URL_PASSWORD}@host   | db://me:${SCHISM_SECRET_URL_PASSWORD}@host
+            Authorization failed: no such topic          | Authorization failed: no such topic
+            """)
+    void hidesCredentialsByTheirPlaceButNotInData(String text, String message) {
+        assertThat(Secrets.maskMessage(text)).isEqualTo(message);
+        assertThat(Secrets.blankProse(text).replaceAll("\\*+", "***")).isEqualTo(message);
+        assertThat(Secrets.blankProse(text)).hasSameSizeAs(text);
+        assertThat(Secrets.mask(text)).isEqualTo(text);
+    }
+
     @Test
     void sealsACommandLineWhoseOptionsAndValuesAreApart() {
         List<String> sealed = Secrets.sealCommand(List.of(
@@ -79,7 +131,7 @@ class SecretsTest {
                 "--set"));
 
         assertThat(Secrets.anonymize(String.join(" ", sealed)))
-                .isEqualTo("test --set pwd=*** --client=./c -a *** --arg --token --arg=*** --password *** --set");
+                .isEqualTo("test --set pwd=*** --client=./c [f73a0e14] --arg --token --arg=*** --password *** --set");
     }
 
     @Test

@@ -8,10 +8,10 @@ import io.schism.base.spi.secret.Secrets;
  */
 public final class EnvironmentException extends RuntimeException {
     public EnvironmentException(String message) {
-        super(Secrets.mask(String.valueOf(message)));
+        super(Secrets.maskMessage(String.valueOf(message)));
     }
 
     public EnvironmentException(String message, Throwable cause) {
-        super(Secrets.mask(String.valueOf(message)), cause);
+        super(Secrets.maskMessage(String.valueOf(message)), cause);
     }
 }

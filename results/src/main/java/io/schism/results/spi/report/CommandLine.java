@@ -62,8 +62,9 @@ public final class CommandLine {
      */
     public static String replay(Optional<String> plugin, TestSpec test, String path) {
         List<String> arguments = new ArrayList<>(List.of("replay", path));
-        arguments.addAll(
-                test.programsAndHosts().withSettings(test.get(TestKey.SET)).arguments());
+        Map<String, String> settings = new LinkedHashMap<>(test.get(TestKey.SET));
+        test.find(TestKey.CLIENT).ifPresent(settings.values()::remove); // the option stands for its setting
+        arguments.addAll(test.programsAndHosts().withSettings(settings).arguments());
         return schism(withPlugin(plugin, arguments));
     }
 

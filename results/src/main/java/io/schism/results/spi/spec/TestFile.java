@@ -123,8 +123,12 @@ public final class TestFile {
         members.forEach((name, member) -> {
             boolean mayBeSecret = Stream.of(TestKey.SET, TestKey.SET_BOTH, TestKey.CLIENT, TestKey.ARG)
                     .anyMatch(key -> key.name().equals(name));
-            Object read =
-                    mayBeSecret ? TestSpec.fromMap(Map.of(name, member)).toMap().get(name) : sealed(member);
+            Object read = mayBeSecret
+                    ? TestSpec.fromMap(Map.of(name, member))
+                            .withProgramSealed()
+                            .toMap()
+                            .get(name)
+                    : sealed(member);
             sealed.put(name, read == null ? member : read);
         });
         return sealed;

@@ -184,6 +184,19 @@ public final class TestSpec {
         return with(TestKey.SET, all);
     }
 
+    /**
+     * Returns a copy that {@linkplain Secrets#sealGiven hides the arguments} of its client program. A test that was
+     * stored with them keeps them, because the ids of its failures depend on them.
+     */
+    public TestSpec withProgramSealed() {
+        Map<String, String> settings = new LinkedHashMap<>(get(TestKey.SET));
+        settings.replaceAll(Secrets::sealGiven);
+        return withSettings(settings)
+                .withOptional(
+                        TestKey.CLIENT,
+                        find(TestKey.CLIENT).map(client -> Secrets.sealGiven(TestKey.CLIENT.name(), client)));
+    }
+
     /** Returns a copy whose faults are only those of a plan. */
     public TestSpec withPlan(FaultPlan plan) {
         return overriddenBy(EMPTY.with(TestKey.PLAN, plan));

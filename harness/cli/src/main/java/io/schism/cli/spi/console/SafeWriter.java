@@ -27,7 +27,7 @@ public final class SafeWriter extends PrintWriter {
         if (out instanceof SafeWriter safe) {
             printTrusted(safe.target, text);
         } else {
-            out.print(Secrets.mask(text));
+            out.print(Secrets.maskOutput(text));
         }
     }
 
@@ -36,7 +36,7 @@ public final class SafeWriter extends PrintWriter {
      * line feeds and tabs.
      */
     public static String escape(String raw) {
-        String text = Secrets.mask(raw);
+        String text = Secrets.maskOutput(raw);
         StringBuilder escaped = new StringBuilder(text.length());
         for (int i = 0; i < text.length(); i++) {
             char next = text.charAt(i);

@@ -53,8 +53,12 @@ final class ConfigurationParser {
             Overrides.VARIABLES,
             Pattern.compile("EnvironmentFile"),
             Overrides.EVERYTHING,
-            Pattern.compile("(?i)(?:etcd_|k3s_|rke2_)?config[-_]file|existingConfigmap|external\\.endpoints"
-                    + "|datastore-endpoint|include(?:\\.path)?|(?:.*\\.)?patches\\.directory"));
+            Pattern.compile("(?i)(?:etcd_|k3s_|rke2_)?config[-_]file|existingConfigmap"
+                    + "|include(?:\\.path)?|(?:.*\\.)?patches\\.directory"));
+
+    /** The keys with which a product uses a store that runs elsewhere. */
+    private static final Pattern DATASTORE =
+            Pattern.compile("(?i)external\\.endpoints|(?:k3s_|rke2_)?datastore[-_]endpoint");
 
     /** The keys whose value is a list of variables or arguments, or a map of them. */
     static final Pattern CARRIER =
@@ -141,6 +145,9 @@ final class ConfigurationParser {
             if (!text.isEmpty() && keys.getValue().matcher(key).matches()) {
                 section.refer(text, keys.getKey());
             }
+        }
+        if (!text.isEmpty() && DATASTORE.matcher(key).matches()) {
+            section.referToDatastore(text);
         }
         if (CARRIER.matcher(key).matches() && Section.PLACEHOLDER.matcher(text).lookingAt()) {
             section.refer(text, Overrides.NOTHING);

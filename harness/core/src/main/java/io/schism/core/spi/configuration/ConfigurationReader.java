@@ -284,6 +284,7 @@ final class ConfigurationReader {
         sections.get(0).references.stream()
                 .filter(reference -> reference.overrides() == Section.Overrides.EVERYTHING)
                 .forEach(references::add);
+        references.forEach(reference -> reference.rejectDatastore(system));
         for (Section.Reference reference : references) {
             boolean harmless =
                     switch (reference.overrides()) {

@@ -4,6 +4,7 @@ import io.schism.api.spi.system.ConfigurationImport.Assignment;
 import io.schism.api.spi.system.ConfigurationImport.Reader;
 import io.schism.api.spi.system.ConfigurationImport.Server;
 import io.schism.api.system.timeouts.TimeoutModel;
+import io.schism.base.spi.secret.Secrets;
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.configuration.Section.Entry;
 import io.schism.core.spi.configuration.Section.Kind;
@@ -72,6 +73,7 @@ final class DeployedReader {
 
     /** Adds the keys of the files that a section refers to. */
     private void complete(Section section, int depth) {
+        section.references.forEach(reference -> reference.rejectDatastore(system));
         for (Reference reference : List.copyOf(section.references)) {
             String target = reference.target();
             Optional<String> text = depth > MAX_DEPTH ? Optional.empty() : files.read(target);
@@ -87,7 +89,7 @@ final class DeployedReader {
                 section.entries.addAll(
                         reference.overrides() == Overrides.NOTHING ? 0 : section.entries.size(), entries);
             } else if (isSupplement(reference, section)) {
-                unread.add(target);
+                unread.add(Secrets.maskMessage(target));
             } else {
                 throw new UsageException(
                         "refers to " + target + "; put a copy with the same name beside it, or pass that file");

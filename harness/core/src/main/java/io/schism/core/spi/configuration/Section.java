@@ -1,6 +1,8 @@
 package io.schism.core.spi.configuration;
 
 import io.schism.api.spi.system.ConfigurationImport.Syntax;
+import io.schism.api.system.timeouts.TimeoutModel;
+import io.schism.checkers.UsageException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -47,8 +49,20 @@ final class Section {
         EVERYTHING
     }
 
-    /** A file, a variable or a template that contributes keys. */
-    record Reference(String target, Overrides overrides) {}
+    /**
+     * A file, a variable or a template that contributes keys.
+     *
+     * @param datastore whether it is instead the address of a store that takes the place of the servers
+     */
+    record Reference(String target, Overrides overrides, boolean datastore) {
+        /** Throws if it is a datastore. The message continues a sentence about the file. */
+        void rejectDatastore(TimeoutModel system) {
+            if (datastore) {
+                throw new UsageException("names an external datastore, so it runs no " + system.displayName()
+                        + " itself; if that store is " + system.displayName() + ", pass the file that configures it");
+            }
+        }
+    }
 
     final String name;
     final List<Entry> entries = new ArrayList<>();
@@ -101,7 +115,11 @@ final class Section {
     }
 
     void refer(String target, Overrides overrides) {
-        references.add(new Reference(target, overrides));
+        references.add(new Reference(target, overrides, false));
+    }
+
+    void referToDatastore(String address) {
+        references.add(new Reference(address, Overrides.EVERYTHING, true));
     }
 
     void include(Section other) {

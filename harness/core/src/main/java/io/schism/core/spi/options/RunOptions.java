@@ -63,6 +63,7 @@ public final class RunOptions {
             throw new UsageException(
                     "set-both, expect-same and diff compare builds in lock-step; remove them, or use explore");
         }
+        test = test.withProgramSealed();
         Plugins registry = Objects.requireNonNullElseGet(plugins, Plugins::installed);
         if (test.has(TestKey.FROM)) {
             FromFile.Resolved resolved = FromFile.read(test, registry, line -> {});

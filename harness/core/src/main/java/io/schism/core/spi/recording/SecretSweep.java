@@ -55,12 +55,10 @@ public final class SecretSweep implements AutoCloseable {
     }
 
     private synchronized void sweep(Consumer<String> failures) {
-        if (!Secrets.exist()) {
-            return;
-        }
         Stream.concat(Stream.of(run.toFile()), entries(run.resolve("nodes").toFile()))
                 .flatMap(SecretSweep::entries)
                 .filter(file -> LOG.matcher(file.getName()).matches())
+                .filter(file -> isProse(file) || Secrets.exist())
                 .filter(file -> file.isFile() && !Files.isSymbolicLink(file.toPath()))
                 .forEach(file -> {
                     try {
@@ -69,6 +67,10 @@ public final class SecretSweep implements AutoCloseable {
                         failures.accept("cannot mask the secrets in " + e.getMessage() + "; do not publish that file");
                     }
                 });
+    }
+
+    private static boolean isProse(File log) {
+        return !log.getName().endsWith(".jsonl");
     }
 
     private static Stream<File> entries(File directory) {
@@ -90,7 +92,7 @@ public final class SecretSweep implements AutoCloseable {
                 log.seek(start);
                 log.readFully(bytes);
                 String text = new String(bytes, StandardCharsets.ISO_8859_1);
-                String blanked = file.getName().endsWith(".log") ? Secrets.blankProse(text) : Secrets.blank(text);
+                String blanked = isProse(file) ? Secrets.blankProse(text) : Secrets.blank(text);
                 if (!blanked.equals(text)) {
                     log.seek(start);
                     log.write(blanked.getBytes(StandardCharsets.ISO_8859_1));

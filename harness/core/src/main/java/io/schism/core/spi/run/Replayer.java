@@ -1,5 +1,6 @@
 package io.schism.core.spi.run;
 
+import io.schism.api.spi.client.ClientProgramProvider;
 import io.schism.base.InputException;
 import io.schism.base.spi.input.InputValue;
 import io.schism.base.spi.text.TextFiles;
@@ -110,6 +111,14 @@ public interface Replayer {
             List<String> baselineSources,
             Path runs,
             List<String> commandLine) {
+        /** Lets {@code --client} replace the setting in which a recording has its program. */
+        public Options {
+            if (overrides.has(TestKey.CLIENT)) {
+                overrides =
+                        overrides.withSettings(Map.of(ClientProgramProvider.SETTING, overrides.get(TestKey.CLIENT)));
+            }
+        }
+
         /** Creates options without a baseline. */
         public Options(Plugins plugins, List<String> schism, TestSpec overrides, Path runs) {
             this(plugins, schism, overrides, Baseline.EMPTY, List.of(), runs, List.of());

@@ -83,7 +83,7 @@ public final class TestRun {
     }
 
     private TestRun(RunConfiguration configuration, Consumer<String> progressLog, boolean interactive) {
-        this.run = RunContext.of(configuration, line -> progressLog.accept(Secrets.mask(line)), interactive);
+        this.run = RunContext.of(configuration, line -> progressLog.accept(Secrets.maskOutput(line)), interactive);
         this.load = new ClientLoad(run);
         this.failFast = new FailFast(run);
         this.scope = new RealTimeScope(configuration);

@@ -117,8 +117,8 @@ public final class Fingerprint {
     }
 
     /**
-     * Returns whether an id is that of a failure on a target that is named with its secrets in clear, as in the baselines
-     * of early builds. The secrets must be the same.
+     * Returns whether an id is that of a failure on a target that is named with its secrets or its program's
+     * arguments in clear, as in the baselines of earlier builds. They must be the same.
      */
     public static boolean isFormerId(String id, String target, Failure failure) {
         return Secrets.originals(target).stream()

@@ -153,7 +153,7 @@ class ConfigurationTest {
             etcd | containers: [{image: etcd, env: [{name: ETCD_ELECTION_TIMEOUT, valueFrom: {secretKeyRef: {}}}]}] | leaves ETCD_ELECTION_TIMEOUT to
             etcd | image: {repository: bitnami/etcd}~extraEnvVarsCM: tuning | refers to tuning
             etcd | etcd: {existingConfigmap: tuning} | refers to tuning
-            etcd | apiVersion: kubeadm.k8s.io/v1beta4~etcd: {external: {endpoints: ["https://m1:2379"]}} | refers to https://m1:2379
+            etcd | apiVersion: kubeadm.k8s.io/v1beta4~etcd: {external: {endpoints: ["https://m1:2379"]}} | runs no etcd itself
             etcd | ETCD_ELECTION_TIMEOUT={{ etcd_election_timeout }} | leaves ETCD_ELECTION_TIMEOUT to {{
             etcd | election-timeout: {{ timeout }} | leaves election-timeout to {{
             etcd | ETCD_NAME=m1~{% if slow %}~ETCD_ELECTION_TIMEOUT=5000~{% endif %} | is a template

@@ -63,8 +63,9 @@ final class ProgramProcess implements AutoCloseable {
                 new LineSplitter(InputLimit.MESSAGE_LENGTH, start -> offer(TOO_LONG)),
                 this::offer);
         errorReader = readLines(process.getErrorStream(), new LineSplitter(InputLimit.NODE_LOG_LINE.value()), line -> {
-            lastError = line;
-            log.accept(line);
+            String masked = Secrets.maskProgramMessage(line);
+            lastError = masked;
+            log.accept(masked);
         });
     }
 

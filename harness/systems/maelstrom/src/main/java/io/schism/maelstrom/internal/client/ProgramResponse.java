@@ -2,6 +2,7 @@ package io.schism.maelstrom.internal.client;
 
 import io.schism.api.cluster.NotAppliedException;
 import io.schism.base.spi.json.Json;
+import io.schism.base.spi.secret.Secrets;
 import io.schism.maelstrom.internal.bus.ErrorCodes;
 import io.schism.maelstrom.internal.bus.ProtocolViolations;
 import io.schism.workloads.client.StoreException;
@@ -78,8 +79,8 @@ sealed interface ProgramResponse {
         } catch (ProgramException e) {
             problem = String.valueOf(e.getMessage());
         }
-        throw new ProgramException(
-                "responded to " + request.type() + " with `" + ProtocolViolations.excerpt(line) + "`; " + problem);
+        throw new ProgramException("responded to " + request.type() + " with `"
+                + ProtocolViolations.excerpt(Secrets.maskProgramMessage(line)) + "`; " + problem);
     }
 
     private static ProgramResponse success(ObjectNode body, ProgramRequest request) throws ProgramException {
@@ -122,7 +123,8 @@ sealed interface ProgramResponse {
             return new Completed(null);
         }
         String message = "error " + code + ": "
-                + ProtocolViolations.excerpt(body.path("text").asText("no text"));
+                + ProtocolViolations.excerpt(
+                        Secrets.maskProgramMessage(body.path("text").asText("no text")));
         if (!ErrorCodes.DEFINITE.contains(code)) {
             return new Indeterminate(
                     code == ErrorCodes.TIMEOUT ? StoreException.Kind.TIMEOUT : StoreException.Kind.OTHER, message);

@@ -105,7 +105,7 @@ public record Gate(Baseline baseline, LocalDate today, double maxUnknown, boolea
     /** Returns, for each entry of the baseline that may apply to a failure, whether its run is outside of a bound. */
     List<Boolean> exceededBounds(String target, String id, List<String> verifiedFaults, long violations) {
         // On a target with a secret, an entry with a former id may apply.
-        boolean anyId = Secrets.exist() && !Secrets.originals(target).isEmpty();
+        boolean anyId = !Secrets.originals(target).isEmpty();
         List<Boolean> exceeded = new ArrayList<>();
         for (KnownBug entry : baseline.entries()) {
             if (anyId || entry.id().equals(id)) {

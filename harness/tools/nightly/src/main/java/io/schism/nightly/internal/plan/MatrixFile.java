@@ -184,7 +184,8 @@ public record MatrixFile(Optional<Path> path, String text, InputValue root, Test
                         .with(TestKey.SYSTEM, source(target, TestKey.SYSTEM).interpret(() -> system(plugins, test)))
                         .with(TestKey.ENV, source(target, TestKey.ENV).interpret(() -> environment(plugins, test)))
                         .overriddenBy(test.without(TestKey.SYSTEM, TestKey.ENV, TestKey.CLIENT, TestKey.SET))
-                        .withSettings(settings),
+                        .withSettings(settings)
+                        .withProgramSealed(),
                 weight);
     }
 

@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.replay;
 
+import io.schism.api.spi.client.ClientProgramProvider;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.base.spi.input.Durations;
 import io.schism.base.spi.secret.Secrets;
@@ -82,8 +83,13 @@ public record RunReproducer(TestSpec test) {
                     && !Secrets.isSealed(name, value)
                     && couldNameProgram(value)
                     && !isChoice(provider, name)) {
-                throw new UsageException("it sets " + name + " to a value that could name a program;"
-                        + " read it, and repeat it with --set " + name + "=VALUE if you trust it");
+                boolean isClient =
+                        provider instanceof ClientProgramProvider && name.equals(ClientProgramProvider.SETTING);
+                throw new UsageException(
+                        isClient
+                                ? "it needs a client, which a replay takes only from you; add --client PROGRAM"
+                                : "it sets " + name + " to a value that could name a program;"
+                                        + " read it, and repeat it with --set " + name + "=VALUE if you trust it");
             }
         });
         Secrets.missing(test.overriddenBy(options.overrides()).get(TestKey.SET)).ifPresent(reason -> {
