@@ -410,7 +410,7 @@ final class HistoryChecking {
     private Optional<String> doubtAboutModel() {
         Optional<String> doubt = ModelGuess.doubt(history);
         if (doubt.isEmpty() && "counter".equals(name)) {
-            Checker bounds = CheckerChoice.model(request.plugins(), "counter-bounds", options);
+            Checker bounds = CheckerCatalog.named("counter-bounds", options);
             if (history.check(bounds, request.budget()).result().verdict() == Verdict.VALID) {
                 return Optional.of("valid with --model counter-bounds, as Jepsen checks a counter");
             }

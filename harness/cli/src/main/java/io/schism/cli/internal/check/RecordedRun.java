@@ -145,6 +145,8 @@ record RecordedRun(Plugins plugins, Path path, RunDirectory run, HistoryOptions 
                     .map(name -> CheckerChoice.model(plugins, String.valueOf(name), checkerOptions))
                     .filter(checker -> !hadNothingFor(checker, info))
                     .toList();
+        } else if (info.workload().equals(RunInfo.NO_WORKLOAD)) {
+            checkers = List.of();
         } else if (workload(info).isEmpty() && !CheckerChoice.names(plugins).contains(info.workload())) {
             throw new UsageException("the run's workload (" + info.workload()
                     + ") is not installed; load it with --plugin PATH, or specify --model");

@@ -367,6 +367,7 @@ class UnmodeledContentTest {
             put 3 -> {Txn:{Results:[{},{}]},Revision:4} | 1 | 2 results for 1 step
             put 3 -> {Persisted:true} | 2 | the field Persisted
             Type:"range",Range:{Start:"k",MaxModRevision:2} -> {Range:{},Revision:3} | 2 | the field MaxModRevision
+            Type:"txn",Txn:{OperationsOnSuccess:[{Type:"put-operation",Put:{Key:"k",Value:{}}}]} -> {Txn:{Results:[{}]},Revision:4} | 2 | the field Value (Put
             Type:"merge" -> {} | 2 | the type merge
             Type:"defragment",Defragment:{} -> {Defragment:{},Revision:-1} | 0 | valid
             """)

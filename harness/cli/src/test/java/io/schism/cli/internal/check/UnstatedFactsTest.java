@@ -128,6 +128,7 @@ class UnstatedFactsTest {
             raft-late-vote | local | 0 | 0 | 0
             raft-late-vote | local | 2 | 2 | 0
             raft-late-vote | local | 0 | 2 | 2
+            none | local | 0 | 0 | 0
             explore | lock-step | 2 | 2 | 0
             explore | lock-step | 2 | 4 | 2
             explore | lock-step | 0 | 0 | 2
@@ -135,12 +136,13 @@ class UnstatedFactsTest {
     void aValidRunStaysValidUnlessItsHistoryIsShorter(
             String workload, String environment, int left, int lines, int exit) throws IOException {
         Files.write(directory.resolve("history.jsonl"), lines("write 1 =").subList(0, left));
+        String resolved = "\"models\": [\"cas-register\"]" + (lines == 0 ? "" : ", \"history-lines\": " + lines);
         Files.writeString(directory.resolve("run.json"), """
                 {"formatVersion": 1, "workload": "%s", "system": "x", "environment": "%s", "nodes": ["n1"],
                  "started": "2020-01-01T00:00:00Z", "ended": "2020-01-01T00:00:01Z", "versions": {}, "launcher": "schism",
-                 "concurrency": 0, "seed": 0, "resolved": {"models": ["cas-register"]%s}}
+                 "concurrency": 0, "seed": 0, "resolved": {%s}}
                 """.formatted(
-                        workload, environment, lines == 0 ? "" : ", \"history-lines\": " + lines));
+                        workload, environment, workload.equals("none") ? "" : resolved));
         RunStore.open(directory)
                 .writeVerdict(
                         RunVerdict.of(CheckResult.compose("run", List.of(CheckResult.valid("case", "passed")))),

@@ -139,6 +139,14 @@ final class ReportSchema {
         if (holder.equals("Value") && !object.containsKey("Value") && Objects.equals(object.get("Hash"), 0L)) {
             report(absent("Value", holder, file));
         }
+        // The entries of a range may be empty, because it can ask for keys only.
+        boolean put = holder.equals("Put") || (holder.equals("Events") && "put-operation".equals(object.get("Type")));
+        if (put
+                && object.get("Key") instanceof String key
+                && !key.isEmpty()
+                && Map.of().equals(object.get("Value"))) {
+            report(absent("Value", holder, file));
+        }
     }
 
     private static Unmodeled absent(String name, String holder, String file) {
