@@ -55,7 +55,10 @@ class ComposeIT {
                 ETCD,
                 "--time-limit=12s",
                 "--protocol=enforce",
-                "--baseline=builtin:known-bugs", // the restart may expose etcd-unsynced-recovery
+                "--baseline="
+                        + Files.writeString(
+                                directory.resolve("baseline.yaml"),
+                                "- {id: etcd-unsynced-recovery, reason: a restart may expose it}"),
                 plan(
                         on("message", fault(1, 3, "partition", "one")),
                         fault(2, 2, "clock", "bump"),

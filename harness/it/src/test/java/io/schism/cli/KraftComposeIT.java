@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.schism.docker.StandInImages;
 import io.schism.kraft.internal.release.KafkaRelease;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,10 @@ class KraftComposeIT {
                 "test",
                 "--compose=../../examples/compose/kafka.yaml",
                 "--faults=kill@leader",
-                "--baseline=builtin:known-bugs", // the restart may expose kraft-unsynced-recovery
+                "--baseline="
+                        + Files.writeString(
+                                directory.resolve("baseline.yaml"),
+                                "- {id: kraft-unsynced-recovery, reason: a restart may expose it}"),
                 "--time-limit=15s",
                 "--protocol=enforce");
 

@@ -121,7 +121,10 @@ class RatisCounterIT {
                 "test",
                 "--system=ratis-counter",
                 "--compose=" + project.resolve("compose.yaml"),
-                "--baseline=builtin:known-bugs", // an election may expose ratis-unsynced-term or ratis-composed-appends
+                "--baseline=" + Files.writeString(project.resolve("baseline.yaml"), """
+                        - {id: ratis-unsynced-term, reason: an election may expose it}
+                        - {id: ratis-composed-appends, reason: an election may expose it}
+                        """),
                 "--rate=50",
                 "--seed=1",
                 "--runs=" + runs);

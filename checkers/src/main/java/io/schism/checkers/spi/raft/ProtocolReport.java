@@ -285,29 +285,42 @@ public record ProtocolReport(
         return gaps;
     }
 
+    /** Names and counts the violations that known bugs have kept out of a run's verdict; empty if there are none. */
+    public static Optional<String> excusedIn(CheckResult run) {
+        return run.find(NAME)
+                .flatMap(result ->
+                        result.details(ProtocolReport.class).flatMap(report -> report.describeExcused(modeOf(result))));
+    }
+
+    private Optional<String> describeExcused(ProtocolMode mode) {
+        Map<String, Long> counts = new LinkedHashMap<>();
+        findings.stream()
+                .filter(finding -> !finding.fails(mode))
+                .forEach(finding -> finding.knownBug()
+                        .ifPresent(bug -> counts.merge(finding.rule() + " (" + bug + ")", finding.count(), Long::sum)));
+        return counts.isEmpty()
+                ? Optional.empty()
+                : Optional.of(counts.entrySet().stream()
+                        .map(each -> Formats.count(each.getValue(), "violation") + " of " + each.getKey())
+                        .collect(Collectors.joining(", ", "excused as known: ", "")));
+    }
+
     /** Describes a result that does not fail the run. */
     private String describe(ProtocolMode mode, TimeFormat times) {
         List<String> parts = new ArrayList<>();
         Optional<Finding> alarm =
                 findings.stream().filter(finding -> !finding.excused()).findFirst();
-        String known = findings.stream()
-                .flatMap(finding -> finding.knownBug().stream())
-                .distinct()
-                .collect(Collectors.joining(", "));
         String checked = Formats.count(messages, "message") + ", " + Formats.count(elections, "election")
                 + (syncs == 0 ? " (syncs not seen)" : ", " + Formats.count(syncs, "sync"))
                 + (excused == 0 ? "" : ", " + Formats.count(excused, "case") + " excused");
         if (alarm.isPresent()) {
             parts.add(alarm.get().describe(times) + " With --protocol advisory, this leaves the verdict alone");
-            if (!known.isEmpty()) {
-                parts.add("known issues: " + known);
-            }
         } else if (!findings.isEmpty()) {
             parts.add("no new violation in " + checked);
-            parts.add("known issues of this software, which do not fail the run: " + known);
         } else if (elections > 0) {
             parts.add("no violation in " + checked);
         }
+        describeExcused(mode).ifPresent(parts::add);
         notApplicable.ifPresent(rules -> parts.add(Formats.count(rules.size(), "rule") + " not applicable"));
         gaps(mode).stream().findFirst().ifPresent(gap -> parts.add("not checked: " + gap));
         return String.join("; ", parts);

@@ -8,11 +8,14 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryArchive;
 import io.schism.checkers.spi.check.CombinedChecker;
 import io.schism.checkers.spi.raft.ProtocolMode;
+import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.raft.RaftTraceReader;
 import io.schism.checkers.spi.stats.Statistics;
 import io.schism.cli.CommandRun;
+import io.schism.core.internal.recognition.ApplicableBugs;
 import io.schism.core.spi.verdict.Baseline;
 import io.schism.core.spi.verdict.CheckedRun;
+import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.run.RunRecord;
 import io.schism.results.spi.spec.KnownBug;
@@ -20,6 +23,7 @@ import io.schism.results.spi.store.RoleLog;
 import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.store.RunStore;
 import io.schism.results.spi.store.StoredJson;
+import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.RunVerdict;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,6 +36,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that {@code check RUN} reaches the verdict that the run itself did. */
 class CheckStoredRunTest extends RecognitionFixture {
@@ -77,9 +83,72 @@ class CheckStoredRunTest extends RecognitionFixture {
         assertThat(assertCheck(2, "unknown", "--baseline", baselineFile())).contains("the run did not finish");
     }
 
+    @ParameterizedTest
+    @CsvSource({"release, 0, accepted", "custom, 1, invalid", "'', 1, invalid"})
+    void shippedBaselineAcceptsAKnownBugOnlyInARelease(String build, int exit, String status) throws IOException {
+        describe("build", build);
+        staleRead("a", 2);
+        assertThat(store(shippedBaseline(), false).status()).isEqualTo(status);
+
+        String out = assertCheck(exit, status, "--baseline", Baseline.KNOWN_BUGS);
+        assertThat(out).contains((exit == 0 ? "accepted  " : "NEW  ") + BUG);
+        assertThat(out.contains("this build is not known to be a release")).isEqualTo(exit != 0);
+    }
+
+    @Test
+    void usersBaselineAcceptsAKnownBugInAForkByItsNameOrFingerprint() throws IOException {
+        describe("build", "custom");
+        staleRead("a", 2);
+        Failure failure = store(Baseline.EMPTY, false).failures().get(0);
+        String fingerprint = Fingerprint.of("ratis 3.3.0, local", failure.causedBy(""));
+
+        for (String id : List.of(BUG, fingerprint)) {
+            Path file = Files.writeString(directory.resolve("own.yaml"), "- {id: '" + id + "', reason: ours}");
+            assertCheck(0, "accepted", "--baseline", Baseline.KNOWN_BUGS, "--baseline", file.toString());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"release, 0, accepted", "custom, 1, invalid"})
+    void usersMatchCanRequireARelease(String build, int exit, String status) throws IOException {
+        describe("build", build);
+        correctRead();
+        Path trace = Files.writeString(directory.resolve("raft.jsonl"), DOUBLE_VOTE);
+        store(Baseline.EMPTY, false, RaftTraceReader.check(trace).result(ProtocolMode.AUTO));
+        Path file = Files.writeString(
+                directory.resolve("own.yaml"),
+                "- {id: mine, reason: r, system: ratis, match: [{anomaly: one-vote-*, settings: {build: release}}]}");
+
+        assertCheck(exit, status, "--baseline", file.toString());
+    }
+
+    @Test
+    void excusedRuleIsNamedWithItsCountInEveryOutput() throws IOException {
+        correctRead();
+        Path trace = Files.writeString(directory.resolve("raft.jsonl"), """
+                {"event":"bootstrapped","voters":["a","b","c"]}
+                {"event":"sent","type":"vote","from":"b","to":"a","term":1}
+                {"event":"sent","type":"vote-response","from":"b","to":"c","term":1}
+                {"event":"sent","type":"vote","from":"b","to":"a","term":2}
+                {"event":"sent","type":"vote-response","from":"b","to":"c","term":2}
+                """);
+        ProtocolReport report =
+                ApplicableBugs.excusable(PLUGINS.system("ratis"), RATIS).excuse(RaftTraceReader.check(trace));
+        store(Baseline.EMPTY, false, report.result(ProtocolMode.AUTO));
+
+        String excused = "excused as known: 2 violations of one-vote-per-term (ratis-double-vote)";
+        assertThat(assertCheck(0, "valid")).contains(excused);
+        assertThat(check("--json").out()).contains(excused);
+        assertThat(directory.resolve("report.html")).content().contains(excused);
+
+        describe("build", "custom");
+        store(Baseline.EMPTY, false, RaftTraceReader.check(trace).result(ProtocolMode.AUTO));
+        assertThat(assertCheck(1, "invalid", "--baseline", Baseline.KNOWN_BUGS)).doesNotContain("excused");
+    }
+
     @Test
     void unfixedBugIsNamedOnANewerVersionWithTheLastThatIsKnownToHaveIt() throws IOException {
-        useVersion("9.0.0-SNAPSHOT");
+        describe("version", "9.0.0-SNAPSHOT");
         staleRead("a", 2);
         assertThat(store(baseline(), false).status()).isEqualTo("accepted");
 
@@ -93,7 +162,7 @@ class CheckStoredRunTest extends RecognitionFixture {
 
     @Test
     void unfixedBugHidesNoOtherOnANewerVersion() throws IOException {
-        useVersion("9.0.0");
+        describe("version", "9.0.0");
         staleRead("a", 2);
         staleRead("b", 0);
         store(baseline(), false);
@@ -111,7 +180,7 @@ class CheckStoredRunTest extends RecognitionFixture {
         store(Baseline.EMPTY, false, excused);
         assertThat(directory.resolve("verdict.json")).content().doesNotContain("known up to");
 
-        useVersion("9.0.0");
+        describe("version", "9.0.0");
         assertThat(store(Baseline.EMPTY, false, excused).status()).isEqualTo("valid");
         assertThat(directory.resolve("verdict.json")).content().contains("ratis-double-vote is known up to 3.");
     }
@@ -200,9 +269,9 @@ class CheckStoredRunTest extends RecognitionFixture {
                 Files.writeString(file, entry.formatted("true")).toString());
     }
 
-    private void useVersion(String version) {
+    private void describe(String key, String value) {
         description = new HashMap<>(RATIS);
-        description.put("version", version);
+        description.put(key, value);
     }
 
     private void correctRead() {

@@ -15,10 +15,10 @@ final class DisabledServerTest extends RecognitionFixture {
     @ParameterizedTest
     @CsvSource({
         "release, java.io.EOFException,            ratis-empty-snapshot",
-        "custom,  java.io.EOFException,            none",
+        "custom,  java.io.EOFException,            ratis-empty-snapshot",
         "release, java.lang.IllegalStateException, none"
     })
-    void recognizesAnEmptySnapshotByItsErrorInARelease(String build, String error, String expected) {
+    void recognizesAnEmptySnapshotByItsError(String build, String error, String expected) {
         fail(
                 SystemFailure.FAILED_RESTART,
                 Incident.NodeFacts.exited(1).withErrors(List.of(new Incident.LoggedError(error, false))));

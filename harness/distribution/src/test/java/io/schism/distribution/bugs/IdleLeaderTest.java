@@ -28,11 +28,11 @@ final class IdleLeaderTest extends RecognitionFixture {
     @ParameterizedTest
     @CsvSource({
         "release, no-progress (no write was served), kraft-idle-leader",
-        "custom,  no-progress (no write was served), ''",
+        "custom,  no-progress (no write was served), kraft-idle-leader",
         "release, no-progress (no read was served),  ''",
         "release, lost-write,                        ''"
     })
-    void explainsOnlyTheOutageOfWritesInARelease(String build, String anomaly, String bug) {
+    void explainsOnlyTheOutageOfWrites(String build, String anomaly, String bug) {
         assertThat(bugBehind(build, anomaly)).isEqualTo(bug);
     }
 

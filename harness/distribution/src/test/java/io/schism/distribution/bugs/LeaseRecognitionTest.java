@@ -2,19 +2,14 @@ package io.schism.distribution.bugs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.api.spi.bugs.KnownBugs;
-import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
-import io.schism.core.spi.verdict.BugLookup;
-import io.schism.core.spi.verdict.CheckedRun;
+import io.schism.checkers.Verdict;
 import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.spi.run.NodeEvent;
-import io.schism.results.spi.spec.KnownBug;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,11 +22,10 @@ class LeaseRecognitionTest extends RecognitionFixture {
         "3.7.5,  partition, 10, 2, etcd-leases-after-partition",
         "3.8.0-alpha.0, partition, 10, 2, etcd-leases-after-partition",
         "3.4.23, disk,      10, 2, etcd-renewed-leases",
-        // Leases expiring while the leader is blocked on fsync was fixed in etcd 3.5.13, so this would be a regression,
-        // not the known bug.
-        "3.7.5,  disk,      10, 2, none",
-        "3.8.0-alpha.0, disk, 10, 2, none",
-        "3.5.13-acme.1, disk, 10, 2, none",
+        // Leases expiring while the leader is blocked on fsync was fixed in etcd 3.5.13, so this is another bug.
+        "3.7.5,  disk,      10, 2, etcd-leases-after-stall",
+        "3.8.0-alpha.0, disk, 10, 2, etcd-leases-after-stall",
+        "3.5.13-acme.1, disk, 10, 2, etcd-leases-after-stall",
         // The lease was granted after the leader change, so the old leader cannot have revoked it.
         "3.7.5,  pause,     20, 2, none",
         "3.7.5,  partition, 20, 2, none",
@@ -83,18 +77,12 @@ class LeaseRecognitionTest extends RecognitionFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"disk, 22.5, etcd-leases-after-stall", "disk, 90, ''", "kill, 22.5, ''"})
+    @CsvSource({"disk, 22.5, etcd-leases-after-stall", "disk, 90, none", "kill, 22.5, none"})
     void aBugOfTheReleaseResemblesOnlyAFailureWithItsCause(String family, double expirySecond, String expected) {
         fault(family, "");
         expiredLease("a", 10, 2, expirySecond);
-        CheckedRun run = checkedRun("etcd", Map.of("version", "3.7.5", "build", "custom"));
-        DatabaseProvider etcd = run.system().orElseThrow();
-        Evidence evidence = run.record().result().allEvidence().findFirst().orElseThrow();
 
-        List<KnownBug> bugs =
-                BugLookup.onlyInRelease(KnownBugs.listedBy(etcd), etcd, run.record(), run.archive(), evidence);
-
-        assertThat(bugs.stream().map(KnownBug::id).collect(Collectors.joining(",")))
+        assertThat(outcome("etcd", Map.of("version", "3.7.5", "build", "custom")))
                 .isEqualTo(expected);
     }
 
@@ -142,7 +130,7 @@ class LeaseRecognitionTest extends RecognitionFixture {
         logged(node, kind, second);
         expiredLease("a", 10, 2, 22.5);
 
-        assertThat(outcome("etcd", ETCD)).isEqualTo(known ? "etcd-leases-after-pause" : "none");
+        assertThat(outcome("etcd", ETCD)).isEqualTo(known ? "etcd-leases-after-pause" : "etcd-leases-after-stall");
     }
 
     @Test
@@ -310,8 +298,9 @@ class LeaseRecognitionTest extends RecognitionFixture {
         fault(second, "");
         expiredLease("a", 10, 2, 22.5);
 
-        assertThat(outcome("etcd", Map.of("version", "3.7.5", "build", "custom")))
-                .isEqualTo("none");
+        assertThat(verdict("etcd", Map.of("version", "3.7.5", "build", "custom"), shippedBaseline())
+                        .verdict())
+                .isEqualTo(Verdict.INVALID);
         assertThat(outcome("etcd", Map.of("version", "3.7.5", "build", "release")))
                 .isEqualTo("etcd-leases-after-stall");
     }

@@ -2,6 +2,7 @@ package io.schism.distribution.bugs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -49,8 +50,8 @@ import org.jspecify.annotations.Nullable;
 abstract class RecognitionFixture {
     static final Plugins PLUGINS = Plugins.installed();
     static final List<String> NODES = List.of("n1", "n2", "n3");
-    static final Map<String, String> RATIS = Map.of("version", "3.3.0", "read", "linearizable");
-    static final Map<String, String> ETCD = Map.of("version", "3.7.5");
+    static final Map<String, String> RATIS = Map.of("version", "3.3.0", "read", "linearizable", "build", "release");
+    static final Map<String, String> ETCD = Map.of("version", "3.7.5", "build", "release");
 
     final List<Operation> operations = new ArrayList<>();
     final List<FaultPeriod> faults = new ArrayList<>();
@@ -335,7 +336,8 @@ abstract class RecognitionFixture {
         return new RunVerdict(
                 record(system, settings).result(),
                 recognized.failures(),
-                baseline.decide(system, List.of(), recognized.failures(), LocalDate.EPOCH),
+                baseline.decide(
+                        system, KnownBugs.isRelease(settings), List.of(), recognized.failures(), LocalDate.EPOCH),
                 recognized.label(),
                 recognized.cause(),
                 false);

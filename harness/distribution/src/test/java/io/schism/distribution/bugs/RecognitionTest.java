@@ -80,12 +80,13 @@ class RecognitionTest extends RecognitionFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"release, ratis-linearizable-reads", "custom, none"})
-    void confirmsAStaleLeaseReadOnlyInARelease(String build, String expected) {
+    @CsvSource({"release, VALID", "custom, INVALID"})
+    void acceptsAStaleLeaseReadOnlyInARelease(String build, Verdict expected) {
         fault("partition", "");
         staleRead("a", 2);
 
-        assertThat(outcome("ratis", Map.of("version", "3.3.0", "read", "lease", "build", build)))
+        assertThat(verdict("ratis", Map.of("version", "3.3.0", "read", "lease", "build", build), shippedBaseline())
+                        .verdict())
                 .isEqualTo(expected);
     }
 

@@ -96,7 +96,7 @@ final class RuleRecognitionTest extends RecognitionFixture {
         "one-vote-per-term,    restarted,    '',                  INVALID",
         "read-index-current,   retried,      '',                  INVALID"
     })
-    void namesTheBugsOfAProductsLibraryButLetsOnlyABaselineAcceptThem(
+    void namesTheBugsOfAProductsLibraryButLetsOnlyTheUsersBaselineAcceptThem(
             String rule, String fact, String bug, Verdict withBaseline) {
         Map<String, String> product = Map.of("raft-library", "ratis");
         Finding broken = finding(rule, fact, 1);
@@ -110,7 +110,11 @@ final class RuleRecognitionTest extends RecognitionFixture {
                 .extracting(Failure::bug)
                 .containsExactly(bug);
         assertThat(verdict("custom", product, Baseline.EMPTY).verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(verdict("custom", product, shippedBaseline()).verdict()).isEqualTo(withBaseline);
+        assertThat(verdict("custom", product, shippedBaseline()).verdict()).isEqualTo(Verdict.INVALID);
+        Baseline own = new Baseline(shippedBaseline().entries().stream()
+                .map(entry -> KnownBug.of(entry.id(), "inherited"))
+                .toList());
+        assertThat(verdict("custom", product, own).verdict()).isEqualTo(withBaseline);
     }
 
     @ParameterizedTest
@@ -256,11 +260,14 @@ final class RuleRecognitionTest extends RecognitionFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"release, ratis-linearizable-reads", "custom, none"})
-    void attributesAStaleIndexUnderALeaseOnlyInARelease(String build, String expected) {
+    @CsvSource({"release, VALID", "custom, INVALID"})
+    void acceptsAStaleIndexUnderALeaseOnlyInARelease(String build, Verdict expected) {
+        call("a", 0, 1, "write", 1L, 1L);
+        call("a", 0, 2, "read", null, 1L);
         report(finding("read-index-current", "staleLeader", 1));
 
-        assertThat(outcome("ratis", Map.of("version", "3.3.0", "read", "lease", "build", build)))
+        assertThat(verdict("ratis", Map.of("version", "3.3.0", "read", "lease", "build", build), shippedBaseline())
+                        .verdict())
                 .isEqualTo(expected);
     }
 
@@ -325,7 +332,6 @@ final class RuleRecognitionTest extends RecognitionFixture {
         "3.2.2, release, member,         from its leader n1, ratis-abandoned-follower",
         "3.2.1, release, member,         from its leader n1, ''",
         "3.3.0, release, member,         from its leader n1, ''",
-        "3.2.2, custom,  member,         from its leader n1, ''",
         "3.2.2, release, no read,        from its leader n1, ''",
         "3.2.2, release, member,         before the heal,    ''"
     })
@@ -350,7 +356,7 @@ final class RuleRecognitionTest extends RecognitionFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"release, true, ratis-append-gap", "release, false, ''", "custom, true, ''"})
+    @CsvSource({"release, true, ratis-append-gap", "release, false, ''"})
     void explainsALaggingMemberByEntriesThatItStillRejects(String build, boolean duringHeal, String bug) {
         Incident.LoggedError error = new Incident.LoggedError(
                 "IllegalStateException: gap between start index 29 and first entry to append 44", duringHeal);

@@ -14,4 +14,3 @@
   reason: A node cannot read the header of its log
   match:
     - anomaly: failed-restart (*unreadable_header*)
-      settings: {build: release}

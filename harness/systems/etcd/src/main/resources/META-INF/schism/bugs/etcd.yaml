@@ -65,16 +65,13 @@
   reason: A leader that waited for its disk or a processor revokes live leases when it continues
   workaround-by: client
   description: >-
-    The symptom of `etcd-leases-after-pause`, in a run that does not show the leadership check at work. A custom build
-    may have lost that check, so only its reference can tell whether such a failure is new.
+    The symptom of `etcd-leases-after-pause`, in a run that does not show the leadership check at work.
   versions: [3.5, 3.6, 3.7.5]
   match:
     - anomaly: lease-expired-early
-      settings: {build: release}
       cause: leases-after-disk-stall
       after: {fault: disk, within: 27s}
     - anomaly: lease-expired-early
-      settings: {build: release}
       cause: leases-after-pause
       after: {fault: any, within: 27s}
   workaround: use TTLs that outlast a stall of the leader

@@ -17,5 +17,4 @@
   versions: [4.4.0]
   match:
     - anomaly: no-progress (no write was served)
-      settings: {build: release}
       matcher: idle-leader

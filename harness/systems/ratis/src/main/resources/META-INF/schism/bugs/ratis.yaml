@@ -19,12 +19,12 @@
       settings: {read: linearizable}
       cause: stale-leader
       after: {fault: any, within: 19s, node: any}
-    # An expired lease falls back to the same heartbeats. In a custom build, a lease that lasts too long looks the same.
+    # An expired lease falls back to the same heartbeats.
     - anomaly: read-index-current
-      settings: {read: lease, build: release}
+      settings: {read: lease}
       evidence: {staleLeader: true}
     - anomaly: "*"
-      settings: {read: lease, build: release}
+      settings: {read: lease}
       cause: stale-leader
       after: {fault: any, within: 19s, node: any}
   workaround: send reads through the log like writes, as --set read=logged does
@@ -106,7 +106,6 @@
   versions: [3.2.2, 3.3.0, 3.3.1]
   match:
     - anomaly: one-vote-per-term
-      settings: {build: release}
       evidence: {ownVote: true, restarted: absent}
   reproducer: ratis-double-vote.schedule
 
@@ -116,7 +115,6 @@
   corrupts: true # two leaders can write different entries in one term
   match:
     - anomaly: [elected-by-quorum, one-leader-per-term]
-      settings: {build: release}
       evidence: {unusedVotes: true}
   reproducer: ratis-unelected-leader.schedule
 
@@ -126,7 +124,6 @@
   settings: {raft.server.log.appender.install.snapshot.enabled: false}
   match:
     - anomaly: one-vote-per-term
-      settings: {build: release}
       evidence: {formerLeader: true}
 
 - id: ratis-unsynced-first-entry
@@ -143,7 +140,6 @@
   versions: [3.3.0]
   match:
     - anomaly: member-commit-matches
-      settings: {build: release}
       evidence: {afterFirstBatch: true}
 
 - id: ratis-single-voter-stale-read
@@ -176,7 +172,6 @@
   settings: {reconfigure: add}
   match:
     - anomaly: lost-member*
-      settings: {build: release}
       evidence: {signature: learner}
   workaround: name the listeners in each request, or use the mode COMPARE_AND_SET
   standalone: findings/ratis-add-drops-listeners.sh
@@ -196,7 +191,6 @@
   versions: [3.1.3, 3.2.2, 3.3.0, 3.3.1]
   match:
     - anomaly: [configuration-matches, candidate-asks-voters]
-      settings: {build: release}
       evidence: {outdatedConfiguration: true}
   reproducer: ratis-ignored-configuration.schedule
 
@@ -210,11 +204,9 @@
   versions: [3.1.3, 3.2.2, 3.3.0, 3.3.1]
   match:
     - anomaly: election-restriction
-      settings: {build: release}
       evidence: {votedFirst: true, restarted: absent}
     # The acknowledgement can overtake a vote request that was built first.
     - anomaly: election-restriction
-      settings: {build: release}
       evidence: {ownVote: true, restarted: absent}
   leads-to: lost-write
   reproducer: ratis-append-after-vote.schedule
@@ -224,7 +216,6 @@
   versions: [3.2.2, 3.3.0]
   match:
     - anomaly: [election-restriction, ack-survives-restart]
-      settings: {build: release}
       evidence: {onlySnapshot: true, votedFirst: absent, neverSynced: absent}
   workaround: override getLatestSnapshot() in the state machine to read the snapshot directory
   workaround-by: state-machine
@@ -289,13 +280,10 @@
   reason: A server cannot start because its snapshot file is empty
   versions: [3.3.0]
   match:
-    # A change can leave an incomplete file too, so a custom build needs trials.
     - anomaly: [crash*, failed-restart*]
-      settings: {build: release}
       evidence: {errors: {text: "*java.io.EOFException*"}, log: "*ReplicatedStore.load(*"}
     # In lock-step, the error is part of the anomaly.
     - anomaly: failed-restart*EOFException*
-      settings: {build: release}
       evidence: {log: "*ReplicatedStore.load(*"}
   workaround: replace that server with an empty member
 
@@ -326,9 +314,7 @@
   description: The nodes do not work around it. See [the report](../found/ratis-stuck-follower.md).
   versions: [3.1.3, 3.2.2, 3.3.0]
   match:
-    # A change can make the same assertion fail more often, so a custom build needs trials.
     - anomaly: crash (*lastWrittenIndex == *.SegmentedRaftLogWorker$WriteLog.execute)
-      settings: {build: release}
 
 - id: ratis-appender-term-assertion
   reason: A log appender fails an assertion while its leader steps down
@@ -357,7 +343,6 @@
   versions: [3.2.2, 3.3.0]
   match:
     - anomaly: no-progress (no leader)
-      settings: {build: release}
       evidence: {errors: {text: "IllegalStateException: Found duplicated element*"}}
 
 - id: ratis-abandoned-follower
@@ -367,7 +352,6 @@
   fixed: [3.3.0]
   match:
     - anomaly: no-progress (*member)
-      settings: {build: release}
       evidence: {log: "from its leader *: NullPointerException: *: Previous TermIndex not found for firstIndex*"}
   workaround: use Ratis 3.3.0 or newer
 
@@ -377,7 +361,6 @@
   versions: [3.1.3, 3.3.0]
   match:
     - anomaly: no-progress (*member)
-      settings: {build: release}
       evidence: {errors: {text: "*gap between start index * and first entry to append *", duringHeal: true}}
 
 - id: ratis-rejected-snapshot
@@ -386,7 +369,6 @@
   fixed: [3.1.0]
   match:
     - anomaly: [no-progress (*member), no-progress (message loop)]
-      settings: {build: release}
       evidence: {errors: {text: "*commit index is *, last included index in snapshot is *", duringHeal: true}}
   workaround: use Ratis 3.1.0 or newer
 

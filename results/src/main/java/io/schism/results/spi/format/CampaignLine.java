@@ -81,5 +81,6 @@ public record CampaignLine(
             @Omissible @Nullable StoredComparison search,
             @Omissible @Nullable Boolean referenceInconclusive,
             @Omissible Map<String, StoredComparison.Cause> diagnoses,
-            @Omissible List<StoredComparison.Finding> excused) {}
+            @Omissible List<StoredComparison.Finding> excused,
+            @Omissible @Nullable Boolean customBuild) {}
 }

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 /**
  * The console summary of a run: its {@link Opening}, the evidence, key metrics and the commands to run next. The HTML report has
  * the rest. The summary of a valid or accepted run is cut to {@value #MAX_LINES_IF_VALID} lines, but always says what
- * the run missed, and names a new violation of a Raft rule.
+ * the run missed, and names each violation of a Raft rule.
  */
 public final class ConsoleSummary {
     /** The number of findings that are described in addition to the worst. */
@@ -205,18 +205,22 @@ public final class ConsoleSummary {
         layout.add(Priority.DETAIL, style.list(RunDescription.faultFamilies(run.faults())));
 
         CheckerSection.checkers(run.result()).stream()
-                .filter(checker -> checker.checker().equals(ProtocolReport.NAME) && checker.verdict() == Verdict.VALID)
+                .filter(checker -> checker.checker().equals(ProtocolReport.NAME))
                 .forEach(checker -> protocol(checker, run.info()));
         RunDescription.caveats(run).forEach(concern -> paragraph(Priority.NOTE, "note", concern));
         blankLine();
     }
 
-    /** Known bugs may be cut short, but not a new violation, a gap in the check, or whether a product was checked. */
+    /** Never cuts a violation, whatever excused it, nor a gap in the check, or whether a product was checked. */
     private void protocol(CheckResult checker, RunInfo info) {
+        if (checker.verdict() != Verdict.VALID) {
+            ProtocolReport.excusedIn(checker).ifPresent(excused -> paragraph("raft", excused));
+            return;
+        }
         boolean routine = checker.details(ProtocolReport.class)
                 .filter(report -> !info.versions().containsKey(RunInfo.RAFT_LIBRARY))
                 .filter(report -> report.notChecked().isEmpty() && report.syncs() > 0)
-                .filter(report -> report.findings().stream().allMatch(ProtocolReport.Finding::excused))
+                .filter(report -> report.findings().isEmpty() && report.excused() == 0)
                 .isPresent();
         paragraph(routine ? Priority.NOTE : Priority.ESSENTIAL, "raft", checker.reason());
     }

@@ -3,6 +3,7 @@ package io.schism.results.spi.report;
 import io.schism.base.spi.text.Formats;
 import io.schism.base.spi.text.TimeFormat;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.results.spi.report.Banner.Remark;
 import io.schism.results.spi.result.Opening;
 import io.schism.results.spi.verdict.Assessment;
@@ -59,11 +60,12 @@ final class RunBanner {
         if (rules.isEmpty() || run.result().verdict() == Verdict.INVALID) {
             return Optional.empty();
         }
-        return Optional.of(
-                rules.stream().allMatch(ProtocolSection::known)
-                        ? "The messages between the nodes showed a known issue of this software. On its own, it does"
-                                + " not fail the run; a wrong result to a client would."
-                        : "The messages between the nodes broke " + Formats.count(rules.size(), "rule")
-                                + " of Raft. With --protocol advisory, that does not fail the run.");
+        if (rules.stream().allMatch(ProtocolSection::known)) {
+            return ProtocolReport.excusedIn(run.result())
+                    .map(excused -> "The messages between the nodes broke rules of Raft, " + excused
+                            + ". On its own, that does not fail the run; a wrong result to a client would.");
+        }
+        return Optional.of("The messages between the nodes broke " + Formats.count(rules.size(), "rule")
+                + " of Raft. With --protocol advisory, that does not fail the run.");
     }
 }

@@ -236,14 +236,12 @@ class ConsoleSummaryTest {
     }
 
     @Test
-    void shortensKnownRaftBugsButNoNewViolation() {
+    void cutsNoViolationOfARaftRule() {
         List<Finding> findings = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
             findings.add(finding(Optional.of("a-well-known-bug-" + i)));
         }
-        assertThat(summaryWith(findings).lines())
-                .hasSizeLessThanOrEqualTo(15)
-                .anyMatch(line -> line.startsWith("raft    no new violation in"));
+        assertThat(summaryWith(findings)).contains("raft    no new violation in", "a-well-known-bug-29");
 
         RunInfo product = SampleRuns.info().withVersions(Map.of(RunInfo.RAFT_LIBRARY, "ratis"));
         assertThat(summaryWith(findings, product)).contains("a-well-known-bug-29", "9 messages");
@@ -259,7 +257,8 @@ class ConsoleSummaryTest {
                 .result(ProtocolMode.ADVISORY);
         CheckResult lost = CheckResult.invalid("set", "3 was lost", Map.of(), List.of());
 
-        assertThat(reportOf(known)).contains("On its own, it does not fail the run");
+        assertThat(reportOf(known))
+                .contains("excused as known: 1 violation of", "On its own, that does not fail the run");
         assertThat(reportOf(lost, known)).contains("id=\"protocol\"").doesNotContain("On its own");
     }
 

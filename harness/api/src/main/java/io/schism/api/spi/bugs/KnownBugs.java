@@ -26,11 +26,16 @@ public interface KnownBugs {
     /** The key of a system's description that says whether its build is a {@value #RELEASE} or {@value #CUSTOM}. */
     String BUILD = "build";
 
-    /** A build that is known to be unmodified. Its known violations of the rules of Raft need no baseline. */
+    /** A build that is known to be unmodified. A known bug excuses no other. */
     String RELEASE = "release";
 
     /** Any other build. */
     String CUSTOM = "custom";
+
+    /** Returns whether a system's description is that of a {@value #RELEASE}. One that does not say so is not. */
+    static boolean isRelease(Map<String, String> description) {
+        return RELEASE.equals(description.get(BUILD));
+    }
 
     /** Returns the name of another system whose list of bugs applies to this one; empty by default. */
     default Optional<String> sharedList() {

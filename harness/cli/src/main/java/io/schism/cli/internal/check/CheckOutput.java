@@ -8,6 +8,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.spi.history.OperationWriter;
+import io.schism.checkers.spi.raft.ProtocolReport;
 import io.schism.checkers.spi.txn.IsolationDetails;
 import io.schism.results.spi.result.Opening;
 import io.schism.results.spi.result.Result;
@@ -105,6 +106,7 @@ interface CheckOutput {
                     detail(checked.verdict().reason());
                 }
             }
+            ProtocolReport.excusedIn(checked.result()).ifPresent(excused -> detail("Raft's rules, " + excused));
             Opening.of(result).notTested().ifPresent(gaps -> detail("Not tested: " + gaps));
             out.flush();
         }
@@ -187,6 +189,10 @@ interface CheckOutput {
             if (baseline) {
                 writeDecisions(generator, "accepted", verdict.accepted());
                 writeDecisions(generator, "rejected", verdict.rejected());
+            }
+            Optional<String> excused = ProtocolReport.excusedIn(result);
+            if (excused.isPresent()) {
+                generator.writeStringField("excused", excused.get());
             }
             generator.writeNumberField("millis", Math.round(checked.millis() * 1000) / 1000.0);
             generator.writeNumberField("operations", checked.operations());

@@ -72,7 +72,7 @@ public record ApplicableBugs(List<KnownBug> list, KnownBugs system, Map<String, 
      * can accept a setting that gives up a guarantee.
      */
     public static ApplicableBugs excusable(DatabaseProvider provider, Map<String, String> description) {
-        boolean release = KnownBugs.RELEASE.equals(description.get(KnownBugs.BUILD));
+        boolean release = KnownBugs.isRelease(description);
         return of(provider, description, List.of())
                 .only(bug -> bug.documented() ? bug.replacesRule() : release && !bug.corrupts());
     }
@@ -90,19 +90,6 @@ public record ApplicableBugs(List<KnownBug> list, KnownBugs system, Map<String, 
     public Optional<KnownBug> behind(RunRecord run, Evidence evidence) {
         Violation violation = new Surroundings(run, HistoryArchive.of(run.history()), system).violation(run, evidence);
         return list.stream().filter(bug -> explains(bug, violation)).findFirst();
-    }
-
-    /**
-     * Returns the bugs that would explain a violation if the tested build were a release, but do not explain it now.
-     */
-    public List<KnownBug> onlyInRelease(RunRecord run, HistoryArchive archive, Evidence evidence) {
-        Map<String, String> ofRelease = new HashMap<>(settings);
-        ofRelease.put(KnownBugs.BUILD, KnownBugs.RELEASE);
-        ApplicableBugs release = new ApplicableBugs(list, system, ofRelease);
-        Violation violation = new Surroundings(run, archive, system).of(evidence);
-        return list.stream()
-                .filter(bug -> release.explains(bug, violation) && !explains(bug, violation))
-                .toList();
     }
 
     /** Excuses the broken rules that a bug explains by the trace alone, unless their total exceeds its limit. */

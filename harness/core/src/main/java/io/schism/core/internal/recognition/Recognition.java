@@ -1,5 +1,6 @@
 package io.schism.core.internal.recognition;
 
+import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.spi.bugs.Violation;
 import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Budget;
@@ -152,6 +153,10 @@ public final class Recognition {
                     .map(caveat -> "it is " + caveat + ", and in " + software + " it")
                     .orElse(software + (first.documented() ? " documents it, and it" : " is affected, and the bug"));
             String reason = subject + " explains every violation" + together;
+            if (!first.documented() && !KnownBugs.isRelease(run.info().versions())) {
+                reason +=
+                        "; but this build is not known to be a release, so it may have another bug with these symptoms";
+            }
             if (run.faults().stream().anyMatch(fault -> fault.is(FaultPeriod.Family.UPGRADE))) {
                 reason += "; the run changed the members' versions, so the violations may come from the other one";
             }

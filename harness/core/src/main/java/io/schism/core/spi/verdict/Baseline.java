@@ -34,6 +34,10 @@ public record Baseline(List<KnownBug> entries) {
 
     public static final Baseline EMPTY = new Baseline(List.of());
 
+    private static final String NO_RELEASE = KNOWN_BUGS
+            + " accepts this only in a release; compare the build with one in schism nightly, or list the id in your"
+            + " own baseline";
+
     public Baseline {
         Set<String> ids = new HashSet<>();
         entries = entries.stream().filter(entry -> ids.add(entry.id())).toList();
@@ -68,11 +72,16 @@ public record Baseline(List<KnownBug> entries) {
      * anomalies that {@linkplain Fingerprint#group follow a divergence} count under its id. Accepting it leaves
      * them {@linkplain RunVerdict#doubt unchecked}.
      *
+     * <p>A shipped entry accepts only the failures of a release. Any other build can have a bug of its own with the
+     * same symptoms, so each guarantee that a known bug seems to have broken there gets a decision of its own.
+     *
      * @param target the {@linkplain Fingerprint#target name of the target}
+     * @param release whether the tested build is known to be an unmodified release
      * @param faults the {@linkplain #verifiedLabels labels of the verified faults}
      * @param today the day with which the expiry dates are compared
      */
-    public List<Decision> decide(String target, List<String> faults, List<Failure> failures, LocalDate today) {
+    public List<Decision> decide(
+            String target, boolean release, List<String> faults, List<Failure> failures, LocalDate today) {
         // An old failure must not absorb one that the reference lacks, even if it has the same id or may cause it.
         Map<Status, List<Failure>> examined = failures.stream()
                 .filter(failure -> !failure.unexamined())
@@ -80,8 +89,14 @@ public record Baseline(List<KnownBug> entries) {
                         failure -> StatusRule.of(failure.comparison()), LinkedHashMap::new, Collectors.toList()));
         List<Decision> decisions = new ArrayList<>();
         for (List<Failure> alike : examined.values()) {
-            Fingerprint.group(target, alike)
-                    .forEach((id, group) -> decisions.add(decision(target, id, group, faults, today)));
+            Fingerprint.group(target, alike).forEach((id, group) -> {
+                Optional<KnownBug> entry = entryFor(target, id, group).filter(found -> release || !found.builtin());
+                if (release || entry.isPresent() || group.get(0).bug().isEmpty()) {
+                    decisions.add(decision(target, id, entry, group, faults, today));
+                } else {
+                    decisions.addAll(decideByGuarantee(target, id, group, faults, today));
+                }
+            });
         }
         // Nothing then shows that the others are new. RunVerdict makes such a run unknown.
         boolean covered = !decisions.isEmpty() && decisions.stream().allMatch(Decision::passes);
@@ -97,14 +112,41 @@ public record Baseline(List<KnownBug> entries) {
         return List.copyOf(decisions);
     }
 
-    private Decision decision(String target, String id, List<Failure> group, List<String> faults, LocalDate today) {
-        ReferenceEvidence comparison = group.get(0).comparison();
-        long violations = group.stream().mapToLong(Failure::count).sum();
-        Optional<KnownBug> entry = find(id).or(() -> group.stream()
+    /** Decides the symptoms of a known bug in a build that is no release. A fingerprint covers them as it does any. */
+    private List<Decision> decideByGuarantee(
+            String target, String bug, List<Failure> symptoms, List<String> faults, LocalDate today) {
+        Map<String, List<Failure>> byGuarantee = symptoms.stream()
+                .collect(Collectors.groupingBy(Fingerprint::guarantee, LinkedHashMap::new, Collectors.toList()));
+        List<Decision> decisions = new ArrayList<>();
+        for (List<Failure> group : byGuarantee.values()) {
+            Optional<KnownBug> entry = find(Fingerprint.of(target, group.get(0).causedBy("")));
+            Decision decision = decision(target, bug, entry, group, faults, today);
+            boolean uncompared = group.get(0).comparison() instanceof ReferenceEvidence.NoReference;
+            decisions.add(
+                    entry.isEmpty() && uncompared && find(bug).isPresent()
+                            ? decision.withReason(NO_RELEASE)
+                            : decision);
+        }
+        return decisions;
+    }
+
+    private Optional<KnownBug> entryFor(String target, String id, List<Failure> group) {
+        return find(id).or(() -> group.stream()
                 .filter(failure -> Fingerprint.of(target, failure).equals(id))
                 .limit(1)
                 .flatMap(root -> entries.stream().filter(each -> Fingerprint.isFormerId(each.id(), target, root)))
                 .findFirst());
+    }
+
+    private static Decision decision(
+            String target,
+            String id,
+            Optional<KnownBug> entry,
+            List<Failure> group,
+            List<String> faults,
+            LocalDate today) {
+        ReferenceEvidence comparison = group.get(0).comparison();
+        long violations = group.stream().mapToLong(Failure::count).sum();
         Optional<String> exceeded = entry.flatMap(found -> exceededBound(found, today, faults, violations));
         Status status = StatusRule.of(entry.isPresent() && exceeded.isEmpty(), comparison);
         String reason = status == Status.ACCEPTED

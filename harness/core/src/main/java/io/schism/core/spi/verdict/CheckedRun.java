@@ -106,6 +106,7 @@ public record CheckedRun(
         TestTarget target = TestTarget.of(Fingerprint.target(record.info(), system), record.info());
         List<Decision> decisions = baseline.decide(
                 target.name(),
+                KnownBugs.isRelease(record.info().versions()),
                 Baseline.verifiedLabels(record.faults()),
                 Failure.chronological(failures),
                 LocalDate.now(ZoneId.systemDefault()));
@@ -159,6 +160,9 @@ public record CheckedRun(
         }
         boolean known = KnownBugs.listedBy(suspect.orElseThrow()).stream()
                 .anyMatch(bug -> bug.id().equals(failure.bug()));
+        if (known && !KnownBugs.isRelease(record.info().versions())) {
+            return Optional.of(new ReferenceEvidence.Unattributed());
+        }
         // A known crash or stall is recognized by its circumstances, which the application's own can share.
         if ((known && failure.systemFailure().isEmpty()) || failure.anomaly().equals(Anomaly.STALE_READ)) {
             return Optional.of(new ReferenceEvidence.OfLibrary());

@@ -71,6 +71,14 @@ public final class Fingerprint {
         return failure.anomaly().guarantee().orElseGet(failure::name);
     }
 
+    /**
+     * Returns what trials compare of a decision: its id and, for a known bug, the guarantee. That the reference breaks
+     * a rule of Raft because of a bug does not make a stale read old that looks like the same bug.
+     */
+    public static String compared(String id, Failure failure) {
+        return failure.bug().isEmpty() ? id : id + " as " + guarantee(failure);
+    }
+
     /** Returns whether a failure is the one that a reproducer expects. */
     public static boolean meets(Expectation expected, Failure failure) {
         // An anomaly stands for its guarantee, because one bug shows as different anomalies from run to run.

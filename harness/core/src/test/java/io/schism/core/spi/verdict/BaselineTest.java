@@ -40,10 +40,10 @@ class BaselineTest {
         String id = Fingerprint.of("etcd", diverged);
         Baseline baseline = new Baseline(List.of(KnownBug.of(id, "reported")));
 
-        assertThat(Baseline.EMPTY.decide("etcd", List.of(), List.of(lost, diverged), DAY))
+        assertThat(Baseline.EMPTY.decide("etcd", true, List.of(), List.of(lost, diverged), DAY))
                 .extracting(Decision::id)
                 .containsExactly(id);
-        assertThat(baseline.decide("etcd", List.of(), List.of(lost, diverged), DAY))
+        assertThat(baseline.decide("etcd", true, List.of(), List.of(lost, diverged), DAY))
                 .extracting(Decision::id, Decision::passes)
                 .containsExactly(tuple(id, true));
         assertThat(verdict(baseline, diverged)).isEqualTo(Verdict.VALID);
@@ -61,18 +61,18 @@ class BaselineTest {
         String former = Fingerprint.of("store 1.0 password=Bq4-first url=db://me:Bq4-second@host, local", lost);
         Baseline baseline = new Baseline(List.of(KnownBug.of(former, "reported")));
 
-        assertThat(baseline.decide(target, List.of(), List.of(lost), DAY))
+        assertThat(baseline.decide(target, true, List.of(), List.of(lost), DAY))
                 .extracting(Decision::id, Decision::passes)
                 .containsExactly(
                         tuple(Fingerprint.of("store 1.0 password=*** url=db://me:***@host, local", lost), true));
-        assertThat(baseline.decide("store 1.0 password=***, local", List.of(), List.of(lost), DAY))
+        assertThat(baseline.decide("store 1.0 password=***, local", true, List.of(), List.of(lost), DAY))
                 .noneMatch(Decision::passes);
     }
 
     private static Verdict verdict(Baseline baseline, Failure... failures) {
         return RunVerdict.of(
                         CheckResult.of("replay", Verdict.INVALID, "scripted", Map.of()),
-                        baseline.decide("etcd", List.of(), List.of(failures), DAY),
+                        baseline.decide("etcd", true, List.of(), List.of(failures), DAY),
                         false)
                 .verdict();
     }

@@ -90,7 +90,9 @@ final class KraftSystem
         if (image.isPresent()) {
             description.put("version", image.get().version());
             description.put("image", image.get().image());
-            description.put(KnownBugs.BUILD, KnownBugs.CUSTOM);
+            boolean official =
+                    image.get().image().equals("apache/kafka:" + image.get().version());
+            description.put(KnownBugs.BUILD, official ? KnownBugs.RELEASE : KnownBugs.CUSTOM);
         } else {
             describeJars(description);
         }

@@ -35,7 +35,9 @@ public record Attribution(List<Occurrence> ofApplication, Map<Occurrence, Refere
                 ofLibrary.put(violation, new ReferenceEvidence.Reproduced());
             } else if (blamesApplication(violation.anomaly())) {
                 ofApplication.add(violation);
-            } else if (!sameReactions && catalog.symptomOf(hit).explained()) {
+            } else if (!sameReactions
+                    && control.isRelease()
+                    && catalog.symptomOf(hit).explained()) {
                 // A known bug is no excuse if the control went through the same states without it.
                 ofLibrary.put(violation, new ReferenceEvidence.KnownInReference());
             }

@@ -4,7 +4,6 @@ import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.system.DatabaseProvider;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.Evidence;
-import io.schism.checkers.SystemFailure;
 import io.schism.checkers.raft.RaftEvent;
 import io.schism.checkers.raft.RaftMessage;
 import io.schism.checkers.spi.check.Harm;
@@ -46,7 +45,6 @@ import java.util.stream.Stream;
  */
 public final class Catalog {
     private static final String VERSION = "version";
-    private static final Set<SystemFailure> EXITS = Set.of(SystemFailure.CRASH, SystemFailure.FAILED_RESTART);
 
     private final DatabaseProvider system;
     private final EpisodePool tested;
@@ -171,11 +169,7 @@ public final class Catalog {
 
     private Symptom symptomOf(Episode episode, Evidence evidence) {
         Map<String, String> settings = episode.shape().settings();
-        Map<String, String> description = new HashMap<>(reference.describe(settings));
-        if (evidence.anomaly().systemFailure().filter(EXITS::contains).isPresent()) {
-            // An exit names its error, which identifies a bug in a merge base as well as in a release.
-            description.put(KnownBugs.BUILD, KnownBugs.RELEASE);
-        }
+        Map<String, String> description = reference.describe(settings);
         String bug = Stream.of(description, tested.servers(settings).description())
                 .map(build -> build.getOrDefault(VERSION, ""))
                 .distinct()
@@ -231,8 +225,15 @@ public final class Catalog {
         return installed;
     }
 
-    /** Returns the ids of the bugs that are listed for the version of the reference. */
+    /**
+     * Returns the ids of the bugs that the reference need not show: those listed for its version, if both builds are
+     * releases.
+     */
     Set<String> listedForReference() {
+        if (!reference.isRelease()
+                || !KnownBugs.isRelease(tested.servers(Map.of()).description())) {
+            return Set.of();
+        }
         return KnownBugs.listedBy(system).stream()
                 .filter(bug -> bug.affects(reference.version()))
                 .map(KnownBug::id)

@@ -258,7 +258,7 @@ public final class Reference implements AutoCloseable {
 
     /** Returns whether it is an unmodified release. */
     public boolean isRelease() {
-        return KnownBugs.RELEASE.equals(description.get(KnownBugs.BUILD));
+        return KnownBugs.isRelease(description);
     }
 
     String version() {

@@ -36,7 +36,7 @@ final class ReferenceFailures {
         shown.add(symptom);
     }
 
-    /** Returns whether the reference has shown a symptom, or has the known bug that explains it. */
+    /** Returns whether the reference has shown a symptom, or a known bug explains it in two releases. */
     boolean contains(Symptom symptom) {
         return hasShown(symptom) || listed.contains(symptom.bug());
     }
@@ -48,8 +48,8 @@ final class ReferenceFailures {
     }
 
     /**
-     * Plays the known schedules that could show a symptom, each at most once. The reference keeps the bugs that are
-     * listed for its version, except those whose schedule it passes: it may be a development build with the fix.
+     * Plays the known schedules that could show a symptom, each at most once. A release keeps the bugs that are
+     * listed for its version, except those whose schedule it passes: it may be the first with the fix.
      */
     void playKnownSchedules(Symptom symptom, BooleanSupplier proceed) throws IOException {
         for (String bug : symptom.explained() ? List.of(symptom.bug()) : List.copyOf(unplayed.keySet())) {

@@ -33,7 +33,7 @@ record ResponseGate(Baseline baseline, boolean closed) {
     static ResponseGate of(Baseline baseline, Map<String, String> tested, Reference reference, boolean ownSettings) {
         String digest = reference.build().sha256();
         boolean onlySettings = ownSettings && !digest.isEmpty() && digest.equals(tested.get("sha256"));
-        boolean releases = KnownBugs.RELEASE.equals(tested.get(KnownBugs.BUILD)) && reference.isRelease();
+        boolean releases = KnownBugs.isRelease(tested) && reference.isRelease();
         return new ResponseGate(baseline, !onlySettings && !releases);
     }
 
@@ -48,8 +48,8 @@ record ResponseGate(Baseline baseline, boolean closed) {
 
     /** Only the baseline does. That earlier trials of its kind met a race on the reference excuses nothing. */
     private boolean accepts(Finding finding) {
-        List<Decision> decisions =
-                baseline.decide("", List.of(), List.of(finding.failure()), LocalDate.now(ZoneId.systemDefault()));
+        List<Decision> decisions = baseline.decide(
+                "", false, List.of(), List.of(finding.failure()), LocalDate.now(ZoneId.systemDefault()));
         return decisions.get(0).status() == Status.ACCEPTED;
     }
 

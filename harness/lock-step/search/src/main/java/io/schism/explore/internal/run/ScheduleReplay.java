@@ -241,7 +241,7 @@ public final class ScheduleReplay {
         Optional<Hit> failure = episode.flatMap(
                 shown -> failureToDescribe(shown, outcome.verdict().rejected()));
         Map<String, String> build = outcome.record().info().versions();
-        Optional<KnownBug> bug = failure.filter(hit -> KnownBugs.RELEASE.equals(build.get(KnownBugs.BUILD)))
+        Optional<KnownBug> bug = failure.filter(hit -> KnownBugs.isRelease(build))
                 .flatMap(hit -> Catalog.bugBehind(target.system(), hit, build));
         Optional<FailureStory> lead = episode.flatMap(shown -> FailureStory.ofLead(shown, outcome.verdict()));
         Optional<String> also = failure.map(hit -> FailureStory.of(hit).violation())

@@ -295,13 +295,14 @@ class BuildComparisonTest {
     }
 
     @Test
-    void aKnownCrashIsOldOnACustomReferenceUnlessThatPassesTheSameSteps() throws IOException {
+    void aKnownCrashOfACustomBuildIsNotOldUnlessTheReferenceShowsIt() throws IOException {
         system = "listed-store";
 
         assertThat(classify("unreadable_header", "none", "write crash")).isPresent();
         transientFlaw = Optional.of("unreadable_header");
         assertThat(classify("none", "none", "write crash")).isEmpty();
-        assertThat(outcomes.get(1).old()).extracting(FailureGroup::bug).containsExactly("toy-unreadable-log");
+        assertThat(outcomes.get(1).old()).isEmpty();
+        assertThat(outcomes.get(1).undecidedEpisodes()).isEqualTo(1);
     }
 
     @Test

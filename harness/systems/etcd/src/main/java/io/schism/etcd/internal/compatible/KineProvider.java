@@ -77,11 +77,13 @@ public final class KineProvider extends CompatibleProvider implements KnownBugs 
     @Override
     public Database create(SystemOptions options) {
         Settings settings = Settings.of(parameters(), options.settings());
-        String program = new KineReleases().program(options.program());
+        KineReleases releases = new KineReleases();
+        String program = releases.program(options.program());
         Map<String, String> description = new LinkedHashMap<>();
         description.put("software", name());
         description.put("version", KineReleases.version(program));
         description.put("binary", program);
+        description.put(KnownBugs.BUILD, releases.isFetched(program) ? KnownBugs.RELEASE : KnownBugs.CUSTOM);
         description.putAll(settings.all());
         return new CompatibleServer(description, (node, all) -> command(program, settings, node, all.size()));
     }

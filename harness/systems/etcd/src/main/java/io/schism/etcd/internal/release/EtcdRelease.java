@@ -110,10 +110,10 @@ public record EtcdRelease(
     }
 
     /**
-     * Returns whether this is known to be the release of its version. Any image but Schism's default may be patched.
+     * Returns whether this is known to be the release of its version. Any image but its official one may be patched.
      */
     public boolean isUnmodified() {
-        return image.map(OFFICIAL_IMAGE::equals)
+        return image.map((OFFICIAL_PREFIX + version.imageTag())::equals)
                 .orElseGet(() -> EtcdReleases.ofThisMachine().isRelease(program));
     }
 

@@ -124,6 +124,11 @@ public final class KineReleases implements ReleaseFetcher {
         }
     }
 
+    /** Returns whether a {@link #program} is a release in the cache. Any other may be patched. */
+    public boolean isFetched(String program) {
+        return Path.of(program).toAbsolutePath().normalize().startsWith(directory.normalize());
+    }
+
     private Stream<String> installed() {
         String[] names = directory.toFile().list();
         return Stream.of(names == null ? new String[0] : names)

@@ -45,7 +45,12 @@ public record Gate(Baseline baseline, LocalDate today, double maxUnknown, boolea
         List<Failure> failures = Failure.chronological(run.unexpectedFailures());
         return RunVerdict.of(
                 run.result(),
-                baseline.decide(run.target(), run.execution().verifiedFaults(), failures, today),
+                baseline.decide(
+                        run.target(),
+                        !run.explanation().customBuild(),
+                        run.execution().verifiedFaults(),
+                        failures,
+                        today),
                 run.execution().failedFast());
     }
 

@@ -4,26 +4,14 @@ import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.spi.system.Settings;
 import io.schism.api.spi.system.VariedSettings;
 import io.schism.api.system.DatabaseProvider;
-import io.schism.checkers.Budget;
-import io.schism.checkers.CheckResult;
-import io.schism.checkers.Evidence;
 import io.schism.core.spi.plugin.Plugins;
-import io.schism.core.spi.verdict.BugLookup;
-import io.schism.core.spi.verdict.CheckedRun;
-import io.schism.core.spi.verdict.StoredRun;
 import io.schism.nightly.internal.plan.Matrix;
-import io.schism.results.spi.run.RunInfo;
 import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
-import io.schism.results.spi.store.RunDirectory;
-import io.schism.results.spi.verdict.Failure;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The known bugs of all systems. Immutable. */
@@ -46,7 +34,7 @@ public final class BugCatalog {
 
     /**
      * Returns the baseline that ships with Schism: the recognizable bugs that occur with default settings, be they
-     * Schism's or, as in a product, those of the system itself. Bugs that need a risky setting or workload are left
+     * Schism's or those of the system itself. Bugs that need a risky setting or workload are left
      * out, so that turning on such a setting fails the campaign.
      */
     public List<KnownBug> baseline() {
@@ -68,30 +56,6 @@ public final class BugCatalog {
     /** Returns the bugs to which a violation can be attributed. */
     public List<KnownBug> recognizable() {
         return all.stream().filter(bug -> !bug.matches().isEmpty()).toList();
-    }
-
-    /**
-     * Returns the ids of those bugs of one system that explain a failure of a stored run
-     * {@linkplain BugLookup#onlyInRelease only in a release}.
-     */
-    public Set<String> onlyInRelease(List<KnownBug> bugs, Failure failure, RunDirectory run) {
-        Optional<CheckResult> result = run.readVerdict();
-        Optional<Evidence> evidence = result.flatMap(failure::evidenceIn);
-        Optional<RunInfo> info = run.readInfo();
-        if (bugs.isEmpty() || evidence.isEmpty() || info.isEmpty()) {
-            return Set.of();
-        }
-        DatabaseProvider system = plugins.system(bugs.get(0).system());
-        try {
-            CheckedRun stored = new StoredRun(run, info.get(), Optional.of(system))
-                    .with(result.orElseThrow(), List.of(), Budget.ofDefaults());
-            return BugLookup.onlyInRelease(bugs, system, stored.record(), stored.archive(), evidence.get()).stream()
-                    .map(KnownBug::id)
-                    .collect(Collectors.toSet());
-        } catch (IOException e) {
-            // Without its history, no bug vouches for the failure, so only trials on the reference can make it old.
-            return Set.of();
-        }
     }
 
     /** Returns the bug with this id. */

@@ -2,6 +2,7 @@ package io.schism.nightly.internal.execute;
 
 import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.api.system.DatabaseProvider;
+import io.schism.base.spi.text.Formats;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
@@ -93,7 +94,8 @@ final class RunDiagnoses {
         return new ListedFailure(
                 rule,
                 1,
-                found.describe(info.timeFormat()),
+                found.describe(info.timeFormat()) + " The run had " + Formats.count(found.count(), "such violation")
+                        + ".",
                 "",
                 0,
                 List.of(),

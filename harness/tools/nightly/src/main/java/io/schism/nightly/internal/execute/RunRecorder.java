@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.execute;
 
+import io.schism.base.spi.text.Formats;
 import io.schism.core.spi.plugin.Plugins;
 import io.schism.nightly.internal.assess.Gate;
 import io.schism.nightly.internal.budget.DiskBudget;
@@ -222,8 +223,13 @@ final class RunRecorder {
         }
         for (Decision decision : gate.decide(run)) {
             progress.accept("        " + decision.status().id() + " " + gate.label(decision, run) + ": "
-                    + decision.failure().message());
+                    + decision.failure().message()
+                    + (decision.passes()
+                            ? " (" + Formats.count(decision.failure().count(), "violation") + ")"
+                            : ""));
         }
+        run.excusedFindings()
+                .forEach(rule -> progress.accept("        excused " + rule.describeCause() + ": " + rule.message()));
         if (run.inconclusive()) {
             progress.accept("        " + (run.hasFailure() ? "also inconclusive: " : "")
                     + run.findings().incomplete());

@@ -220,8 +220,9 @@ public record CampaignTarget(
 
     private String describeComparison() {
         if (!builds.hasReference() && versionOfKnownBugs().isPresent()) {
-            return name + ": no reference, so every failure counts that is neither a known bug of "
-                    + builds.tested().description() + " nor in the baseline";
+            return name
+                    + ": no reference, so every failure that is not in the baseline counts, except the known bugs of "
+                    + builds.tested().description() + " if this is its official image";
         }
         if (!builds.hasReference()) {
             return name + ": "
@@ -302,8 +303,8 @@ public record CampaignTarget(
     }
 
     /**
-     * Returns the version whose known bugs are old failures; empty if none is. An image has no reference by default, but
-     * reports the release that it derives from.
+     * Returns the version whose known bugs are old failures of a release; empty if none is. An image has no reference by
+     * default, but reports the release that it derives from.
      */
     public Optional<String> versionOfKnownBugs() {
         return builds.hasReference()

@@ -38,6 +38,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -144,6 +145,11 @@ public final class RecordedIncident {
      * @throws UsageException if the run is damaged
      */
     public RecordedIncident(Plugins plugins, RunDirectory run, Optional<String> sought) {
+        this(plugins, run, sought, failure -> true);
+    }
+
+    /** Reads a run as if it had only the selected failures. */
+    public RecordedIncident(Plugins plugins, RunDirectory run, Optional<String> sought, Predicate<Failure> selected) {
         this.info = run.readInfo()
                 .filter(found ->
                         found.test().has(TestKey.WORKLOAD) && found.test().has(TestKey.TIME_LIMIT))
@@ -173,7 +179,8 @@ public final class RecordedIncident {
                 List.of(Duration.ZERO, sinceStart(info, info.ended()).minus(load)));
         // A restarted node shows its damage only once it serves again.
         this.maxTail = Math.max(MAX_TAIL, sinceStart(info, info.origin()).toNanos());
-        List<Failure> failures = Failure.chronological(run.readFailures());
+        List<Failure> failures = Failure.chronological(
+                run.readFailures().stream().filter(selected).toList());
         Map<String, List<Failure>> groups = new LinkedHashMap<>(Fingerprint.group(target, failures));
         // An anomaly that follows an accepted divergence is sought by its own id.
         failures.stream()

@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.store;
 
+import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
@@ -72,6 +73,7 @@ public record CampaignRun(
      * @param referenceInconclusive whether the same test was inconclusive on the reference, for the same reason
      * @param diagnoses what the failures need, by {@link #keyOf their keys}
      * @param excused the broken rules of Raft in a real-time run that known bugs of a release explain
+     * @param customBuild whether the build is not known to be a release, so that no known bug excuses it
      */
     public record Explanation(
             String cause,
@@ -87,13 +89,14 @@ public record CampaignRun(
 
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean referenceInconclusive,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Diagnosis> diagnoses,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ListedFailure> excused) {
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ListedFailure> excused,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean customBuild) {
         public static final Explanation NONE = new Explanation("", "", "", "", "", List.of());
 
         /** Creates the explanation of a run that was not compared with a reference. */
         public Explanation(
                 String cause, String bug, String reason, String workaround, String build, List<Failure.Card> cards) {
-            this(cause, bug, reason, workaround, build, "", cards, List.of(), null, false, Map.of(), List.of());
+            this(cause, bug, reason, workaround, build, "", cards, List.of(), null, false, Map.of(), List.of(), false);
         }
 
         private Explanation with(@Nullable ReferenceComparison otherSearch, boolean inconclusive) {
@@ -109,7 +112,8 @@ public record CampaignRun(
                     otherSearch,
                     inconclusive,
                     diagnoses,
-                    excused);
+                    excused,
+                    customBuild);
         }
 
         /** Returns a copy with other obstacles. */
@@ -126,7 +130,8 @@ public record CampaignRun(
                     search,
                     referenceInconclusive,
                     diagnoses,
-                    excused);
+                    excused,
+                    customBuild);
         }
 
         /** Returns a copy with the diagnoses of the run's failures, and with its excused violations. */
@@ -143,10 +148,11 @@ public record CampaignRun(
                     search,
                     referenceInconclusive,
                     ofFailures,
-                    rules);
+                    rules,
+                    customBuild);
         }
 
-        Explanation withVersion(String tested) {
+        Explanation withBuild(String tested, boolean custom) {
             return new Explanation(
                     cause,
                     bug,
@@ -159,7 +165,8 @@ public record CampaignRun(
                     search,
                     referenceInconclusive,
                     diagnoses,
-                    excused);
+                    excused,
+                    custom);
         }
 
         /** Returns what a run has stored about its failure. Only a confirmed label names a bug. */
@@ -172,12 +179,14 @@ public record CampaignRun(
             String cause = run.readCause();
 
             List<Failure.Card> cards = run.readCards();
-            return run.readBugLabel()
+            Explanation labeled = run.readBugLabel()
                     .map(label -> label.confirmed()
                             ? new Explanation(cause, label.id(), label.reason(), label.workaround(), build, cards)
                             : new Explanation((cause + " " + label.describe()).strip(), "", "", "", build, cards))
-                    .orElseGet(() -> new Explanation(cause, "", "", "", build, cards))
-                    .withVersion(run.readInfo().map(RunInfo::softwareVersion).orElse(""));
+                    .orElseGet(() -> new Explanation(cause, "", "", "", build, cards));
+            return run.readInfo()
+                    .map(info -> labeled.withBuild(info.softwareVersion(), !KnownBugs.isRelease(info.versions())))
+                    .orElse(labeled);
         }
     }
 

@@ -2,6 +2,7 @@ package io.schism.nightly.internal.triage;
 
 import io.schism.base.spi.json.Json;
 import io.schism.checkers.Anomaly;
+import io.schism.core.spi.verdict.Fingerprint;
 import io.schism.core.spi.verdict.StatusRule;
 import io.schism.nightly.internal.assess.Gate;
 import io.schism.nightly.internal.store.CampaignDirectory;
@@ -80,7 +81,7 @@ public final class CampaignFindings {
         for (Decision decision : gate.decide(run)) {
             found.add(FailureTally.of(
                     run.target(),
-                    decision.id(),
+                    idOf(decision),
                     run.bugOf(decision),
                     decision.status(),
                     decision.failure().comparison(),
@@ -97,6 +98,10 @@ public final class CampaignFindings {
                     run.started()));
         }
         return found.stream();
+    }
+
+    private static String idOf(Decision decision) {
+        return Fingerprint.compared(decision.id(), decision.failure());
     }
 
     /** A search tells failures apart in the same way. */
@@ -118,7 +123,7 @@ public final class CampaignFindings {
 
     /** Returns whether no earlier run of these findings had a failure with the same status. */
     public boolean isFirst(CampaignRun run, Decision decision) {
-        Instant first = find(run, decision.id())
+        Instant first = find(run, idOf(decision))
                 .map(tally -> tally.first().get(decision.status()))
                 .orElse(Instant.MAX);
         return !first.isBefore(run.started());
@@ -145,7 +150,7 @@ public final class CampaignFindings {
         }
         CampaignRun decided = run;
         for (Decision decision : gate.decide(run)) {
-            Optional<FailureTally> tally = find(run, decision.id());
+            Optional<FailureTally> tally = find(run, idOf(decision));
             if (tally.isPresent() && decision.failure().comparison() instanceof Sampled stored) {
                 Sampled evidence = decide(stored, tally.get(), ReferenceTrials.namesBug(decision.failure()));
                 decided = evidence.equals(stored) ? decided : decided.withComparison(decision.failures(), evidence);

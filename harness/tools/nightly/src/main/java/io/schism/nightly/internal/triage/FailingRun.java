@@ -2,6 +2,8 @@ package io.schism.nightly.internal.triage;
 
 import io.schism.checkers.UsageException;
 import io.schism.core.spi.plugin.Plugins;
+import io.schism.core.spi.verdict.Fingerprint;
+import io.schism.core.spi.verdict.StatusRule;
 import io.schism.nightly.internal.plan.CampaignTarget;
 import io.schism.nightly.internal.plan.Rerun;
 import io.schism.nightly.internal.replay.RecordedIncident;
@@ -10,11 +12,15 @@ import io.schism.nightly.internal.store.CampaignRun;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
 import io.schism.results.spi.store.RunStore;
+import io.schism.results.spi.verdict.Failure;
+import io.schism.results.spi.verdict.ReferenceEvidence;
+import io.schism.results.spi.verdict.Status;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** A failing run that is to be played again. */
 public record FailingRun(CampaignRun run, CampaignTarget target, Path directory, RecordedIncident incident) {
@@ -47,10 +53,22 @@ public record FailingRun(CampaignRun run, CampaignTarget target, Path directory,
                 .path()
                 .resolve(run.trustedDirectory()
                         .orElseThrow(() -> new UsageException("it is outside the campaign's runs")));
-        RecordedIncident incident = new RecordedIncident(plugins, RunStore.open(directory), Optional.of(id));
+        RecordedIncident incident =
+                new RecordedIncident(plugins, RunStore.open(directory), Optional.of(id), openSymptom(run, id));
         if (!target.options().find(TestKey.SYSTEM).equals(Optional.of(incident.system()))) {
             throw new UsageException("its run.json is of another system");
         }
         return new FailingRun(run, target, directory, incident);
+    }
+
+    /** Selects, among the symptoms of a known bug, the first that is new, or else the last that is undecided. */
+    private static Predicate<Failure> openSymptom(CampaignRun run, String id) {
+        Optional<String> open = Failure.chronological(run.failures()).stream()
+                .filter(failure -> failure.bug().equals(id)
+                        && failure.comparison() instanceof ReferenceEvidence.Sampled
+                        && !StatusRule.of(failure.comparison()).passes())
+                .reduce((earlier, later) -> StatusRule.of(earlier.comparison()) == Status.NEW ? earlier : later)
+                .map(Fingerprint::guarantee);
+        return failure -> !failure.bug().equals(id) || open.stream().allMatch(Fingerprint.guarantee(failure)::equals);
     }
 }

@@ -7,9 +7,9 @@ import io.schism.nightly.internal.baseline.BugCatalog;
 import io.schism.nightly.internal.plan.CampaignTarget;
 import io.schism.nightly.internal.plan.PinnedBuilds;
 import io.schism.nightly.internal.store.CampaignRun;
+import io.schism.results.spi.spec.KnownBug;
 import io.schism.results.spi.spec.TestKey;
 import io.schism.results.spi.spec.TestSpec;
-import io.schism.results.spi.store.RunDirectory;
 import io.schism.results.spi.verdict.Decision;
 import io.schism.results.spi.verdict.Failure;
 import java.util.ArrayList;
@@ -26,12 +26,17 @@ final class ReferenceBuild {
     private final BugCatalog catalog;
     private final List<ReplayedRun> replays = new ArrayList<>();
 
-    /**
-     * A failure of the tested build that is looked for in replays.
-     *
-     * @param resembles the known bugs of the reference that would fit the failure, but are recognized only in a release
-     */
-    record Sought(String id, Failure failure, Set<String> resembles) {}
+    /** A failure of the tested build that is looked for in replays. */
+    record Sought(String id, Failure failure) {
+        static Sought of(Decision decision) {
+            return new Sought(decision.id(), decision.failure());
+        }
+
+        /** Returns whether a failure with an id is this one. */
+        boolean is(String otherId, Failure other) {
+            return Fingerprint.compared(id, failure).equals(Fingerprint.compared(otherId, other));
+        }
+    }
 
     ReferenceBuild(CampaignTarget target, BugCatalog catalog) {
         this.target = target;
@@ -51,6 +56,20 @@ final class ReferenceBuild {
         return knownBugs;
     }
 
+    /**
+     * Returns a baseline with which a run goes on past the {@link #knownBugs} in any build. The campaign decides them
+     * afterwards.
+     */
+    Baseline tolerating(Baseline accepted) {
+        return new Baseline(accepted.entries().stream()
+                        .filter(entry -> !entry.builtin())
+                        .toList())
+                .plus(knownBugs.entries().stream()
+                        .map(bug -> KnownBug.of(bug.id(), bug.reason()))
+                        .toList())
+                .plus(accepted.entries());
+    }
+
     /** Returns a test without the user's settings, which are part of the change that the reference lacks. */
     static TestSpec without(Set<String> settings, TestSpec test) {
         Map<String, String> others = new HashMap<>(test.get(TestKey.SET));
@@ -63,26 +82,19 @@ final class ReferenceBuild {
         replays.add(replay);
     }
 
-    /** Prepares to look for a failure of a stored run. */
-    Sought seek(Decision decision, RunDirectory run) {
-        Failure failure = decision.failure();
-        return new Sought(decision.id(), failure, catalog.onlyInRelease(knownBugs.entries(), failure, run));
-    }
-
     /**
      * Returns whether a failure of a replay is the sought one. A known bug with the same anomaly does not stand in for
      * it, unless that bug is recognized in only one of the two builds.
      */
     boolean isSame(Sought sought, Failure found) {
-        if (Fingerprint.of(target.name(), found).equals(sought.id)) {
+        if (sought.is(Fingerprint.of(target.name(), found), found)) {
             return true;
         }
         if (!found.anomaly().equals(sought.failure.anomaly())) {
             return false;
         }
         if (sought.failure.bug().isEmpty()) {
-            return sought.resembles.contains(found.bug())
-                    || isUnlisted(found.bug(), target.builds().tested());
+            return isUnlisted(found.bug(), target.builds().tested());
         }
         return found.bug().isEmpty()
                 && isUnlisted(sought.failure.bug(), target.builds().reference());
@@ -95,15 +107,13 @@ final class ReferenceBuild {
     }
 
     /**
-     * Returns whether the reference is known to have a failure at all. That does not make the failure old: its own
-     * trials must still show that it has not become frequent.
+     * Returns whether the reference has shown a failure at all. That does not make the failure old: its own trials
+     * must still show that it has not become frequent.
      *
      * @param runs the runs of the campaign so far
      */
     boolean isKnownToHave(Sought sought, List<CampaignRun> runs) {
-        // A bug that fits only under the user's settings says nothing about a reference that runs without them.
-        return (!sought.resembles.isEmpty() && target.changedSettings().isEmpty())
-                || replays.stream().anyMatch(replay -> replay.has(found -> isSame(sought, found)))
+        return replays.stream().anyMatch(replay -> replay.has(found -> isSame(sought, found)))
                 || hadInLockStep(sought.failure, runs);
     }
 

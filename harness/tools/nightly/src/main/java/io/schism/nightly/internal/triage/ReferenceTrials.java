@@ -69,7 +69,7 @@ public final class ReferenceTrials {
         /** Returns the {@linkplain ReferenceEvidence.Sampled#ordinal ordinal} of a further comparison. */
         int nextOrdinal();
 
-        /** Returns the failures of a replay that neither the baseline nor a known bug of the reference covers. */
+        /** Returns the failures of a replay that neither the baseline nor a known bug of a release covers. */
         List<Decision> uncovered(ReplayedRun replay);
 
         /** Returns the runs of the campaign so far. */
@@ -142,16 +142,16 @@ public final class ReferenceTrials {
     }
 
     /**
-     * Adds a failure of a stored run, for which all further replays count. It keeps its trials from before an
+     * Adds a failure of the run, for which all further replays count. It keeps its trials from before an
      * interruption.
      */
-    void add(Decision decision, RunDirectory source) {
+    void add(Decision decision) {
         ReferenceEvidence.Sampled soFar = plan.isPresent()
                         && decision.failure().comparison() instanceof ReferenceEvidence.Sampled stored
                         && stored.played() > 0
                 ? stored
                 : newComparison();
-        suspects.add(new Suspect(reference.seek(decision, source), decision.failures(), soFar));
+        suspects.add(new Suspect(Sought.of(decision), decision.failures(), soFar));
     }
 
     /** Returns the number of replays so far. */
@@ -185,7 +185,7 @@ public final class ReferenceTrials {
     void follow(List<Decision> decisions) {
         for (Suspect suspect : suspects) {
             for (Decision decision : decisions) {
-                if (decision.id().equals(suspect.sought.id())
+                if (suspect.sought.is(decision.id(), decision.failure())
                         && decision.failure().comparison() instanceof ReferenceEvidence.Sampled decided) {
                     suspect.evidence = decided;
                 }
@@ -341,24 +341,24 @@ public final class ReferenceTrials {
     /** A failure that only a replay on the tested build has shown counts like one of the run itself. */
     private void addFurtherFailures(ReplayedRun replay) {
         for (Decision further : context.uncovered(replay)) {
-            if (!decidedByTrials(further.id())
-                    && suspects.stream().noneMatch(known -> known.sought.id().equals(further.id()))) {
+            if (!decidedByTrials(Sought.of(further))
+                    && suspects.stream().noneMatch(known -> known.sought.is(further.id(), further.failure()))) {
                 RunDirectory source = RunStore.open(replay.directory().orElseThrow());
                 Failure first = further.failures().get(0);
                 String place = " (in the replay " + source.path().getFileName() + ")";
                 List<Failure> labeled = further.failures().stream()
                         .map(failure -> failure.withMessage(failure.message() + place))
                         .toList();
-                suspects.add(new Suspect(reference.seek(further, source), labeled, newComparison()));
+                suspects.add(new Suspect(Sought.of(further), labeled, newComparison()));
                 context.progress("also " + further.id() + ": " + first.message());
             }
         }
     }
 
-    private boolean decidedByTrials(String id) {
+    private boolean decidedByTrials(Sought sought) {
         return run.failures().stream()
                 .anyMatch(failure -> failure.comparison() instanceof ReferenceEvidence.Sampled
-                        && Fingerprint.of(run.target(), failure).equals(id));
+                        && sought.is(Fingerprint.of(run.target(), failure), failure));
     }
 
     private ReferenceEvidence.Sampled newComparison() {

@@ -30,7 +30,7 @@ public record RunReports(Plugins plugins, CampaignDirectory campaign, Consumer<S
         if (directory.isEmpty()
                 || run.canary()
                 || !run.hasAllFiles(campaign.path())
-                || run.failures().stream().allMatch(failure -> wasDecidedByRun(failure, gate))) {
+                || run.failures().stream().allMatch(failure -> wasDecidedByRun(run, failure, gate))) {
             return;
         }
         try {
@@ -56,8 +56,11 @@ public record RunReports(Plugins plugins, CampaignDirectory campaign, Consumer<S
         return gate.decide(run).stream().map(Decision::status).toList();
     }
 
-    /** A run tolerates the known bugs of the reference, unless the user's entry bounds them. */
-    private static boolean wasDecidedByRun(Failure failure, Gate gate) {
+    /** A run tolerates the known bugs of the reference in any build, unless the user's entry bounds them. */
+    private static boolean wasDecidedByRun(CampaignRun run, Failure failure, Gate gate) {
+        if (run.explanation().customBuild() && !failure.bug().isEmpty()) {
+            return false;
+        }
         return failure.comparison() instanceof ReferenceEvidence.NoReference
                 || (failure.comparison() instanceof ReferenceEvidence.KnownInReference
                         && gate.baseline()

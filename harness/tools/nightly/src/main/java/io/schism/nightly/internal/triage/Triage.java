@@ -36,6 +36,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -154,7 +155,8 @@ public final class Triage {
      * reference has had. The latter are still compared after the run.
      */
     public Baseline tolerated(CampaignTarget target, Baseline accepted) {
-        return accepted.plus(referenceOf(target).knownBugs().entries())
+        return referenceOf(target)
+                .tolerating(accepted)
                 .plus(campaignDirectory.runs().stream()
                         .filter(run -> run.target().equals(target.name()))
                         .flatMap(run -> run.failures().stream())
@@ -181,8 +183,10 @@ public final class Triage {
                 presumed = presumed.withComparison(decision.failures(), new ReferenceEvidence.KnownInReference());
             } else if (target.unchanged()) {
                 presumed = presumed.withComparison(decision.failures(), new ReferenceEvidence.SameBuild());
-            } else if (!run.canary() && !run.rehearsal() && !decision.passes()) {
-                // A rehearsal runs both builds, so no trial could blame one of them.
+            } else if (!run.canary()
+                    && !decision.passes()
+                    && (!run.rehearsal() || !decision.failure().bug().isEmpty())) {
+                // A rehearsal runs both builds, so it gets no trials. Those of other runs can decide a known bug.
                 presumed = presumed.withComparison(decision.failures(), ReferenceEvidence.Sampled.PENDING);
             }
         }
@@ -372,7 +376,7 @@ public final class Triage {
                 .map(campaignDirectory.path()::resolve)
                 .filter(directory -> Files.exists(directory.resolve("run.json")))
                 .flatMap(directory -> RunStore.open(directory).readInfo())
-                .filter(info -> !KnownBugs.RELEASE.equals(info.versions().get(KnownBugs.BUILD))
+                .filter(info -> !KnownBugs.isRelease(info.versions())
                         || bug.caveat(info.softwareVersion()).isPresent())
                 .isPresent();
     }
@@ -390,8 +394,10 @@ public final class Triage {
                         && decision.failure().comparison() instanceof ReferenceEvidence.Sampled evidence
                         && ReferenceTrials.needsTrials(decision.failure(), evidence))
                 .filter(decision -> decision.status() == Status.UNDECIDED || !isRetryOf(decision.id(), run))
+                .sorted(Comparator.comparingLong(
+                        decision -> decision.failure().time().orElse(Long.MAX_VALUE)))
                 .toList();
-        if (undecided.isEmpty() || !time.allowsTrial()) {
+        if (undecided.isEmpty() || run.rehearsal() || !time.allowsTrial()) {
             return Optional.empty();
         }
         beforeComparison.run();
@@ -414,7 +420,7 @@ public final class Triage {
                             subject.overrides(),
                             subject.directory().resolve(CampaignDirectory.TRIALS)),
                     new Replays(subject.target(), subject.directory(), gate));
-            undecided.forEach(decision -> started.add(decision, RunStore.open(subject.directory())));
+            undecided.forEach(started::add);
             trials.add(started);
             return Optional.of(started);
         } catch (RunStoreException | InputException e) {
@@ -456,19 +462,21 @@ public final class Triage {
         private final CampaignTarget target;
         private final Runner runner;
         private final Baseline covered;
+        private final Baseline tolerated;
         private final LocalDate today;
 
         Replays(CampaignTarget target, Path run, Gate gate) {
             this.target = target;
             this.runner = runners.apply(run.resolve(CampaignDirectory.TRIALS));
             this.covered = gate.baseline().plus(referenceOf(target).knownBugs().entries());
+            this.tolerated = referenceOf(target).tolerating(gate.baseline());
             this.today = gate.today();
         }
 
         @Override
         public ReplayedRun play(TestSpec test, PinnedBuilds.Build build) {
             List<String> command = new ArrayList<>(List.of(CampaignRun.TEST));
-            command.addAll(BaselineFile.export(covered, campaignDirectory));
+            command.addAll(BaselineFile.export(tolerated, campaignDirectory));
             stopTrials = runner::stop;
             ReplayedRun replay = ReplayedRun.play(runner, command, test, build);
             if (replay.incomplete().isEmpty() && uncovered(replay).isEmpty()) {
@@ -485,11 +493,14 @@ public final class Triage {
 
         @Override
         public List<Decision> uncovered(ReplayedRun replay) {
-            List<FaultPeriod> faults = replay.directory()
-                    .map(RunStore::open)
-                    .map(RunDirectory::readFaults)
-                    .orElse(List.of());
-            return covered.decide(target.name(), Baseline.verifiedLabels(faults), replay.failures(), today).stream()
+            Optional<RunDirectory> stored = replay.directory().map(RunStore::open);
+            List<FaultPeriod> faults = stored.map(RunDirectory::readFaults).orElse(List.of());
+            boolean release = stored.flatMap(RunDirectory::readInfo)
+                    .filter(info -> KnownBugs.isRelease(info.versions()))
+                    .isPresent();
+            return covered
+                    .decide(target.name(), release, Baseline.verifiedLabels(faults), replay.failures(), today)
+                    .stream()
                     .filter(decision ->
                             !decision.passes() && !decision.failure().exceedsLimit())
                     .toList();

@@ -1,5 +1,6 @@
 package io.schism.nightly.internal.execute;
 
+import io.schism.api.spi.bugs.KnownBugs;
 import io.schism.base.spi.json.Json;
 import io.schism.checkers.Anomaly;
 import io.schism.checkers.CheckResult;
@@ -89,6 +90,7 @@ public final class SimulatedCampaign {
     public int shards = 1;
     String system = "etcd";
     String version = "3.7.5";
+    String build = KnownBugs.RELEASE;
     String referenceVersion = "3.7.0";
     Map<String, String> settings = Map.of();
     Baseline baseline = Baseline.EMPTY;
@@ -264,7 +266,7 @@ public final class SimulatedCampaign {
                                 null,
                                 List.of(),
                                 RunInfo.configurationOf(test, TestSpec.EMPTY),
-                                Map.of()));
+                                Map.of(KnownBugs.BUILD, build)));
                 if (nodeLog.isPresent()) {
                     Files.writeString(
                             Files.createDirectories(run.resolve("nodes/n1")).resolve("output.log"), nodeLog.get());

@@ -306,28 +306,10 @@ class SimulatedCampaignTest {
                 campaign.run(call -> List.of(call.kind() == Kind.ON_REFERENCE ? KNOWN : KNOWN.causedBy(""))));
     }
 
-    @Test
-    void rareCrashThatIsKnownInTheReleaseIsOldAfterFourTrials() {
-        Failure known = prepareKnownCrash();
-
-        assertStatus("accepted", campaign.run(call -> when(call.kind() == Kind.PLANNED, known)));
-        assertThat(campaign.count(Kind.ON_BUILD))
-                .as("two probes and four trials")
-                .isEqualTo(6);
-        assertThat(campaign.count(Kind.ON_REFERENCE)).isZero();
-    }
-
-    @Test
-    void knownCrashThatBecomesFrequentIsNew() {
-        Failure known = prepareKnownCrash();
-
-        assertStatus("invalid", campaign.run(call -> when(call.kind() != Kind.ON_REFERENCE, known)));
-    }
-
     @ParameterizedTest
     @CsvSource({"true, invalid", "false, unknown"})
-    void knownCrashDoesNotVouchForAnotherInTheSameFunction(boolean repeats, String status) {
-        Failure known = prepareKnownCrash();
+    void oneCrashDoesNotVouchForAnotherInTheSameFunction(boolean repeats, String status) {
+        Failure known = prepareRatisCrash();
         Failure other = logWorkerCrash("seeded");
         campaign.budget = Duration.ofMinutes(40);
 
@@ -338,8 +320,8 @@ class SimulatedCampaignTest {
                         : when(repeats && call.kind() == Kind.ON_BUILD, other)));
     }
 
-    /** Switches the campaign to Ratis, and returns a crash that its catalog recognizes only in a release. */
-    private Failure prepareKnownCrash() {
+    /** Switches the campaign to Ratis, and returns a crash of its log worker. */
+    private Failure prepareRatisCrash() {
         campaign.system = "ratis";
         campaign.version = "3.3.0";
         campaign.referenceVersion = "3.3.0";

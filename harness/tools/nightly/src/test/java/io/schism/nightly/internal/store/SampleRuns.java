@@ -55,7 +55,7 @@ public final class SampleRuns {
     }
 
     public static CampaignRun onVersion(int number, String version, Failure failure) {
-        return run(number, "", false, List.of(), CampaignRun.Explanation.NONE.withVersion(version), failure);
+        return run(number, "", false, List.of(), CampaignRun.Explanation.NONE.withBuild(version, false), failure);
     }
 
     public static CampaignRun run(int number, String incomplete, Failure... failures) {

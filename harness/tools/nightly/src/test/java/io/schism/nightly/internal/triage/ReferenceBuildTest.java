@@ -17,7 +17,6 @@ import io.schism.results.spi.verdict.Failure;
 import io.schism.results.spi.verdict.ReferenceEvidence;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -85,7 +84,7 @@ class ReferenceBuildTest {
                         new ReferenceComparison.Build("ratis", "", false, ""), 1, 1, 0, 0, List.of(old), List.of()));
 
         assertThat(new ReferenceBuild(target, BugCatalog.of(Plugins.installed()))
-                        .isKnownToHave(new ReferenceBuild.Sought("id", failure, Set.of()), List.of(search)))
+                        .isKnownToHave(new ReferenceBuild.Sought("id", failure), List.of(search)))
                 .isEqualTo(known);
     }
 }
