@@ -29,6 +29,10 @@ import org.jspecify.annotations.Nullable;
  * then have crashed and lost its lease. An {@code info} acquire never counts as holding the lock. The anomaly is
  * {@code lock-held-twice}. Incremental; retains the holds that have not been released. Ignores the time budget.
  *
+ * <p>A release that timed out can take effect at any later time. If its process goes on, it may therefore end a later
+ * hold of that process, which is then not definite, unless its own release succeeds. With this rule, the checker accepts
+ * every history that the {@code mutex} model accepts.
+ *
  * <p>A lock that expires cannot guarantee mutual exclusion if its holder pauses. It can guarantee {@link Fencing}.
  */
 public final class MutualExclusion implements IncrementalChecker {
@@ -48,7 +52,7 @@ public final class MutualExclusion implements IncrementalChecker {
     private static final class Hold {
         final OperationPair acquire;
         /** The number of acquisitions of the lock, including this one, at the start of this hold and at its end. */
-        final long acquisitionsAtStart;
+        long acquisitionsAtStart;
 
         long acquisitionsAtEnd;
         /** The last operation so far at which the lock was definitely held. */
@@ -56,16 +60,30 @@ public final class MutualExclusion implements IncrementalChecker {
         /** The first few acquisitions by other processes after the start. Those before {@link #end} overlap. */
         final List<OperationPair> later = new ArrayList<>();
 
-        Hold(OperationPair acquire, long acquisitions) {
+        /** False as long as an earlier release that timed out may have ended this hold. */
+        boolean definite;
+
+        Hold(OperationPair acquire, long acquisitions, boolean definite) {
             this.acquire = acquire;
+            this.definite = definite;
             this.acquisitionsAtStart = acquisitions;
             this.acquisitionsAtEnd = acquisitions;
             this.end = acquire.response();
         }
     }
 
+    /** The calls of one process on one lock that timed out, and can still take effect. */
+    private static final class LateCalls {
+        int releases;
+        boolean acquire;
+        /** Whether no release has succeeded since the last acquire did. */
+        boolean unreleased;
+    }
+
     private static final class Lock {
         long acquisitions;
+        /** By process; only for those with a call that timed out. */
+        final Map<Integer, LateCalls> late = new HashMap<>();
         /** The open holds that still collect {@link Hold#later}. */
         final Set<Hold> collecting = new LinkedHashSet<>();
     }
@@ -85,6 +103,7 @@ public final class MutualExclusion implements IncrementalChecker {
         private final List<Overlap> first = new ArrayList<>();
         private long overlaps;
         private long acquired;
+        private long indefinite;
 
         Check(Budget budget) {
             super(new ViolationCollector(NAME, budget));
@@ -98,8 +117,16 @@ public final class MutualExclusion implements IncrementalChecker {
             Map<@Nullable Object, Hold> holds = open.computeIfAbsent(operation.process(), process -> new HashMap<>(2));
             Hold ended = releases || acquires ? holds.remove(operation.key()) : null;
             if (ended != null) {
+                // Only the holder can release the lock, unless a late acquire has made it the holder again.
+                ended.definite =
+                        ended.definite || (releases && call.outcome() == Operation.Type.OK && !lateCalls(call).acquire);
                 extend(ended, operation);
                 close(ended);
+            }
+            if (releases) {
+                recordRelease(call, ended != null);
+            } else if (operation.f().equals("acquire") && operation.type() == Operation.Type.INFO) {
+                lateCalls(call).acquire = true;
             }
             if (operation.type() == Operation.Type.OK || operation.type() == Operation.Type.FAIL) {
                 holds.values().forEach(hold -> extend(hold, operation));
@@ -112,16 +139,56 @@ public final class MutualExclusion implements IncrementalChecker {
             }
         }
 
-        private Lock lockOf(OperationPair acquire) {
-            return locks.computeIfAbsent(acquire.response().key(), key -> new Lock());
+        private Lock lockOf(OperationPair call) {
+            Operation named = call.outcome() == Operation.Type.OK ? call.response() : call.invocation();
+            return locks.computeIfAbsent(named.key(), key -> new Lock());
+        }
+
+        private LateCalls lateCalls(OperationPair call) {
+            return lockOf(call).late.computeIfAbsent(call.invocation().process(), process -> new LateCalls());
+        }
+
+        private void recordRelease(OperationPair release, boolean held) {
+            if (release.outcome() == Operation.Type.INFO) {
+                LateCalls late = lateCalls(release);
+                late.releases++;
+                late.unreleased = late.unreleased || held;
+            } else if (release.outcome() == Operation.Type.OK
+                    && lockOf(release).late.containsKey(release.invocation().process())) {
+                lateCalls(release).unreleased = false;
+            }
+        }
+
+        /** Records an acquisition, and returns whether a release that timed out can still take effect after it. */
+        private boolean mayBeReleasedLate(OperationPair acquire) {
+            LateCalls late = lockOf(acquire).late.get(acquire.invocation().process());
+            if (late == null) {
+                return false;
+            }
+            if (late.unreleased && late.releases > 0) {
+                late.releases--; // it has ended the previous hold
+            }
+            late.unreleased = true;
+            return late.releases > 0;
         }
 
         private Hold begin(OperationPair acquire) {
             acquired++;
             Lock lock = lockOf(acquire);
-            lock.collecting.forEach(other -> other.later.add(acquire));
+            boolean definite = !mayBeReleasedLate(acquire);
+            for (Hold other : lock.collecting) {
+                if (definite
+                        || acquire.invocation().index()
+                                > other.acquire.response().index()) {
+                    other.later.add(acquire);
+                } else {
+                    // This hold may have begun and ended before the other one began.
+                    other.acquisitionsAtStart++;
+                    other.acquisitionsAtEnd++;
+                }
+            }
             lock.collecting.removeIf(other -> other.later.size() >= evidence);
-            Hold hold = new Hold(acquire, ++lock.acquisitions);
+            Hold hold = new Hold(acquire, ++lock.acquisitions, definite);
             lock.collecting.add(hold);
             return hold;
         }
@@ -129,7 +196,7 @@ public final class MutualExclusion implements IncrementalChecker {
         private void extend(Hold hold, Operation end) {
             hold.end = end;
             hold.acquisitionsAtEnd = lockOf(hold.acquire).acquisitions;
-            if (hold.acquisitionsAtEnd > hold.acquisitionsAtStart) {
+            if (hold.definite && hold.acquisitionsAtEnd > hold.acquisitionsAtStart) {
                 findings.markViolated();
             }
         }
@@ -137,7 +204,9 @@ public final class MutualExclusion implements IncrementalChecker {
         private void close(Hold hold) {
             lockOf(hold.acquire).collecting.remove(hold);
             long count = hold.acquisitionsAtEnd - hold.acquisitionsAtStart;
-            if (count > 0) {
+            if (!hold.definite) {
+                indefinite++;
+            } else if (count > 0) {
                 overlaps += count;
                 hold.later.stream().limit(count).forEach(second -> first.add(new Overlap(hold, second)));
                 first.sort(ORDER);
@@ -176,7 +245,11 @@ public final class MutualExclusion implements IncrementalChecker {
             return findings.result(
                     new Details(acquired, overlaps),
                     acquired == 0 ? "no lock was acquired" : null,
-                    "no overlap between holders in " + Formats.count(acquired, "lock acquisition"));
+                    "no overlap between holders in " + Formats.count(acquired, "lock acquisition")
+                            + (indefinite == 0
+                                    ? ""
+                                    : "; a release that timed out earlier may have ended " + Formats.count(indefinite)
+                                            + " of them"));
         }
     }
 }
