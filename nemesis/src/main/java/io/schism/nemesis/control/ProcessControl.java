@@ -12,6 +12,16 @@ public interface ProcessControl {
         DEAD
     }
 
+    /** Returns why nodes cannot be stopped and started again; empty if they can. */
+    default Optional<String> killUnsupportedReason() {
+        return Optional.empty();
+    }
+
+    /** Returns why nodes cannot be paused; empty if they can. */
+    default Optional<String> pauseUnsupportedReason() {
+        return Optional.empty();
+    }
+
     /** Returns the current state, read from the operating system. */
     State state(Node node);
 

@@ -46,6 +46,7 @@ public final class FaultVariant {
     private final List<Target> targets;
     private final List<Parameter<?>> parameters;
     private final Map<Control<?>, Function<Controls, Optional<String>>> needs;
+    private final Function<SharedProcesses, Optional<String>> processNeed;
     private final Factory factory;
 
     private FaultVariant(Builder description, String name, Optional<Target> target, Factory factory) {
@@ -67,6 +68,7 @@ public final class FaultVariant {
         this.targets = description.targets;
         this.parameters = description.parameters;
         this.needs = new LinkedHashMap<>(description.needs);
+        this.processNeed = description.processNeed;
         this.factory = factory;
     }
 
@@ -165,6 +167,7 @@ public final class FaultVariant {
         return needs.values().stream()
                 .flatMap(need -> need.apply(controls).stream())
                 .findFirst()
+                .or(() -> processNeed.apply(controls.processes()))
                 .or(() -> controls.cluster().rolesUnsupportedReason().filter(reason -> aimsAtRole));
     }
 
@@ -232,6 +235,7 @@ public final class FaultVariant {
     public static final class Builder {
         private final String summary;
         private final Map<Control<?>, Function<Controls, Optional<String>>> needs = new LinkedHashMap<>();
+        private Function<SharedProcesses, Optional<String>> processNeed = processes -> Optional.empty();
         private String evidence = "";
         private Intensity intensity = Intensity.LOW;
         private boolean instantaneous;
@@ -287,6 +291,18 @@ public final class FaultVariant {
         /** Sets the minimum cluster size. */
         public Builder minNodes(int nodes) {
             minNodes = nodes;
+            return this;
+        }
+
+        /** Declares that the variant stops nodes and starts them again, which not every cluster can do. */
+        public Builder kills() {
+            processNeed = SharedProcesses::killUnsupportedReason;
+            return this;
+        }
+
+        /** Declares that the variant pauses nodes, which not every cluster can do. */
+        public Builder pauses() {
+            processNeed = SharedProcesses::pauseUnsupportedReason;
             return this;
         }
 

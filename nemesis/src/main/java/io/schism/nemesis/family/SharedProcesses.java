@@ -57,6 +57,16 @@ public final class SharedProcesses {
         void close();
     }
 
+    /** Returns why nodes cannot be stopped and started again; empty if they can. */
+    public Optional<String> killUnsupportedReason() {
+        return processes.killUnsupportedReason();
+    }
+
+    /** Returns why nodes cannot be paused; empty if they can. */
+    public Optional<String> pauseUnsupportedReason() {
+        return processes.pauseUnsupportedReason();
+    }
+
     /** Kills the node with SIGKILL and keeps it dead. */
     public Hold kill(Node node) {
         return hold(node, RequiredState.DEAD, processes::kill);

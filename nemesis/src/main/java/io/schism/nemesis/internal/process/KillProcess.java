@@ -46,6 +46,7 @@ record KillProcess(boolean graceful, List<Node> nodes, SharedProcesses processes
     private static List<FaultVariant> variants(boolean graceful, String summary) {
         return FaultVariant.of(summary)
                 .verifiedBy("the exit of the old process")
+                .kills()
                 .forEachTarget(
                         (planned, nodes, controls, random) -> new KillProcess(graceful, nodes, controls.processes()));
     }

@@ -32,6 +32,7 @@ record PauseProcess(List<Node> nodes, SharedProcesses processes) implements Faul
                 "Pauses the target with SIGSTOP. It keeps its connections and memory, and a leader still considers itself leader.",
                 FaultVariant.of("Pauses %s with SIGSTOP.")
                         .verifiedBy("the state of the process, read from the operating system")
+                        .pauses()
                         .forEachTarget(
                                 (planned, nodes, controls, random) -> new PauseProcess(nodes, controls.processes())));
     }

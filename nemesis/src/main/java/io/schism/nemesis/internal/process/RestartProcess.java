@@ -31,6 +31,7 @@ record RestartProcess(List<Node> nodes, SharedProcesses processes) implements Fa
     static FaultFamily family() {
         List<FaultVariant> variants = new ArrayList<>(FaultVariant.of("Restarts %s right after a SIGKILL.")
                 .verifiedBy("the process IDs before and after")
+                .kills()
                 .instantaneous()
                 .forEachTarget((planned, nodes, controls, random) -> new RestartProcess(nodes, controls.processes())));
         variants.add(RollingRestart.variant());

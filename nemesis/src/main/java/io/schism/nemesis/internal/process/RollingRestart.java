@@ -38,6 +38,7 @@ record RollingRestart(List<Node> order, Duration gap, Controls controls) impleme
     static FaultVariant variant() {
         return FaultVariant.of("Restarts one node at a time, waiting for each to become healthy.")
                 .verifiedBy("the process IDs before and after")
+                .kills()
                 .minIntensity(Intensity.MEDIUM)
                 .parameters(GAP)
                 .named("rolling", (planned, nodes, controls, random) -> {

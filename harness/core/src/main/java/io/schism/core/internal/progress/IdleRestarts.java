@@ -64,6 +64,7 @@ final class IdleRestarts implements Fault {
     static FaultVariant variant() {
         return IdleFaults.variant("Pauses the clients, and restarts nodes after each kind of administrative request.")
                 .verifiedBy("the requests and the restarted nodes of each round")
+                .kills()
                 .named("restart", (planned, nodes, controls, random) -> new IdleRestarts(controls, random));
     }
 

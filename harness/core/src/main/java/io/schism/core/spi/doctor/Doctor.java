@@ -3,6 +3,7 @@ package io.schism.core.spi.doctor;
 import io.schism.api.environment.DoctorCheck;
 import io.schism.api.environment.Environment;
 import io.schism.api.environment.EnvironmentException;
+import io.schism.api.environment.provider.OwnEnvironment;
 import io.schism.api.spi.environment.Placement;
 import io.schism.api.spi.file.ScratchFiles;
 import io.schism.api.system.Binaries;
@@ -131,7 +132,9 @@ public final class Doctor {
             FaultLabel label = FaultLabel.parse(check.name());
             if (!check.passed()
                     && !label.variant().isEmpty()
-                    && Capabilities.dependsOnSystem(plugins.faults().variant(label.fault(), label.variant()))) {
+                    && (plugins.system(name) instanceof OwnEnvironment
+                            || Capabilities.dependsOnSystem(
+                                    plugins.faults().variant(label.fault(), label.variant())))) {
                 lacked.put(check.name(), check.message());
             }
         }

@@ -55,6 +55,22 @@ public final class ClusterEnvironment implements Environment, ProcessControl {
         return capability.cast(cluster);
     }
 
+    private Optional<String> unsupportedReason(Class<?> capability) {
+        return capability.isInstance(cluster)
+                ? Optional.empty()
+                : Optional.of("it " + ClusterProvider.requires(cluster, capability));
+    }
+
+    @Override
+    public Optional<String> killUnsupportedReason() {
+        return unsupportedReason(Killable.class);
+    }
+
+    @Override
+    public Optional<String> pauseUnsupportedReason() {
+        return unsupportedReason(Pausable.class);
+    }
+
     private boolean ready(Node node, Duration timeout) {
         return UserCalls.tryCall(() -> cluster.ready(node.name()), timeout).orElse(false);
     }
